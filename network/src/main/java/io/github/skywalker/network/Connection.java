@@ -149,9 +149,14 @@ abstract class Connection extends SimpleChannelInboundHandler<ByteBuf> {
 
   /** Refuses the other end and closes the connection. */
   final void fail(String reason) {
+    fail(RefusalKind.OTHER_REASON, reason);
+  }
+
+  /** Refuses the other end with a kind of refusal, and closes the connection. */
+  final void fail(RefusalKind kind, String reason) {
     if (phase != Phase.CLOSED) {
       failing(reason);
-      reporter.refused(peerName(), reason);
+      reporter.refused(peerName(), kind, reason);
       close();
     }
   }
@@ -160,7 +165,7 @@ abstract class Connection extends SimpleChannelInboundHandler<ByteBuf> {
   final void fail(String reason, Hello lastMessage) {
     if (phase != Phase.CLOSED) {
       phase = Phase.CLOSED;
-      reporter.refused(peerName(), reason);
+      reporter.refused(peerName(), lastMessage.getRefusalKind(), reason);
       channel()
           .writeAndFlush(Frames.of(channel().alloc(), lastMessage))
           .addListener(ChannelFutureListener.CLOSE);
@@ -211,7 +216,7 @@ abstract class Connection extends SimpleChannelInboundHandler<ByteBuf> {
     }
     failing(reason);
     if (reason.contains(Tls.ALERT)) {
-      reporter.refusedBy(peerName(), reason);
+      reporter.refusedBy(peerName(), RefusalKind.OTHER_REASON, reason);
     } else {
       reporter.refused(peerName(), reason);
     }

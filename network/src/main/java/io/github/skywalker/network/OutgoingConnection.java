@@ -84,7 +84,7 @@ final class OutgoingConnection extends Connection {
   void greeted(Hello answer) {
     if (!answer.getRefusal().isEmpty()) {
       failing("it refuses this node: " + Reporter.printable(answer.getRefusal()));
-      reporter().refusedBy(peerName(), answer.getRefusal());
+      reporter().refusedBy(peerName(), answer.getRefusalKind(), answer.getRefusal());
       handshake().refusedBy(address.nodeId(), answer);
       close();
       return;
@@ -99,7 +99,7 @@ final class OutgoingConnection extends Connection {
 
   @Override
   void refused(Verdict verdict) {
-    fail(verdict.reason());
+    fail(verdict.kind(), verdict.reason());
   }
 
   @Override

@@ -1,11 +1,13 @@
 package io.github.skywalker.network;
 
 import io.github.skywalker.api.NodeObserver;
+import io.github.skywalker.proto.RefusalKind;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Reports dropped messages and refused connections: each one to the observer, and each kind once to
@@ -51,7 +53,12 @@ final class Reporter {
 
   /** Reports that this node refused a peer or its message. */
   void refused(String peer, String reason) {
-    once("Refused " + peer + ": " + reason + ".");
+    refused(peer, RefusalKind.OTHER_REASON, reason);
+  }
+
+  /** Reports that this node refused a peer. The kind determines the log level. */
+  void refused(String peer, RefusalKind kind, String reason) {
+    once(levelOf(kind), "Refused " + peer + ": " + reason + ".");
     refusals.increment();
     observer.refused(peer, reason);
   }
@@ -67,20 +74,33 @@ final class Reporter {
   }
 
   /** Reports that a peer refused this node. */
-  void refusedBy(String peer, String reason) {
+  void refusedBy(String peer, RefusalKind kind, String reason) {
     String name = Character.toUpperCase(peer.charAt(0)) + peer.substring(1);
     String readable = printable(reason);
-    once(name + " refuses this node: " + readable + ".");
+    once(levelOf(kind), name + " refuses this node: " + readable + ".");
     observer.refusedBy(peer, readable);
+  }
+
+  /** Two kinds of refusal occur in healthy clusters: the refused node adapts and connects again. */
+  private static Level levelOf(RefusalKind kind) {
+    return kind == RefusalKind.NEWER_FORMAT_WANTED || kind == RefusalKind.EARLIER_START_WANTED
+        ? Level.INFO
+        : Level.WARN;
   }
 
   /** Logs a line as a warning the first time, and at debug level afterwards. */
   void once(String line) {
+    once(Level.WARN, line);
+  }
+
+  private void once(Level level, String line) {
     boolean first;
     synchronized (logged) {
       first = logged.put(line, true) == null;
     }
-    if (first) {
+    if (first && level == Level.INFO) {
+      log.info("{}", line);
+    } else if (first) {
       log.warn("{}", line);
     } else {
       log.debug("{} (again)", line);
