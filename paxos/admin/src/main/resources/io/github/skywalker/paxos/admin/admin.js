@@ -66,7 +66,11 @@ function match(parent, items, key, create, update) {
       child.dataset.key = name;
     }
     present.delete(name);
-    if (parent.children[i] !== child) parent.insertBefore(child, parent.children[i] ?? null);
+    if (parent.children[i] !== child) {
+      const focused = document.activeElement;
+      parent.insertBefore(child, parent.children[i] ?? null);
+      if (child.contains(focused)) focused.focus({ preventScroll: true }); // A moved element loses the focus.
+    }
     update(child, item);
   });
   present.forEach(child => child.remove());

@@ -104,6 +104,10 @@ final class AdminPageTest {
     return "document.getElementById('" + id + "').innerText";
   }
 
+  private void awaitHealthy() throws Exception {
+    browser.await(textOf("answering") + " === '3 of 3' && " + textOf("health") + " === 'Good'");
+  }
+
   private void picture(String name, int width, int height) throws Exception {
     browser.takePicture(PICTURES.resolve(name + ".png"), width, height);
   }
@@ -111,7 +115,7 @@ final class AdminPageTest {
   @Test
   void thePageFollowsANodeThatIsKilledAndRestarted() throws Exception {
     String address = open(nodes.get(0));
-    browser.await(textOf("answering") + " === '3 of 3' && " + textOf("health") + " === 'Good'");
+    awaitHealthy();
     browser.await("samples.length >= 5");
     picture("1-wide", 1280, 1500);
 
@@ -149,6 +153,7 @@ final class AdminPageTest {
   @Test
   void theKeyboardIsEnough() throws Exception {
     open(nodes.get(1));
+    awaitHealthy();
     browser.await("document.querySelectorAll('#groups tbody tr').length === 20");
     focusWithTab("token");
     browser.type(TOKEN + ENTER);
@@ -156,7 +161,7 @@ final class AdminPageTest {
     assertFalse(
         browser.run("return getComputedStyle(document.activeElement).outlineStyle").equals("none"));
 
-    // The nodes balance their masters meanwhile, so a button may vanish before the key reaches it.
+    // The page is refreshed meanwhile, so a button may vanish before the key reaches it.
     String label = "";
     for (int i = 0; i < 40 && browser.run("return " + textOf("message")).isEmpty(); i++) {
       browser.type(TAB);
@@ -172,6 +177,19 @@ final class AdminPageTest {
 
     browser.await("samples.length >= 5"); // The names of the buttons stay when figures change.
     assertEquals("true", browser.run("return Boolean(document.activeElement.closest('.members'))"));
+
+    // Groups with a problem come first, so rows can move.
+    String reverseRowsTwice =
+        """
+        const focused = document.activeElement;
+        const body = focused.closest('tbody');
+        for (let i = 0; i < 2; i++) {
+          const keys = [...body.rows].map(line => line.dataset.key).reverse();
+          match(body, keys, key => key, null, () => {});
+        }
+        return document.activeElement === focused;
+        """;
+    assertEquals("true", browser.run(reverseRowsTwice));
     String names = "[...document.querySelectorAll('#groups button')].filter(b => !b.innerText)";
     assertEquals("0", browser.run("return " + names + ".length"));
 

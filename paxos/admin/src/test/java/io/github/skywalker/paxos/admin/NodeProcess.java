@@ -25,7 +25,10 @@ final class NodeProcess {
 
   private NodeProcess() {}
 
-  /** Starts a node in this process. */
+  /**
+   * Starts a node in this process. Its masters stay, so that they do not move while a test moves
+   * them.
+   */
   static Node startHere(String cluster, int id, List<Member> members, Path data)
       throws IOException {
     NodeOptions.Builder options =
@@ -33,7 +36,8 @@ final class NodeProcess {
             .self(Membership.founding(members).find(id).orElseThrow())
             .clusterName(cluster)
             .dataDirectory(data.resolve("node-" + id))
-            .lease(Duration.ofMillis(600))
+            .lease(Duration.ofSeconds(4))
+            .heartbeatPeriod(Duration.ofMillis(120))
             .segmentBytes(4 << 20)
             .diskReserveBytes(0);
     for (int group = 0; group < GROUPS; group++) {
@@ -41,6 +45,7 @@ final class NodeProcess {
           GroupOptions.builder(group)
               .membership(Membership.founding(members))
               .machine(new Counter())
+              .balanceMaster(false)
               .build());
     }
     return PaxosNode.start(options.build());
@@ -51,6 +56,7 @@ final class NodeProcess {
     return new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-Xmx256m",
+            "-XX:TieredStopAtLevel=1",
             "-cp",
             System.getProperty("java.class.path"),
             NodeProcess.class.getName(),
