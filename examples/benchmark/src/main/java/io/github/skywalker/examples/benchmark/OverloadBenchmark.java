@@ -36,20 +36,8 @@ final class OverloadBenchmark {
   /** The time between two checks whether all groups are served. */
   private static final Duration LOOK = Duration.ofMillis(50);
 
-  /** More proposals per second than the load generators can offer. */
-  private static final double UNLIMITED = 1e9;
-
-  /** The number of measurements that only warm up the JVM. */
-  private static final int WARMING_ROUNDS = 3;
-
   private static final long CHECKPOINT_BYTES = 16 << 20;
   private static final long KEPT_INSTANCES = 100;
-
-  /** The factor between the rates of the search. */
-  private static final double STEP = 1.25;
-
-  /** The share of the proposals that must be answered at a rate that the cluster can carry. */
-  private static final double NEARLY_ALL = 0.95;
 
   /**
    * The result of a measurement.
@@ -160,21 +148,12 @@ final class OverloadBenchmark {
 
   /** Returns the highest number of proposals per second that the cluster answers. */
   private double capacity(List<Endpoint> endpoints) throws IOException {
-    double best = 0;
-    for (int i = 0; i < WARMING_ROUNDS; i++) {
-      Point point = measure(endpoints, UNLIMITED);
-      show("warming up", point);
-      best = point.answered();
-    }
-    int failed = 0;
-    for (double rate = best / 2; failed < 2; rate *= STEP) { // One can be due to a disturbance.
-      Point point = measure(endpoints, rate);
-      show("search", point);
-      best = Math.max(best, point.answered());
-      failed = point.answered() < NEARLY_ALL * rate ? failed + 1 : 0;
-    }
-    // A disturbance can end the search early.
-    return Math.max(best, measure(endpoints, UNLIMITED).answered());
+    return CapacitySearch.find(
+        (purpose, rate) -> {
+          Point point = measure(endpoints, rate);
+          show(purpose, point);
+          return point.answered();
+        });
   }
 
   private Point measure(List<Endpoint> endpoints, double rate) throws IOException {

@@ -108,6 +108,14 @@ class SmokeTest {
   void readsOfEachConsistencyAreMeasuredInTurn() throws IOException {
     Workload work =
         work(Workload.Mode.ONE_JVM, Workload.ProposeAt.MASTER, Workload.Storage.MEMORY, 0, 0);
+    while (!measuresReads(work)) {
+      work = twiceAsLong(work);
+      assertTrue(work.duration().toSeconds() < 5, "Rounds of several seconds have no reads");
+    }
+  }
+
+  /** Returns false if a round has no reads, as during a pause of the machine. */
+  private static boolean measuresReads(Workload work) throws IOException {
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
     new ReadComparison(new SkywalkerSystem(), work, 1, new PrintStream(printed, false, UTF_8))
         .run();
@@ -118,9 +126,12 @@ class SmokeTest {
       String line = lines.get(i);
       assertTrue(line.startsWith(i % 2 == 0 ? "linearizable" : "lease"), line);
       assertTrue(line.endsWith("errors 0"), line);
-      assertFalse(line.contains(" 0/s"), line);
+    }
+    if (lines.stream().anyMatch(line -> line.contains(" 0/s"))) {
+      return false;
     }
     assertTrue(lines.get(5).endsWith("1.00 of lease"), lines.get(5));
+    return true;
   }
 
   @Test
@@ -133,14 +144,22 @@ class SmokeTest {
   void anOverloadIsMeasuredAndDrawn() throws IOException {
     Workload work =
         work(Workload.Mode.ONE_JVM, Workload.ProposeAt.MASTER, Workload.Storage.MEMORY, 0, 0);
+    while (!measuresOverload(work)) {
+      work = twiceAsLong(work);
+      assertTrue(work.duration().toSeconds() < 5, "Rounds of several seconds have no best rate");
+    }
+  }
+
+  /** Returns false if no round has answers, as during a pause of the machine. */
+  private boolean measuresOverload(Workload work) throws IOException {
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
     Path chart = data.resolve("chart.svg");
     new OverloadBenchmark(work, List.of(0.5, 2.0), 0.25, 1, new PrintStream(printed, false, UTF_8))
         .run(chart);
     String text = printed.toString(UTF_8);
     assertEquals(2, text.lines().filter(line -> line.startsWith("median")).count(), text);
-    assertTrue(text.contains(" 1.00 of the best rate"), text);
     assertTrue(Files.readString(chart).startsWith("<svg"));
+    return text.contains(" 1.00 of the best rate");
   }
 
   @Test
