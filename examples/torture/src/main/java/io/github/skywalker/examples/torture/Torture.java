@@ -153,11 +153,13 @@ final class Torture {
     double back = checks.awaitCommandsOnAllNodes(healed);
     results.note(
         String.format(Locale.ROOT, "all nodes execute commands %.1f s after the last fault", back));
+    out.println("the faults have ended; the clients continue before the final checks");
     Thread.sleep(AFTER_HEALING_MILLIS);
     workload.stop();
     progressThread.interrupt();
     progressThread.join();
     cluster.reportUnexpectedExits();
+    recovery.restart(cluster.nodes());
     checks.awaitEqual();
     Map<String, String> last = checks.readAll(workload, keys.all());
     checks.compare(before);

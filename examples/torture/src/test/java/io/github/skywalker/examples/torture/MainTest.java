@@ -137,6 +137,7 @@ class MainTest {
           new ArrayList<>(
               List.of(
                   Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                  "-XX:TieredStopAtLevel=1",
                   "-cp",
                   System.getProperty("java.class.path"),
                   Main.class.getName()));
@@ -203,14 +204,16 @@ class MainTest {
     return (Long.parseUnsignedLong(ignored.substring(7).trim(), 16) & 2) != 0;
   }
 
-  /** The test kills the node, so that the run must report an unexpected exit. */
+  /**
+   * The test kills the node after the last fault, so that the run must report an unexpected exit.
+   */
   @Test
   @EnabledOnOs(OS.LINUX)
   @Tag("extended")
   void aRunThatFailsKeepsTheDataOfItsNodesAndTheHistory() throws Exception {
     Path where = directory.resolve("run");
-    try (Run run = new Run(6, where)) {
-      run.awaitAnswers();
+    try (Run run = new Run(2, where)) {
+      run.readUntil(line -> line.startsWith("the faults have ended"));
       run.process.children().forEach(ProcessHandle::destroyForcibly);
       run.readUntil(line -> false);
       assertEquals(1, run.process.waitFor(), run.lines::toString);

@@ -57,6 +57,7 @@ class TortureTest {
   }
 
   @Test
+  @Tag("extended")
   void aClusterSurvivesAFewFaults() throws Exception {
     Results results =
         run(
