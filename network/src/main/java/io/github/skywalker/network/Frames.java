@@ -2,18 +2,15 @@ package io.github.skywalker.network;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.ExtensionRegistryLite;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.WireFormat;
-import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Frame;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
@@ -53,13 +50,16 @@ final class Frames {
    *
    * @param payloadBytes the sum of their {@link #sizeInFrame}
    */
-  static ByteBuf of(ByteBufAllocator buffers, List<Envelope> messages, int payloadBytes) {
+  static ByteBuf of(ByteBufAllocator buffers, List<OutgoingMessage> messages, int payloadBytes) {
     return frame(
         buffers,
         payloadBytes,
         out -> {
           for (int i = 0; i < messages.size(); i++) {
-            out.writeMessage(Frame.MESSAGES_FIELD_NUMBER, messages.get(i));
+            OutgoingMessage message = messages.get(i);
+            out.writeUInt32NoTag(MESSAGES_TAG);
+            out.writeUInt32NoTag(message.size());
+            message.writeTo(out);
           }
         });
   }
@@ -69,16 +69,22 @@ final class Frames {
     return frame(buffers, message.getSerializedSize(), message::writeTo);
   }
 
-  /**
-   * Decodes the messages of a frame one by one, so that only one of them is in memory at a time.
-   */
-  static void read(ByteBuffer payload, Consumer<Envelope> taker)
+  /** Receives the bytes of each message of a frame. */
+  interface Taker {
+    void take(byte[] bytes, int offset, int length) throws InvalidProtocolBufferException;
+  }
+
+  /** Splits the payload of a frame into its messages. */
+  static void read(byte[] payload, int offset, int length, Taker taker)
       throws InvalidProtocolBufferException {
-    CodedInputStream in = CodedInputStream.newInstance(payload);
+    CodedInputStream in = CodedInputStream.newInstance(payload, offset, length);
     try {
       for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
         if (tag == MESSAGES_TAG) {
-          taker.accept(in.readMessage(Envelope.parser(), ExtensionRegistryLite.getEmptyRegistry()));
+          int size = in.readRawVarint32();
+          int start = offset + in.getTotalBytesRead();
+          in.skipRawBytes(size); // Checks the size.
+          taker.take(payload, start, size);
         } else if (!in.skipField(tag)) {
           throw new InvalidProtocolBufferException("An end-group tag without a start-group tag");
         }

@@ -34,8 +34,22 @@ final class GuardedReceiver implements Receiver {
     try {
       receiver.received(node, boot, message);
     } catch (RuntimeException fault) {
-      log.error("Handling a message from node {} failed. The message is lost.", node, fault);
+      lost(node, fault);
     }
+  }
+
+  @Override
+  public boolean receivedEncoded(int node, byte[] bytes, int offset, int length) {
+    try {
+      return closed || receiver.receivedEncoded(node, bytes, offset, length);
+    } catch (RuntimeException fault) {
+      lost(node, fault);
+      return true;
+    }
+  }
+
+  private static void lost(int node, RuntimeException fault) {
+    log.error("Handling a message from node {} failed. The message is lost.", node, fault);
   }
 
   @Override

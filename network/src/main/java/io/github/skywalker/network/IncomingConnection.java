@@ -100,10 +100,11 @@ final class IncomingConnection extends Connection {
 
   @Override
   void frame(ByteBuf payload) throws InvalidProtocolBufferException {
-    // The parser needs an array, and would allocate a new one for each frame.
+    // The decoders need an array. This one comes from a pool.
     ByteBuf array = channel().alloc().heapBuffer(payload.readableBytes());
     try {
-      Frames.read(array.writeBytes(payload).nioBuffer(), this::take);
+      array.writeBytes(payload);
+      Frames.read(array.array(), array.arrayOffset(), array.readableBytes(), this::take);
     } finally {
       array.release();
     }
@@ -112,6 +113,12 @@ final class IncomingConnection extends Connection {
   @Override
   void ended() {
     incomingConnections.ended(this, peer);
+  }
+
+  private void take(byte[] bytes, int offset, int length) throws InvalidProtocolBufferException {
+    if (!isClosed() && !receiver.receivedEncoded(identity().nodeId(), bytes, offset, length)) {
+      take(Envelope.parser().parseFrom(bytes, offset, length));
+    }
   }
 
   private void take(Envelope message) {

@@ -2,7 +2,6 @@ package io.github.skywalker.network;
 
 import io.github.skywalker.api.Member;
 import io.github.skywalker.network.Network.Lane;
-import io.github.skywalker.proto.Envelope;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
@@ -89,7 +88,7 @@ final class Link {
    * @param isFirst whether the message is sent before all others that wait
    * @return null, or the reason why the message was dropped
    */
-  @Nullable String offer(Envelope message, boolean isFirst) {
+  @Nullable String offer(OutgoingMessage message, boolean isFirst) {
     return outbox.offer(message, isFirst);
   }
 

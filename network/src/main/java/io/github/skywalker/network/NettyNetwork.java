@@ -101,15 +101,20 @@ public final class NettyNetwork implements Network {
 
   @Override
   public void send(int node, Lane lane, Envelope message) {
-    send(node, lane, message, false);
+    send(node, lane, OutgoingMessage.of(message), false);
   }
 
   @Override
   public void sendFirst(int node, Envelope message) {
-    send(node, Lane.PROMPT, message, true);
+    send(node, Lane.PROMPT, OutgoingMessage.of(message), true);
   }
 
-  private void send(int node, Lane lane, Envelope message, boolean isFirst) {
+  @Override
+  public void sendEncoded(int node, EncodedEnvelope message, boolean isFirst) {
+    send(node, Lane.PROMPT, message, isFirst);
+  }
+
+  private void send(int node, Lane lane, OutgoingMessage message, boolean isFirst) {
     Peer peer = peers.find(node);
     String reason = peer == null ? "unknown node" : peer.link(lane).offer(message, isFirst);
     if (reason != null) {

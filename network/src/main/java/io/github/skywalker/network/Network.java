@@ -52,6 +52,15 @@ public interface Network extends AutoCloseable {
     send(node, Lane.PROMPT, message);
   }
 
+  /** Like {@link #send} on {@link Lane#PROMPT} or {@link #sendFirst}, for an encoded message. */
+  default void sendEncoded(int node, EncodedEnvelope message, boolean isFirst) {
+    if (isFirst) {
+      sendFirst(node, message.parse());
+    } else {
+      send(node, Lane.PROMPT, message.parse());
+    }
+  }
+
   /**
    * Adds a peer, or another address of a known peer, from the log. The network then tries to
    * connect to the peer until it succeeds.
@@ -127,6 +136,15 @@ public interface Network extends AutoCloseable {
      * @param boot the boot count of the sender, as stated in the handshake
      */
     void received(int node, int boot, Envelope message);
+
+    /**
+     * Offers the bytes of a message before they are parsed. They are valid only during the call.
+     *
+     * @return whether the receiver has handled the message; if not, {@link #received} follows
+     */
+    default boolean receivedEncoded(int node, byte[] bytes, int offset, int length) {
+      return false;
+    }
 
     /**
      * Called when the {@link Lane#PROMPT} connections in both directions between this node and a

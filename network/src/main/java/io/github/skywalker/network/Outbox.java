@@ -30,14 +30,14 @@ final class Outbox {
   private final long maxBytes;
   private final int maxPayloadBytes;
   private final Runnable wake;
-  private final Queue<Envelope> queue = new ConcurrentLinkedQueue<>();
+  private final Queue<OutgoingMessage> queue = new ConcurrentLinkedQueue<>();
 
   /** The messages that are sent before all others. */
-  private final Queue<Envelope> first = new ConcurrentLinkedQueue<>();
+  private final Queue<OutgoingMessage> first = new ConcurrentLinkedQueue<>();
 
   private final AtomicLong queuedBytes = new AtomicLong();
   private final AtomicBoolean awake = new AtomicBoolean();
-  private final List<Envelope> batch = new ArrayList<>();
+  private final List<OutgoingMessage> batch = new ArrayList<>();
   private volatile boolean accepting;
 
   /**
@@ -58,7 +58,7 @@ final class Outbox {
 
   /** Adds a message behind all others. Thread: any. */
   @Nullable String offer(Envelope message) {
-    return offer(message, false);
+    return offer(OutgoingMessage.of(message), false);
   }
 
   /**
@@ -69,11 +69,11 @@ final class Outbox {
    *     is reserved for such messages
    * @return null, or the reason why the message was not added
    */
-  @Nullable String offer(Envelope message, boolean isFirst) {
+  @Nullable String offer(OutgoingMessage message, boolean isFirst) {
     if (!accepting) {
       return NOT_CONNECTED;
     }
-    int bytes = message.getSerializedSize();
+    int bytes = message.size();
     if (Frames.sizeInFrame(bytes) > maxPayloadBytes) {
       return TOO_LARGE;
     }
@@ -106,12 +106,12 @@ final class Outbox {
     int payloadBytes = 0;
     long taken = 0;
     while (true) {
-      Queue<Envelope> from = first.isEmpty() ? queue : first;
-      Envelope next = from.peek();
+      Queue<OutgoingMessage> from = first.isEmpty() ? queue : first;
+      OutgoingMessage next = from.peek();
       if (next == null) {
         break;
       }
-      int bytes = next.getSerializedSize();
+      int bytes = next.size();
       int framed = Frames.sizeInFrame(bytes);
       if (payloadBytes > 0
           && payloadBytes + framed > Math.min(TARGET_PAYLOAD_BYTES, maxPayloadBytes)) {
@@ -141,9 +141,9 @@ final class Outbox {
   /** Removes all messages and returns their number. */
   int clear() {
     int dropped = 0;
-    for (Queue<Envelope> from : List.of(first, queue)) {
-      for (Envelope next = from.poll(); next != null; next = from.poll()) {
-        queuedBytes.addAndGet(-cost(next.getSerializedSize()));
+    for (Queue<OutgoingMessage> from : List.of(first, queue)) {
+      for (OutgoingMessage next = from.poll(); next != null; next = from.poll()) {
+        queuedBytes.addAndGet(-cost(next.size()));
         dropped++;
       }
     }

@@ -35,7 +35,11 @@ class FrameDecoderTest {
     List<Envelope> messages = first.getMessagesList();
     int bytes =
         messages.stream().mapToInt(each -> Frames.sizeInFrame(each.getSerializedSize())).sum();
-    ByteBuf frame = Frames.of(UnpooledByteBufAllocator.DEFAULT, messages, bytes);
+    ByteBuf frame =
+        Frames.of(
+            UnpooledByteBufAllocator.DEFAULT,
+            messages.stream().map(OutgoingMessage::of).toList(),
+            bytes);
     assertArrayEquals(RawNode.frame(first), ByteBufUtil.getBytes(frame));
     frame.release();
   }

@@ -59,7 +59,12 @@ class MutatedFramesTest {
             InvalidProtocolBufferException.class,
             input -> {
               read.clear();
-              Frames.read(ByteBuffer.wrap(input), read::add);
+              Frames.read(
+                  input,
+                  0,
+                  input.length,
+                  (bytes, offset, length) ->
+                      read.add(Envelope.parser().parseFrom(bytes, offset, length)));
             });
   }
 

@@ -92,8 +92,8 @@ class OutboxTest {
     while (outbox.offer(Messages.value(new byte[10_000])) == null) {
       assertFalse(outbox.sleep());
     }
-    assertNull(outbox.offer(Messages.number(1), true));
-    assertNull(outbox.offer(Messages.number(2), true));
+    assertNull(outbox.offer(OutgoingMessage.of(Messages.number(1)), true));
+    assertNull(outbox.offer(OutgoingMessage.of(Messages.number(2)), true));
 
     ByteBuf frame = next();
     List<Envelope> sent =
@@ -102,7 +102,7 @@ class OutboxTest {
     assertEquals(Messages.value(new byte[10_000]), sent.get(2));
     frame.release();
 
-    while (outbox.offer(Messages.value(new byte[10_000]), true) == null) {
+    while (outbox.offer(OutgoingMessage.of(Messages.value(new byte[10_000])), true) == null) {
       assertTrue(outbox.queuedBytes() <= 1 << 20);
     }
     assertTrue(outbox.queuedBytes() > 1_000_000);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Member;
+import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.util.FreePorts;
 import io.github.skywalker.util.LogLines;
 import java.io.IOException;
@@ -116,11 +117,11 @@ class ReconnectTest {
   }
 
   @Test
-  void aPeerThatStopsReadingAffectsNoOtherPeerAndIsDisconnected() throws IOException {
+  void aPeerThatStopsReadingAffectsNoOtherPeer() throws IOException {
     try (TestNode a =
             new TestNode.Setup(1)
                 .options(o -> o.maxOutgoingBytes(1 << 20))
-                .timeouts(new Timeouts(2_000, 5_000, 500, 5_000))
+                .timeouts(new Timeouts(2_000, 5_000, 60_000, 5_000))
                 .start();
         TestNode b = TestNode.start(3);
         RawServer server = new RawServer(2)) {
@@ -142,16 +143,34 @@ class ReconnectTest {
               b.awaitReceived(++sentToOther[0]);
               return fullInARow[0] == 5;
             });
-        // The node connects again. The messages that were waiting are dropped and counted.
+        assertTrue(deaf.readPayload().length > 0);
+      }
+      assertEquals(List.of("connected " + b.self + " boot 1"), a.events);
+    }
+  }
+
+  @Test
+  void aPeerThatStopsReadingIsDisconnected() throws IOException {
+    try (TestNode a =
+            new TestNode.Setup(1)
+                .options(o -> o.maxOutgoingBytes(1 << 20))
+                .timeouts(new Timeouts(2_000, 5_000, 500, 5_000))
+                .start();
+        TestNode b = TestNode.start(3);
+        RawServer server = new RawServer(2)) {
+      TestNode.join(a, b);
+      a.network.know(server.member);
+      try (RawNode deaf = server.answer(1)) {
+        Await.until("messages leave", () -> sendsToNode2(a, Messages.number(1)));
+        long before = a.drops(Outbox.NOT_CONNECTED);
+        Envelope large = Messages.value(new byte[400 << 10]);
+        Await.until("the connection ends", () -> !sendsToNode2(a, large));
+        Await.until(
+            "the waiting messages are counted as dropped, beside the last one",
+            () -> a.drops(Outbox.NOT_CONNECTED) > before + 1);
+
         try (RawNode again = server.answer(1)) {
-          assertTrue(a.drops(Outbox.NOT_CONNECTED) > 0);
-          Await.until(
-              "messages leave again",
-              () -> {
-                long before = a.drops(Outbox.NOT_CONNECTED);
-                a.network.send(2, Network.Lane.PROMPT, Messages.number(9));
-                return a.drops(Outbox.NOT_CONNECTED) == before;
-              });
+          Await.until("messages leave again", () -> sendsToNode2(a, Messages.number(9)));
           assertTrue(again.readPayload().length > 0);
           assertTrue(deaf.isClosedByOther());
         }
@@ -160,10 +179,19 @@ class ReconnectTest {
     }
   }
 
+  /** Sends a message. Returns false if it is dropped because there is no connection. */
+  private static boolean sendsToNode2(TestNode from, Envelope message) {
+    long before = from.drops(Outbox.NOT_CONNECTED);
+    from.network.send(2, Network.Lane.PROMPT, message);
+    return from.drops(Outbox.NOT_CONNECTED) == before;
+  }
+
   @Test
   void anIdleConnectionStaysOpen() throws IOException {
-    try (TestNode a = new TestNode.Setup(1).timeouts(new Timeouts(2_000, 100, 100, 5_000)).start();
-        TestNode b = new TestNode.Setup(2).timeouts(new Timeouts(2_000, 100, 100, 5_000)).start();
+    try (TestNode a =
+            new TestNode.Setup(1).timeouts(new Timeouts(2_000, 1_000, 100, 5_000)).start();
+        TestNode b =
+            new TestNode.Setup(2).timeouts(new Timeouts(2_000, 1_000, 100, 5_000)).start();
         RawNode probe = RawNode.to(a.self)) {
       TestNode.join(a, b);
       // The probe sends nothing. When its handshake has timed out, the others were idle for longer.

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.cert.Certificate;
 import java.time.Duration;
@@ -297,7 +298,11 @@ class TlsTest {
     TlsFiles good = TlsFiles.read(files(2));
     try (LogLines lines = new LogLines(Reporter.class);
         TestNode node = setup(1).start()) {
-      Files.writeString(directory.resolve("node-1").resolve("cert.pem"), "nothing");
+      // A file that is overwritten is empty at first, which would be logged as another fault.
+      Files.move(
+          Files.writeString(directory.resolve("invalid.pem"), "nothing"),
+          directory.resolve("node-1").resolve("cert.pem"),
+          StandardCopyOption.ATOMIC_MOVE);
       Await.until("the fault is logged", () -> !lines.texts().isEmpty());
       Certificate used = certificateOf(good, node);
       assertNotEquals(null, used);
