@@ -139,6 +139,12 @@ public final class LogWriter implements AutoCloseable {
    *     closed
    */
   public void append(List<LogRecord> records, Completion completion) {
+    gather(records, completion);
+    wake();
+  }
+
+  /** Like {@link #append}, but an idle writer may wait for {@link #wake}. Thread: any. */
+  public void gather(List<LogRecord> records, Completion completion) {
     if (closing.get()) {
       completion.failed(closedException());
       return;
@@ -146,7 +152,12 @@ public final class LogWriter implements AutoCloseable {
     appends.add(records, completion);
     if (ended) {
       failQueued(closedException());
-    } else if (!busy.get() && busy.compareAndSet(false, true)) {
+    }
+  }
+
+  /** Makes the writer write the records that {@link #gather} has queued. Thread: any. */
+  public void wake() {
+    if (!busy.get() && busy.compareAndSet(false, true)) {
       loop.execute(this::write);
     }
   }
