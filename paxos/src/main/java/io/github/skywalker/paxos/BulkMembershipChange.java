@@ -151,7 +151,8 @@ final class BulkMembershipChange {
         ReconfigurableGroup next = waiting.remove();
         Attempt attempt = new Attempt(next);
         running.put(next.id(), attempt);
-        attempt.request();
+        // A request may finish at once, and a direct call would then recurse for each group.
+        loop.execute(attempt::request);
       }
       if (running.isEmpty() && jobs.remove(this)) {
         callbacks.execute(() -> future.complete(results));
