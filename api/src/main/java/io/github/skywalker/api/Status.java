@@ -36,8 +36,8 @@ public enum Status {
   CANCELLED(Fate.NEVER, Retry.LATER),
   /**
    * The membership change was refused, because no majority of the new members is caught up. A
-   * member is caught up if it votes, was heard from within the lease, and is behind by at most
-   * {@link GroupOptions#windowInstances}. The detail names the members.
+   * member is caught up if it votes, is connected, was heard from within the lease, and is behind
+   * by at most {@link GroupOptions#windowInstances}. The detail names the members.
    */
   NOT_CAUGHT_UP(Fate.NEVER, Retry.LATER),
   /** The timeout passed, and it is unknown whether the proposal was or will be executed. */

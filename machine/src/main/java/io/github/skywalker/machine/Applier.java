@@ -6,7 +6,6 @@ import io.github.skywalker.machine.GroupState.Verdict;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.MemoryAlarm;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.SortedMap;
@@ -22,82 +21,6 @@ import org.jspecify.annotations.Nullable;
  * read from the log when the machines reach them; see {@link #limit}.
  */
 public final class Applier {
-
-  /** Receives the results. Thread: apply loop, unless a method says otherwise. */
-  public interface Listener {
-
-    /**
-     * Called for each entry with a waiting caller, after the value that contains the entry was
-     * executed. {@link #applied} is called after the last entry of the value.
-     *
-     * @param ticket identifies the caller
-     * @param verdict the verdict on the entry
-     * @param output the output of the machine; null if no machine has executed the entry, and a
-     *     {@link FirstResult} if it belongs to a request that is not executed again
-     */
-    void answered(Object ticket, Verdict verdict, long instance, @Nullable Object output);
-
-    /**
-     * Called instead of {@link #answered} if a loaded checkpoint covers the entry, so that its
-     * output is unknown.
-     */
-    void covered(Object ticket, Verdict verdict);
-
-    /**
-     * Called instead of {@link #answered} if the entry was chosen, but will not be applied on this
-     * node, because the group has failed or was closed. Thread: any.
-     */
-    void lost(Object ticket);
-
-    /**
-     * Called if a value or a checkpoint cannot be applied. The applier applies no further values.
-     *
-     * @param fault the exception, if a machine may have thrown it; otherwise null
-     */
-    void failed(long instance, String why, @Nullable Throwable fault);
-
-    /** Called when all values up to this instance are applied. */
-    void applied(long instance);
-
-    /** Called when a checkpoint was loaded that contains all values up to this instance. */
-    void restored(long instance);
-
-    /**
-     * Called when a machine wants to be called earlier than before, and after each instance if the
-     * time of the last call is over.
-     *
-     * @param instance the last applied instance
-     * @param time the earliest time that a machine wants, in milliseconds since 1970; {@link
-     *     Long#MAX_VALUE} if no machine wants to be called any more, and 0 if a machine needs the
-     *     time of a group that has none
-     */
-    void wakeUpAt(long instance, long time);
-  }
-
-  /** Provides the files of a checkpoint that the machines load. Thread: apply loop. */
-  public interface CheckpointSource {
-
-    /**
-     * Returns whether the checkpoint contains the state of a machine. If not, no value for the
-     * machine was executed up to the instance of the checkpoint.
-     */
-    boolean contains(int machine) throws IOException;
-
-    /** Returns whether a machine had executed a value at the instance of the checkpoint. */
-    boolean isUsed(int machine) throws IOException;
-
-    /** Returns the result of {@link Capture#requests} at the instance of the checkpoint. */
-    byte @Nullable [] requests() throws IOException;
-
-    /** Records on disk that the machines begin to load the checkpoint. */
-    void begin() throws IOException;
-
-    /** Returns the directory with the files of a machine. */
-    Path directoryOf(int machine) throws IOException;
-
-    /** Records on disk that all machines have loaded the checkpoint. */
-    void end() throws IOException;
-  }
 
   /** Receives the result of {@link #capture}. Thread: apply loop. */
   public interface CaptureCallback {
@@ -134,10 +57,10 @@ public final class Applier {
   private final ApplyQueue queue;
   private final StateMachines machines;
   private final ValueReader log;
-  private final Listener listener;
+  private final ApplyListener listener;
   private volatile long appliedUpTo;
 
-  /** The time that was last passed to {@link Listener#wakeUpAt}. Thread: apply loop. */
+  /** The time that was last passed to {@link ApplyListener#wakeUpAt}. Thread: apply loop. */
   private long toldWakeUp = Long.MAX_VALUE;
 
   /** Set when a machine has failed or this applier is closed. No machine is called from then on. */
@@ -164,7 +87,7 @@ public final class Applier {
       Executor loop,
       Clock clock,
       ValueReader log,
-      Listener listener) {
+      ApplyListener listener) {
     this.group = group;
     this.log = log;
     this.loop = loop;

@@ -56,8 +56,8 @@ public final class Capture implements AutoCloseable {
   }
 
   /**
-   * Encodes the requests that were executed, for {@link Applier.CheckpointSource#requests}. Returns
-   * null if there are none.
+   * Encodes the requests that were executed, for {@link CheckpointSource#requests}. Returns null if
+   * there are none.
    */
   public byte @Nullable [] requests() throws IOException {
     return requests == null ? null : requests.encode();

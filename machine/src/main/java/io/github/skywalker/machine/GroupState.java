@@ -5,6 +5,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.MembershipChange;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -153,11 +154,16 @@ public final class GroupState {
   }
 
   private List<Verdict> judge(List<Entry> entries) {
-    List<Verdict> verdicts = new ArrayList<>(entries.size());
-    for (Entry entry : entries) {
-      verdicts.add(judge(entry));
+    for (int i = 0; i < entries.size(); i++) {
+      Verdict verdict = judge(entries.get(i));
+      if (verdict != Verdict.EXECUTE) {
+        List<Verdict> verdicts = new ArrayList<>(Collections.nCopies(i, Verdict.EXECUTE));
+        verdicts.add(verdict);
+        entries.subList(i + 1, entries.size()).forEach(entry -> verdicts.add(judge(entry)));
+        return verdicts;
+      }
     }
-    return verdicts;
+    return Collections.nCopies(entries.size(), Verdict.EXECUTE); // The usual case needs no array.
   }
 
   private Verdict judge(Entry entry) {

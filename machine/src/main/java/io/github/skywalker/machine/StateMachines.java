@@ -63,6 +63,10 @@ final class StateMachines {
    */
   private final Set<Integer> used = new TreeSet<>();
 
+  /** The machine of the last entry that was due, and its id; null before the first one. */
+  private @Nullable StateMachine last;
+
+  private int lastId;
   private volatile long heldUpTo;
 
   /**
@@ -131,6 +135,52 @@ final class StateMachines {
     if (time >= wakeUpAt && time != 0) {
       wakeUp(instance, now);
     }
+    StateMachine only = onlyMachine(instance, entries, verdicts);
+    @Nullable Object[] outputs =
+        only != null
+            ? executeAll(only, instance, now, entries)
+            : executeByMachine(instance, now, entries, verdicts);
+    if (!stopped.getAsBoolean()) {
+      findWakeUp(instance, time);
+    }
+    return outputs;
+  }
+
+  /**
+   * Recognizes the usual value: all entries are for the machine {@link #last}, and must be executed
+   * without a look at the request table. Returns that machine, or null for any other value.
+   */
+  private @Nullable StateMachine onlyMachine(
+      long instance, List<Entry> entries, List<Verdict> verdicts) {
+    if (entries.isEmpty() || instance <= heldUpTo || stopped.getAsBoolean()) {
+      return null;
+    }
+    for (int i = 0; i < entries.size(); i++) {
+      Entry entry = entries.get(i);
+      if (entry.machine() != lastId
+          || entry.request() != null
+          || verdicts.get(i) != Verdict.EXECUTE) {
+        return null;
+      }
+    }
+    return last;
+  }
+
+  private @Nullable Object[] executeAll(
+      StateMachine machine, long instance, Instant now, List<Entry> entries)
+      throws ExecutionFailedException {
+    List<Execution> executions = new ArrayList<>(entries.size());
+    Payloads payloads = new Payloads();
+    for (int i = 0; i < entries.size(); i++) {
+      Entry entry = entries.get(i);
+      executions.add(new Execution(group, instance, entry.node(), payloads.of(entry), now));
+    }
+    return call(machine, instance, executions);
+  }
+
+  private @Nullable Object[] executeByMachine(
+      long instance, Instant now, List<Entry> entries, List<Verdict> verdicts)
+      throws ExecutionFailedException {
     @Nullable Object[] outputs = new @Nullable Object[entries.size()];
     BitSet due = new BitSet();
     for (int i = 0; i < entries.size(); i++) {
@@ -138,9 +188,6 @@ final class StateMachines {
     }
     while (!due.isEmpty() && !stopped.getAsBoolean()) {
       executeNextMachine(instance, now, entries, due, outputs);
-    }
-    if (!stopped.getAsBoolean()) {
-      findWakeUp(instance, time);
     }
     return outputs;
   }
@@ -259,6 +306,8 @@ final class StateMachines {
               + " take a checkpoint of the group on each node, and then start the nodes without it",
           null);
     }
+    last = machine;
+    lastId = id;
     boolean isNew = instance > executedUpTo.getOrDefault(id, 0L);
     if (isNew && !executions.isEmpty()) {
       @Nullable Object[] results = call(machine, instance, executions);
@@ -344,7 +393,7 @@ final class StateMachines {
    * @param trusted see {@link Applier#restore}
    * @return false if no machine may be called any more, and a machine has not loaded the checkpoint
    */
-  boolean restore(long instance, long time, Applier.CheckpointSource checkpoint, boolean trusted)
+  boolean restore(long instance, long time, CheckpointSource checkpoint, boolean trusted)
       throws IOException, ExecutionFailedException {
     requests.restore(checkpoint.requests());
     List<StateMachine> behind = new ArrayList<>();
@@ -379,7 +428,7 @@ final class StateMachines {
     return true;
   }
 
-  private void restore(StateMachine machine, long instance, Applier.CheckpointSource checkpoint)
+  private void restore(StateMachine machine, long instance, CheckpointSource checkpoint)
       throws IOException {
     int id = machine.machineId();
     Checkpoint support =

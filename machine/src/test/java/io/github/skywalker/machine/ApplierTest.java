@@ -84,8 +84,8 @@ class ApplierTest {
         }
       };
 
-  private final Applier.CheckpointSource source =
-      new Applier.CheckpointSource() {
+  private final CheckpointSource source =
+      new CheckpointSource() {
         @Override
         public boolean isUsed(int ofMachine) {
           return contains(ofMachine);
@@ -147,8 +147,8 @@ class ApplierTest {
         }
       };
 
-  private final Applier.Listener listener =
-      new Applier.Listener() {
+  private final ApplyListener listener =
+      new ApplyListener() {
         @Override
         public void answered(Object ticket, Verdict verdict, long instance, Object output) {
           if (ticket.equals(failingTicket)) {

@@ -50,7 +50,7 @@ final class WakeUpTest {
   }
 
   /** A checkpoint in which these machines have executed values. */
-  private record Used(Set<Integer> machines) implements Applier.CheckpointSource {
+  private record Used(Set<Integer> machines) implements CheckpointSource {
     @Override
     public boolean contains(int machine) {
       return false;
@@ -127,11 +127,11 @@ final class WakeUpTest {
   @Test
   void aGroupIsAskedForItsTimeOnce() {
     List<String> asked = new ArrayList<>();
-    Applier.Listener listener =
-        (Applier.Listener)
+    ApplyListener listener =
+        (ApplyListener)
             Proxy.newProxyInstance(
-                Applier.Listener.class.getClassLoader(),
-                new Class<?>[] {Applier.Listener.class},
+                ApplyListener.class.getClassLoader(),
+                new Class<?>[] {ApplyListener.class},
                 (proxy, method, arguments) -> {
                   if (method.getName().equals("wakeUpAt")) {
                     asked.add("after " + arguments[0] + " at " + arguments[1]);

@@ -124,7 +124,7 @@ final class GroupRegistry {
     parts.peerDirectory.groupsChanged();
     String excluded = parts.exclusion();
     if (excluded != null) { // The node was excluded while it opened the group.
-      group.leave(excluded);
+      group.shutdown().leave(excluded);
     }
   }
 
@@ -204,7 +204,11 @@ final class GroupRegistry {
     }
     parts.peerDirectory.forget(group);
     CompletableFuture<Void> done = new CompletableFuture<>();
-    var unused = found.drop().whenComplete((nothing, failed) -> reportRemoval(group, failed, done));
+    var unused =
+        found
+            .shutdown()
+            .drop()
+            .whenComplete((nothing, failed) -> reportRemoval(group, failed, done));
     return done;
   }
 

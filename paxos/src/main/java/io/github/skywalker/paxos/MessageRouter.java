@@ -4,6 +4,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.codec.MessageCodec;
+import io.github.skywalker.paxos.codec.Phase2Codec;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.Message;
 import io.github.skywalker.paxos.group.Group;
@@ -143,6 +144,19 @@ final class MessageRouter implements Network.Receiver {
     }
   }
 
+  @Override
+  public boolean receivedEncoded(int node, byte[] bytes, int offset, int length) {
+    Phase2Codec.Decoded decoded = open ? Phase2Codec.read(bytes, offset, length) : null;
+    if (decoded == null) {
+      return false;
+    }
+    Group group = groups.get(decoded.group());
+    if (group != null) {
+      passToReplica(node, group, decoded.message(), Mailbox.cost(length));
+    }
+    return group != null;
+  }
+
   /** Stores or drops a message that has arrived before {@link #open}; returns false after it. */
   private boolean isEarly(int node, int boot, Envelope message) {
     long cost = Mailbox.cost(message);
@@ -198,20 +212,24 @@ final class MessageRouter implements Network.Receiver {
       peerDirectory().received(group, node, message);
       return;
     }
+    Message read = MessageCodec.read(message);
+    if (read != null) {
+      passToReplica(node, group, read, Mailbox.cost(message));
+    }
+  }
+
+  private void passToReplica(int node, Group group, Message read, long cost) {
     if (unwrittenBytes.getAsLong() > maxBytes) {
       observer.refused("node " + node, "more than " + maxBytes + " bytes wait for the log");
       return;
     }
-    Message read = MessageCodec.read(message);
-    if (read != null) {
-      Event event = new Event.Received(node, read);
-      Mailbox mailbox = mailboxes.apply(group.id());
-      Runnable step = () -> group.groupLoop().step(event);
-      if (read instanceof Message.Vote) {
-        mailbox.offerFirst(node, Mailbox.cost(message), step);
-      } else {
-        mailbox.offer(node, Mailbox.cost(message), step);
-      }
+    Event event = new Event.Received(node, read);
+    Mailbox mailbox = mailboxes.apply(group.id());
+    Runnable step = () -> group.groupLoop().step(event);
+    if (read instanceof Message.Vote) {
+      mailbox.offerFirst(node, cost, step);
+    } else {
+      mailbox.offer(node, cost, step);
     }
   }
 

@@ -10,6 +10,7 @@ import io.github.skywalker.paxos.checkpoint.CheckpointTransport;
 import io.github.skywalker.paxos.core.ElectionLimit;
 import io.github.skywalker.paxos.core.Grants;
 import io.github.skywalker.paxos.core.Heartbeats;
+import io.github.skywalker.paxos.core.LagBudget;
 import io.github.skywalker.paxos.core.LeaseTime;
 import io.github.skywalker.paxos.core.WallClocks;
 import io.github.skywalker.paxos.digest.StateComparison;
@@ -19,6 +20,14 @@ import io.github.skywalker.paxos.group.GroupChanges;
 import io.github.skywalker.paxos.group.NodeServices;
 import io.github.skywalker.paxos.group.Probe;
 import io.github.skywalker.paxos.group.ResultCounter;
+import io.github.skywalker.paxos.masters.ClockWatch;
+import io.github.skywalker.paxos.masters.MasterBalancer;
+import io.github.skywalker.paxos.monitoring.CountingObserver;
+import io.github.skywalker.paxos.monitoring.HealthCheck;
+import io.github.skywalker.paxos.monitoring.LogObserver;
+import io.github.skywalker.paxos.monitoring.ReadySignal;
+import io.github.skywalker.paxos.monitoring.ServiceMonitor;
+import io.github.skywalker.paxos.monitoring.StatisticsReader;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeStorage;
 import io.github.skywalker.paxos.runtime.Quota;
@@ -235,6 +244,7 @@ final class NodeParts {
                   options.maxPendingBytes(),
                   null),
               new Quota("read barriers on this node", options.maxPendingReads(), 0, null),
+              new LagBudget(world.lagBytes()),
               clocks,
               heartbeats.roundTrips(),
               new Changes(),
@@ -320,7 +330,7 @@ final class NodeParts {
         "Node {} halts all its groups, because another node has excluded it: {}.",
         options.self().nodeId(),
         why);
-    groups.values().forEach(group -> group.leave(why));
+    groups.values().forEach(group -> group.shutdown().leave(why));
     var unused =
         complete.thenRunAsync(
             () -> {

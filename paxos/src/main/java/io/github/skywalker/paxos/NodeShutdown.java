@@ -3,6 +3,8 @@ package io.github.skywalker.paxos;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.masters.ClosingHandOver;
+import io.github.skywalker.paxos.masters.MasterBalancer;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeStorage;
 import io.github.skywalker.paxos.runtime.StuckThreads;
@@ -152,7 +154,7 @@ final class NodeShutdown {
     CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
     for (Group group : groups) {
       CompletableFuture<Void> each = new CompletableFuture<>();
-      group.stop(() -> each.complete(null));
+      group.shutdown().stop(() -> each.complete(null));
       all = all.thenCombine(each, (one, other) -> null);
     }
     return all;
@@ -229,7 +231,7 @@ final class NodeShutdown {
   }
 
   private void goOnWithoutApplication() {
-    groups.forEach(Group::abandonMachines);
+    groups.forEach(group -> group.shutdown().abandonMachines());
     late.complete(null);
     log.error(
         "Node {} closes although code of the application has not returned:{}",

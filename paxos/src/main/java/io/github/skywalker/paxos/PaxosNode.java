@@ -24,6 +24,7 @@ import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.Probe;
 import io.github.skywalker.paxos.group.ProposalAdmission;
+import io.github.skywalker.paxos.monitoring.NodeReporter;
 import io.github.skywalker.paxos.runtime.Mailbox;
 import io.github.skywalker.paxos.runtime.SystemWorld;
 import io.github.skywalker.paxos.runtime.World;
@@ -219,14 +220,16 @@ public final class PaxosNode implements Node {
   @Override
   public CompletableFuture<Long> readBarrier(int group, ReadConsistency consistency) {
     Group found = groups.getUnlessClosed(group);
-    return found == null ? failed(groups.notOpen(group)) : found.readBarrier(consistency);
+    return found == null ? failed(groups.notOpen(group)) : found.reads().readBarrier(consistency);
   }
 
   @Override
   public <T extends @Nullable Object> CompletableFuture<T> read(
       int group, ReadConsistency consistency, Callable<T> function) {
     Group found = groups.getUnlessClosed(group);
-    return found == null ? failed(groups.notOpen(group)) : found.read(consistency, function);
+    return found == null
+        ? failed(groups.notOpen(group))
+        : found.reads().read(consistency, function);
   }
 
   @Override
@@ -420,7 +423,7 @@ public final class PaxosNode implements Node {
           options.self());
       outOfMemoryLogged = true;
     }
-    groups.all().forEach(group -> group.leaveAtOnce("the JVM has run out of memory"));
+    groups.all().forEach(group -> group.shutdown().leaveAtOnce("the JVM has run out of memory"));
     var unused = parts.shutdown.await(OUT_OF_MEMORY_TIMEOUT.toNanos());
   }
 

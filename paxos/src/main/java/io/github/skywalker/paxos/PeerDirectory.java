@@ -260,7 +260,7 @@ final class PeerDirectory {
     }
     Membership before = newest(group);
     boolean isNewer = told.version() > before.version() || before.members().isEmpty();
-    if (isNewer && !told.members().isEmpty()) {
+    if (isNewer && !told.members().isEmpty() && !told.equals(newest.get(group.id()))) {
       newest.put(group.id(), told);
       membersChanged.set(true);
       told.members().forEach(network::know);

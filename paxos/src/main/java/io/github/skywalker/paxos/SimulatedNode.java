@@ -134,6 +134,12 @@ public final class SimulatedNode {
         return under.segmentBytes();
       }
 
+      /** Independent of the heap, and so small that simulated nodes reach it. */
+      @Override
+      public long lagBytes() {
+        return 1_000;
+      }
+
       @Override
       public SegmentIndex index(Path directory, long reserveBytes) {
         return new MemoryIndex();

@@ -115,10 +115,19 @@ final class AddressChangeTest {
       cluster.stop(2);
       try (DialledPort former = new DialledPort(cluster.member(3));
           DialledPort member = new DialledPort(cluster.member(2))) {
-        await(() -> member.times() >= 10); // Attempts that have begun before are over then.
-        int before = former.times();
-        await(() -> member.times() >= 30);
-        assertTrue(former.times() <= before + 1, () -> before + ", then " + former.times());
+        // The network learns of the removal with the next heartbeat, and dials often until then.
+        int dialled;
+        do {
+          int before = former.times();
+          int end = member.times() + 20;
+          assertTrue(end < 1_000, "the former member is still dialled often");
+          await(() -> member.times() >= end);
+          dialled = former.times() - before;
+        } while (dialled > 0);
+        int quiet = former.times();
+        int end = member.times() + 20;
+        await(() -> member.times() >= end);
+        assertEquals(quiet, former.times());
       }
     }
   }

@@ -50,11 +50,11 @@ final class BadPeersTest {
 
   @BeforeEach
   void aClusterThatServes() throws Exception {
-    cluster = new TestCluster(directory, 3, 3);
+    cluster = new TestCluster(directory, 3, 3).withStableMasters();
     cluster.groups = GROUPS;
     cluster.nodeOptions =
         options -> {
-          return options
+          return TestCluster.withLongLease(options)
               // With a single loop, the socket is not read while the loop is blocked.
               .groupLoops(Math.max(2, TestCluster.GROUP_LOOPS))
               .maxIncomingBytes(MAX_INCOMING)

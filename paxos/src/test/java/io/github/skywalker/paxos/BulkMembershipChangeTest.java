@@ -13,14 +13,19 @@ import io.github.skywalker.api.MembershipChange.Remove;
 import io.github.skywalker.api.MembershipChange.Replace;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.group.ReconfigurableGroup;
+import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.ThreadLoop;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -61,6 +66,37 @@ final class BulkMembershipChangeTest {
     assertEquals(Optional.of(new Add(moved)), missing(new Add(moved), 1, 3));
   }
 
+  /** A group whose membership must not be changed. */
+  private record FixedGroup(
+      int id,
+      Membership membership,
+      Map<Integer, Long> peers,
+      long chosenUpTo,
+      long retryNanos,
+      long patienceNanos)
+      implements ReconfigurableGroup {
+    @Override
+    public CompletableFuture<ProposeResult> changeMembership(
+        long expected, List<MembershipChange> changes, boolean force) {
+      throw new AssertionError(changes);
+    }
+  }
+
+  @Test
+  void manyGroupsThatNeedNoChangeDoNotOverflowTheStack() throws Exception {
+    Membership members = membership(1, 2);
+    List<FixedGroup> groups =
+        IntStream.range(0, 50_000)
+            .mapToObj(id -> new FixedGroup(id, members, Map.of(), 0, 0, 0))
+            .toList();
+    try (ThreadLoop loop = new ThreadLoop("changes", Clock.SYSTEM)) {
+      BulkMembershipChange bulk = new BulkMembershipChange(1, loop, Clock.SYSTEM, Runnable::run);
+      SortedMap<Integer, ProposeResult> results = get(bulk.change(groups, new Remove(3)));
+      assertEquals(groups.size(), results.size());
+      assertTrue(results.values().stream().allMatch(result -> result.status() == Status.OK));
+    }
+  }
+
   private static SortedMap<Integer, ProposeResult> get(
       CompletableFuture<SortedMap<Integer, ProposeResult>> results) throws Exception {
     return results.get(60, TimeUnit.SECONDS);
@@ -76,6 +112,7 @@ final class BulkMembershipChangeTest {
   private TestCluster cluster(int founders, int all) throws Exception {
     TestCluster cluster = new TestCluster(directory, founders, all);
     cluster.groups = GROUPS;
+    cluster.nodeOptions = TestCluster::withLongLease;
     cluster.groupOptions = group -> group.proposeTimeout(Duration.ofSeconds(40));
     return cluster;
   }

@@ -24,7 +24,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +37,7 @@ final class DiskSpaceTest {
 
   private static final int SEGMENT_BYTES = 2 << 20;
   private static final long RESERVE_BYTES = 4 << 20;
+  private static final long SMALL_DISK_BYTES = 32 << 20;
   private static final int VALUE_BYTES = 4 << 10;
   private static final int IN_FLIGHT = 1_024;
   private static final int COUNTER = StateMachine.FIRST_USER_MACHINE_ID + 1;
@@ -86,9 +86,8 @@ final class DiskSpaceTest {
   private final Map<Status, Integer> statuses = new ConcurrentHashMap<>();
   private TestCluster cluster;
 
-  @BeforeEach
-  void prepareThreeNodes() throws IOException {
-    cluster = new TestCluster(directory, 3, 3);
+  private void prepare(int nodes) throws IOException {
+    cluster = new TestCluster(directory, nodes, nodes);
     cluster.groupOptions =
         group ->
             group
@@ -124,18 +123,40 @@ final class DiskSpaceTest {
     assertTrue(places.tryAcquire(IN_FLIGHT, 60, TimeUnit.SECONDS), "no answers");
   }
 
+  /**
+   * The load waits for each cleaning, so that the result does not depend on the speed of the disk.
+   */
   @Test
   void aSmallDiskIsCleanedBeforeAnythingPauses() throws Exception {
-    for (int node = 1; node <= 3; node++) {
-      cluster.world(node).diskBytes = 32 << 20;
-    }
+    prepare(1);
+    cluster.world(1).diskBytes = SMALL_DISK_BYTES;
+    long cleanedAbove = SMALL_DISK_BYTES - RESERVE_BYTES - 4L * SEGMENT_BYTES;
     try (LogLines log = new LogLines(LogWatch.class)) {
       cluster.startFounders();
-      load(cluster.master(), 100 << 20);
+      for (int i = 0; i < 50; i++) {
+        load(cluster.master(), 2 << 20);
+        await(() -> cluster.node(1).statistics().log().sizeBytes() <= cleanedAbove);
+      }
       assertEquals(0, log.count("ERROR", "all groups pause"));
       assertTrue(log.count("WARN", "take checkpoints early") > 0);
     }
     assertEquals(Map.of(Status.OK, (100 << 20) / VALUE_BYTES), statuses);
+  }
+
+  /** This load does not wait, so a node pauses if one of its checkpoints is slow. */
+  @Test
+  void nodesWithSmallDisksContinueUnderFullLoad() throws Exception {
+    prepare(3);
+    for (int node = 1; node <= 3; node++) {
+      cluster.world(node).diskBytes = SMALL_DISK_BYTES;
+    }
+    cluster.startFounders();
+    for (int i = 0; statuses.getOrDefault(Status.OK, 0) < (100 << 20) / VALUE_BYTES; i++) {
+      assertTrue(i < 5, statuses::toString);
+      int master = cluster.master();
+      await(() -> proposeAt(master).status() == Status.OK);
+      load(master, 100 << 20);
+    }
     for (int node = 1; node <= 3; node++) {
       assertTrue(cluster.node(node).report(0).haltReason().isEmpty());
     }
@@ -147,6 +168,7 @@ final class DiskSpaceTest {
    */
   @Test
   void aLogWithAMaximumSizeNeedsNoMoreSpaceThanDocumented() throws Exception {
+    prepare(1);
     long maxLogBytes = 32 << 20;
     cluster.nodeOptions =
         node ->
@@ -158,11 +180,9 @@ final class DiskSpaceTest {
     long most = 0;
     for (int i = 0; i < 25; i++) {
       load(master, 4 << 20);
-      for (int node = 1; node <= 3; node++) {
-        UsedPages pages = cluster.world(node).usedPages;
-        most = Math.max(most, pages.bytes());
-        await(() -> pages.bytes() <= maxLogBytes * 3 / 4 + SEGMENT_BYTES);
-      }
+      UsedPages pages = cluster.world(master).usedPages;
+      most = Math.max(most, pages.bytes());
+      await(() -> pages.bytes() <= maxLogBytes * 3 / 4 + SEGMENT_BYTES);
     }
     assertEquals(Map.of(Status.OK, (100 << 20) / VALUE_BYTES), statuses);
     assertTrue(most <= maxLogBytes, most + " bytes");
@@ -171,6 +191,7 @@ final class DiskSpaceTest {
 
   @Test
   void groupsPauseBelowTheReserveAndContinueWithoutARestart() throws Exception {
+    prepare(3);
     cluster.nodeOptions =
         node ->
             node.segmentBytes(SEGMENT_BYTES)
@@ -202,6 +223,7 @@ final class DiskSpaceTest {
 
   @Test
   void proposalsEndIfAllDisksAreFull() throws Exception {
+    prepare(3);
     cluster.groupOptions =
         group -> group.machine(new Counter()).proposeTimeout(Duration.ofSeconds(1));
     cluster.nodeOptions = node -> node.diskReserveBytes(RESERVE_BYTES);

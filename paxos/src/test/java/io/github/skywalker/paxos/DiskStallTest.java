@@ -42,7 +42,9 @@ final class DiskStallTest {
       try {
         CompletableFuture<ProposeResult> first =
             cluster.node(master).propose(0, TestCluster.bytes("at the hanging disk"));
-        await(() -> log.count("ERROR", name, "has not completed a write of the log for 3 s") == 1);
+        await(() -> log.count("ERROR", name, "has not completed a write of the log") == 1);
+        // The check that notices the delay may be up to a second late.
+        assertEquals(1, log.count("ERROR", name, "for 3 s") + log.count("ERROR", name, "for 4 s"));
         await(() -> !cluster.node(master).isMaster(0));
         int other = cluster.other(master);
         assertEquals(Status.OK, cluster.propose(other, "at another node").status());

@@ -167,6 +167,9 @@ final class FormatUpgradeTest {
       cluster.catchUp(4);
       assertFalse(cluster.node(4).formats().isFinalized());
       cluster.stop(4);
+      for (int id : List.of(1, 2, 3)) {
+        await(() -> cluster.node(id).cluster(0).followers().isEmpty());
+      }
       assertEquals(NEW, finalizeAt(cluster, 1));
 
       cluster.start(4);

@@ -105,6 +105,9 @@ public final class HookedWorld implements World {
   /** Timers with a longer delay than this never fire. */
   volatile long longestTimerNanos = Long.MAX_VALUE;
 
+  /** The memory for votes while the node lags. */
+  volatile long lagBytes = machine.lagBytes();
+
   /** Whether the disk reports that it is full. */
   volatile boolean full;
 
@@ -215,6 +218,11 @@ public final class HookedWorld implements World {
   @Override
   public byte[] freshDataId() {
     return machine.freshDataId();
+  }
+
+  @Override
+  public long lagBytes() {
+    return lagBytes;
   }
 
   @Override

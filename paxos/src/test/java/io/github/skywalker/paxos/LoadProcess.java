@@ -31,7 +31,7 @@ import java.util.concurrent.atomic.AtomicReference;
  *
  * <p>The command {@code load BYTES IN-FLIGHT COUNT} proposes values of BYTES bytes to all groups in
  * turn, with at most IN-FLIGHT proposals at a time, until COUNT are executed. A proposal that is
- * refused with {@code OVERLOADED} does not count, and others follow.
+ * refused because of the load does not count, and others follow.
  */
 final class LoadProcess {
 
@@ -121,6 +121,13 @@ final class LoadProcess {
     }
   }
 
+  /** The load may also delay a write of the log for so long that the node refuses proposals. */
+  private static boolean isRefusedForLoad(ProposeResult result) {
+    return result.status() == Status.OVERLOADED
+        || (result.status() == Status.UNAVAILABLE
+            && result.detail().matches(".*the disk of node \\d+ does not answer.*"));
+  }
+
   private static String load(Node node, int bytes, int inFlight, int count)
       throws InterruptedException {
     Semaphore permits = new Semaphore(inFlight);
@@ -134,7 +141,7 @@ final class LoadProcess {
           result -> {
             if (result.status() == Status.OK) {
               executed.incrementAndGet();
-            } else if (result.status() != Status.OVERLOADED) {
+            } else if (!isRefusedForLoad(result)) {
               failure.set(result);
             }
             permits.release();

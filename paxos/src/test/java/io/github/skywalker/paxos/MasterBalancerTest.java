@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.Status;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,13 +29,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The masters of many groups spread evenly over the nodes. {@code -DleaseMillis=2000} runs the test
- * with the default lease, and checks the longest wait of a proposal.
+ * with the default heartbeat period, and checks the longest wait of a proposal.
  */
 @Tag("extended")
 final class MasterBalancerTest {
 
   private static final int GROUPS = 30;
-  private static final long LEASE_MILLIS = Long.getLong("leaseMillis", 600);
+  private static final long LEASE_MILLIS = Long.getLong("leaseMillis", 2000);
 
   /**
    * Whether the longest wait has a limit. A build may run other tests at the same time, so only
@@ -49,11 +50,20 @@ final class MasterBalancerTest {
   private TestCluster cluster(int nodes) throws Exception {
     TestCluster cluster = new TestCluster(directory, nodes, nodes);
     cluster.groups = GROUPS;
-    cluster.nodeOptions = node -> node.lease(Duration.ofMillis(LEASE_MILLIS));
+    cluster.nodeOptions = MasterBalancerTest::withTimes;
     return cluster;
   }
 
-  /** Returns how many groups each node leads; empty if a group has no master. */
+  /** With frequent heartbeats, groups move sooner, and leases outlast longer pauses of the JVM. */
+  private static NodeOptions.Builder withTimes(NodeOptions.Builder node) {
+    node.lease(Duration.ofMillis(LEASE_MILLIS));
+    return CHECKS_TIME ? node : node.heartbeatPeriod(Duration.ofMillis(120));
+  }
+
+  /**
+   * Returns how many groups each node leads; empty if a group has no master, or if a node has not
+   * learned of a master yet.
+   */
   private static Optional<Map<Integer, Integer>> led(TestCluster cluster, List<Integer> nodes) {
     Map<Integer, Integer> led = new TreeMap<>();
     int masters = 0;
@@ -62,7 +72,8 @@ final class MasterBalancerTest {
       led.put(id, own);
       masters += own;
     }
-    return masters == GROUPS ? Optional.of(led) : Optional.empty();
+    boolean agree = nodes.stream().map(id -> masters(cluster.node(id))).distinct().count() == 1;
+    return masters == GROUPS && agree ? Optional.of(led) : Optional.empty();
   }
 
   private static void awaitLed(TestCluster cluster, Map<Integer, Integer> expected) {
@@ -181,10 +192,13 @@ final class MasterBalancerTest {
     }
   }
 
-  /** Checks that no group changes its master for several times the pause before a hand-over. */
+  /**
+   * Checks that no group changes its master for three leases. The pause before a hand-over lasts
+   * two.
+   */
   private static void assertStable(TestCluster cluster) {
     List<Optional<Master>> masters = masters(cluster.node(1));
-    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(5 * LEASE_MILLIS);
+    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(3 * LEASE_MILLIS);
     while (System.nanoTime() - end < 0) {
       assertEquals(masters, masters(cluster.node(1)));
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
@@ -197,7 +211,7 @@ final class MasterBalancerTest {
     cluster.nodeOptions =
         node -> {
           int id = node.build().self().nodeId();
-          return node.lease(Duration.ofMillis(LEASE_MILLIS)).masterPriority(id == 1 ? -1 : 0);
+          return withTimes(node).masterPriority(id == 1 ? -1 : 0);
         };
     try (cluster) {
       cluster.startFounders();

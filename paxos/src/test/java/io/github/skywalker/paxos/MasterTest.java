@@ -67,7 +67,8 @@ final class MasterTest {
 
   @Test
   void allNodesKnowTheSameMaster() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, 3, 3).startFounders()) {
+    try (TestCluster cluster =
+        new TestCluster(directory, 3, 3).withStableMasters().startFounders()) {
       int master = cluster.master();
       assertEquals(Status.OK, cluster.propose(master, "x").status());
       for (int id = 1; id <= 3; id++) {
@@ -118,7 +119,7 @@ final class MasterTest {
   @Test
   void aMasterThatRetiresHandsOver() throws Exception {
     List<Optional<Master>> heard = new CopyOnWriteArrayList<>();
-    TestCluster cluster = new TestCluster(directory, 3, 3);
+    TestCluster cluster = new TestCluster(directory, 3, 3).withStableMasters();
     cluster.groupOptions = group -> group.onMaster((id, master) -> heard.add(master));
     try (cluster) {
       cluster.startFounders();
@@ -140,7 +141,8 @@ final class MasterTest {
 
   @Test
   void aMasterHandsOverToTheGivenMember() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, 3, 3).startFounders()) {
+    try (TestCluster cluster =
+        new TestCluster(directory, 3, 3).withStableMasters().startFounders()) {
       for (int successor : new int[] {3, 1, 2}) {
         int master = cluster.master();
         cluster.catchUp(master);
@@ -165,7 +167,7 @@ final class MasterTest {
   /** Without a successor, each group would wait for an election. */
   @Test
   void aClosingNodeNamesASuccessorForEachGroupThatItLeads() throws Exception {
-    TestCluster cluster = new TestCluster(directory, 3, 3);
+    TestCluster cluster = new TestCluster(directory, 3, 3).withStableMasters();
     cluster.groups = 12;
     Set<Integer> named = ConcurrentHashMap.newKeySet();
     cluster.probe =
@@ -224,7 +226,7 @@ final class MasterTest {
 
   @Test
   void withoutForwardingOtherNodesRefuseAndNameTheMaster() throws Exception {
-    TestCluster cluster = new TestCluster(directory, 3, 3);
+    TestCluster cluster = new TestCluster(directory, 3, 3).withStableMasters();
     cluster.groupOptions = group -> group.forwardToMaster(false);
     try (cluster) {
       cluster.startFounders();
@@ -240,7 +242,8 @@ final class MasterTest {
 
   @Test
   void aProposalThatReliesOnAnEarlierMastershipIsRefused() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, 3, 3).startFounders()) {
+    try (TestCluster cluster =
+        new TestCluster(directory, 3, 3).withStableMasters().startFounders()) {
       int first = cluster.master();
       long version = cluster.node(first).master(0).orElseThrow().version();
       assertEquals(Status.OK, fenced(cluster, first, version).status());

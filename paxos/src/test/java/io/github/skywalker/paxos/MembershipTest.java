@@ -53,7 +53,7 @@ final class MembershipTest {
   @Test
   void aNodeJoinsLearnsEverythingAndVotes() throws Exception {
     List<Membership> heard = new CopyOnWriteArrayList<>();
-    TestCluster cluster = new TestCluster(directory, 3, 4);
+    TestCluster cluster = new TestCluster(directory, 3, 4).withStableMasters();
     cluster.groupOptions = group -> group.onMembership((id, membership) -> heard.add(membership));
     try (cluster) {
       cluster.startFounders();
@@ -75,7 +75,8 @@ final class MembershipTest {
 
   @Test
   void aReplacedMemberCannotPropose() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, 3, 4).startFounders()) {
+    try (TestCluster cluster =
+        new TestCluster(directory, 3, 4).withStableMasters().startFounders()) {
       assertEquals(Status.OK, cluster.propose(1, "x").status());
       cluster.start(4);
       await(() -> cluster.machine(4).executed.size() == 1);
@@ -115,7 +116,7 @@ final class MembershipTest {
   /** Without the vote of the removed member, the others could wait for ever. */
   @Test
   void aRemovedMemberKeepsTheGroupWhileItsVoteIsNeeded() throws Exception {
-    TestCluster cluster = new TestCluster(directory, 3, 3);
+    TestCluster cluster = new TestCluster(directory, 3, 3).withStableMasters();
     cluster.groupOptions = group -> group.useMaster(false);
     try (cluster) {
       cluster.startFounders();
@@ -163,7 +164,7 @@ final class MembershipTest {
   @Test
   void aMemberWhoseGroupHasHaltedHasNotCaughtUp() throws Exception {
     CountDownLatch told = new CountDownLatch(1);
-    TestCluster watched = new TestCluster(directory, 3, 3);
+    TestCluster watched = new TestCluster(directory, 3, 3).withStableMasters();
     watched.probe =
         new Probe() {
           @Override
@@ -189,7 +190,8 @@ final class MembershipTest {
 
   @Test
   void aChangeForAnotherVersionIsAConflict() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, 3, 3).startFounders()) {
+    try (TestCluster cluster =
+        new TestCluster(directory, 3, 3).withStableMasters().startFounders()) {
       ProposeResult first = change(cluster, 1, 0, new MembershipChange.Remove(3));
       assertEquals(Status.OK, first.status(), first.detail());
       ProposeResult late = change(cluster, 1, 0, new MembershipChange.Remove(2));

@@ -170,6 +170,7 @@ final class NodeCloseTest {
       for (int i = 0; i < 10; i++) {
         results.add(cluster.node(1).propose(0, bytes("value " + i)));
       }
+      await(() -> cluster.machine(1).executed.size() == 11);
       closeWhileBlocked(cluster);
       for (CompletableFuture<ProposeResult> result : results) {
         assertEquals(Status.OK, result.get(1, TimeUnit.SECONDS).status());

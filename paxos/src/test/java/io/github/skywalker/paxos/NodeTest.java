@@ -70,13 +70,14 @@ final class NodeTest {
     }
   }
 
+  /** A node may refuse more than 8,192 waiting proposals after a pause of the JVM. */
   @Test
   void proposalsOfOneNodeAreAnsweredInTheOrderOfTheirSubmission() throws Exception {
     try (TestCluster cluster = cluster(3).startFounders()) {
       int id = cluster.other(cluster.master());
       List<Integer> answered = new CopyOnWriteArrayList<>();
-      CountDownLatch left = new CountDownLatch(10_000);
-      for (int i = 0; i < 10_000; i++) {
+      CountDownLatch left = new CountDownLatch(8_000);
+      for (int i = 0; i < 8_000; i++) {
         int number = i;
         cluster
             .node(id)
@@ -89,7 +90,7 @@ final class NodeTest {
                 });
       }
       assertTrue(left.await(60, TimeUnit.SECONDS));
-      for (int i = 0; i < 10_000; i++) {
+      for (int i = 0; i < 8_000; i++) {
         assertEquals(i, answered.get(i));
         assertEquals(Integer.toString(i), cluster.machine(id).executed.get(i));
       }
@@ -388,13 +389,13 @@ final class NodeTest {
 
   @Test
   void withoutAMajorityTheOutcomeIsUnknownAndLaterTheProposalIsNotExecuted() throws Exception {
-    TestCluster cluster = cluster(3);
-    cluster.groupOptions = group -> group.proposeTimeout(Duration.ofMillis(300));
-    try (cluster) {
+    try (TestCluster cluster = cluster(3)) {
+      cluster.groupOptions = group -> group.proposeTimeout(Duration.ofMillis(300));
       cluster.start(1);
       ProposeResult result = cluster.propose(1, "lost");
       assertEquals(Status.TIMEOUT, result.status());
       assertEquals(Status.Fate.UNKNOWN, result.fate());
+      cluster.groupOptions = group -> group; // The timeout would also limit the read at node 2.
       cluster.start(2);
       await(() -> cluster.node(1).isMaster(0) || cluster.node(2).isMaster(0));
       ProposeResult next = cluster.propose(1, "next");
@@ -597,7 +598,7 @@ final class NodeTest {
 
   @Test
   void aReportShowsTheStateOfTheGroup() throws Exception {
-    try (TestCluster cluster = cluster(3).startFounders()) {
+    try (TestCluster cluster = cluster(3).withStableMasters().startFounders()) {
       int master = cluster.master();
       assertEquals(Status.OK, cluster.propose(master, "x").status());
       GroupReport report = cluster.node(master).report(0);

@@ -16,11 +16,13 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status.Fate;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.util.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -53,14 +55,17 @@ final class PeerAdmissionTest {
     }
   }
 
+  /**
+   * Copies a data directory without its temporary files, which a running node can rename meanwhile.
+   */
   private static void copy(Path from, Path to) throws IOException {
-    try (Stream<Path> files = Files.walk(from)) {
-      for (Path file : (Iterable<Path>) files::iterator) {
-        Path target = to.resolve(from.relativize(file).toString());
-        if (Files.isDirectory(file)) {
-          Files.createDirectories(target);
-        } else {
-          Files.copy(file, target);
+    Files.copy(from, to);
+    if (Files.isDirectory(from)) {
+      try (DirectoryStream<Path> children = Files.newDirectoryStream(from)) {
+        for (Path child : children) {
+          if (!child.toString().endsWith(DurableFiles.TEMPORARY_SUFFIX)) {
+            copy(child, to.resolve(child.getFileName()));
+          }
         }
       }
     }

@@ -11,6 +11,7 @@ import io.github.skywalker.paxos.group.GroupMembers;
 import io.github.skywalker.proto.ClusterNews;
 import io.github.skywalker.proto.ClusterWanted;
 import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.util.LogLines;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -174,6 +175,17 @@ final class PeerDirectoryTest {
     directory.groupsChanged();
     askForLost(2);
     assertEquals(List.of(8, 8), asked);
+  }
+
+  @Test
+  void aJoiningNodeLogsTheSameAnswerOnce() throws Exception {
+    executed = membership(0);
+    directory.connected(member(8));
+    try (LogLines lines = new LogLines(PeerDirectory.class)) {
+      directory.received(group, 8, news(0, 1, 2));
+      directory.received(group, 8, news(0, 1, 2));
+      assertEquals(1, lines.count("no known member is connected"));
+    }
   }
 
   @Test

@@ -25,21 +25,27 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A function that reads from a machine runs between two executions. */
 final class ReadFunctionTest {
+
+  private static final String SHORT_TIMEOUT = "short-timeout";
 
   @TempDir Path directory;
 
   private TestCluster cluster;
 
   @BeforeEach
-  void start() throws Exception {
+  void start(TestInfo test) throws Exception {
     cluster = new TestCluster(directory, 3, 3);
     cluster.nodeOptions = node -> node.lease(Duration.ofMillis(400));
-    cluster.groupOptions = group -> group.proposeTimeout(Duration.ofSeconds(2));
+    if (test.getTags().contains(SHORT_TIMEOUT)) {
+      cluster.groupOptions = group -> group.proposeTimeout(Duration.ofSeconds(2));
+    }
     cluster.startFounders();
   }
 
@@ -137,13 +143,10 @@ final class ReadFunctionTest {
   }
 
   @Test
+  @Tag(SHORT_TIMEOUT)
   void aReadBehindABlockedMachineTimesOut() throws Exception {
     int node = cluster.master();
-    cluster.machine(node).hold();
-    CompletableFuture<?> blocked = cluster.node(node).propose(0, bytes("blocks"));
-    await(
-        () ->
-            cluster.node(node).report(0).chosenUpTo() > cluster.node(node).report(0).appliedUpTo());
+    CompletableFuture<?> blocked = blockMachineAt(node, "blocks");
     CompletableFuture<String> answer =
         cluster.node(node).read(0, ReadConsistency.LINEARIZABLE, () -> "too early");
     ExecutionException thrown =
@@ -151,6 +154,14 @@ final class ReadFunctionTest {
     assertEquals(Status.TIMEOUT, assertInstanceOf(NodeException.class, thrown.getCause()).status());
     cluster.machine(node).release();
     blocked.get(30, TimeUnit.SECONDS);
+  }
+
+  /** Proposes a value, and waits until the machine of the node is blocked in its execution. */
+  private CompletableFuture<?> blockMachineAt(int node, String value) {
+    cluster.machine(node).hold();
+    CompletableFuture<?> answer = cluster.node(node).propose(0, bytes(value));
+    await(() -> cluster.machine(node).wasBlocked);
+    return answer;
   }
 
   private long waitingReads() {
@@ -162,9 +173,7 @@ final class ReadFunctionTest {
 
   @Test
   void readsBehindAFaultyMachineFailAndFreeTheirPlaces() throws Exception {
-    cluster.machine(1).hold();
-    CompletableFuture<?> fails = cluster.node(1).propose(0, bytes("fail"));
-    await(() -> cluster.node(1).report(0).chosenUpTo() > cluster.node(1).report(0).appliedUpTo());
+    CompletableFuture<?> fails = blockMachineAt(1, "fail");
     CompletableFuture<String> answer =
         cluster.node(1).read(0, ReadConsistency.LINEARIZABLE, () -> "half executed");
     await(() -> waitingReads() == 1);

@@ -16,6 +16,7 @@ import io.github.skywalker.api.NodeReport.ProblemKind;
 import io.github.skywalker.api.NodeStatistics;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.monitoring.StatisticsCodec;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -36,9 +37,8 @@ final class RemoteControlTest {
 
   @BeforeEach
   void start() throws Exception {
-    cluster = new TestCluster(directory, 3, 3);
+    cluster = new TestCluster(directory, 3, 3).withStableMasters();
     cluster.groups = GROUPS;
-    cluster.groupOptions = group -> group.balanceMaster(false);
     cluster.startFounders();
     await(() -> ledBy(1) + ledBy(2) + ledBy(3) == GROUPS);
   }

@@ -33,7 +33,7 @@ final class SecureNodeTest {
     cluster.nodeOptions =
         options -> {
           int id = options.build().self().nodeId();
-          return options
+          return TestCluster.withLongLease(options)
               .tls(AUTHORITY.issueNode(directory.resolve("tls-" + id), CLUSTER, id))
               .observer(
                   new NodeObserver() {

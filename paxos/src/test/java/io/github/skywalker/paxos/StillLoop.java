@@ -1,11 +1,11 @@
 package io.github.skywalker.paxos;
 
-import io.github.skywalker.util.TaskLoop;
+import io.github.skywalker.util.RunLoop;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
 /** A loop that runs tasks only when the test calls {@link #run}, and counts its wake-ups. */
-public final class StillLoop implements TaskLoop {
+public final class StillLoop implements RunLoop {
   public final Queue<Runnable> tasks = new ArrayDeque<>();
   private boolean inLoop;
   public int woken;
@@ -15,6 +15,19 @@ public final class StillLoop implements TaskLoop {
     inLoop = true;
     tasks.remove().run();
     inLoop = false;
+  }
+
+  /** Runs tasks until none is left. */
+  public void runAll() {
+    while (!tasks.isEmpty()) {
+      run();
+    }
+  }
+
+  /** Time stands still, so no timer fires. */
+  @Override
+  public Timer at(long nanos, Runnable task) {
+    return () -> {};
   }
 
   @Override

@@ -51,6 +51,9 @@ public final class TestCluster implements AutoCloseable {
     /** The last executed instance that the machine reports when a node starts. */
     long heldUpTo;
 
+    /** Whether {@link #hold} has blocked a call. */
+    volatile boolean wasBlocked;
+
     /** Blocks each call from now on, until {@link #release}, or until the cluster is closed. */
     void hold() {
       gate = new CountDownLatch(1);
@@ -73,6 +76,9 @@ public final class TestCluster implements AutoCloseable {
     @Override
     public Object execute(Execution execution) {
       String value = new String(execution.copyValue(), StandardCharsets.UTF_8);
+      if (gate.getCount() > 0) {
+        wasBlocked = true;
+      }
       try {
         gate.await();
       } catch (InterruptedException interrupted) {
@@ -205,6 +211,20 @@ public final class TestCluster implements AutoCloseable {
     }
     nodes.put(id, new PaxosNode(nodeOptions.apply(options).build(), world(id), probe));
     return node(id);
+  }
+
+  /**
+   * Keeps the elected masters: they are not balanced, and their leases outlast a pause of the JVM.
+   */
+  TestCluster withStableMasters() {
+    nodeOptions = TestCluster::withLongLease;
+    groupOptions = group -> group.balanceMaster(false);
+    return this;
+  }
+
+  /** Sets a lease that outlasts a pause of the JVM. A restarted node waits for this time. */
+  static NodeOptions.Builder withLongLease(NodeOptions.Builder node) {
+    return node.lease(Duration.ofSeconds(10)).heartbeatPeriod(Duration.ofMillis(120));
   }
 
   /** Tries to start a node. Returns false if its address or its data directory is still in use. */

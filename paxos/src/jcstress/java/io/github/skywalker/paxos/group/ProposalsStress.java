@@ -61,6 +61,7 @@ public class ProposalsStress {
             Ballot.ZERO,
             false,
             0,
+            false,
             0,
             0,
             Map.of(),

@@ -1,6 +1,6 @@
 package io.github.skywalker.paxos.checkpoint;
 
-import io.github.skywalker.machine.Applier;
+import io.github.skywalker.machine.CheckpointSource;
 import io.github.skywalker.paxos.machines.CheckpointMachines;
 import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
@@ -11,7 +11,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A checkpoint on disk that the machines of a group load. Thread: apply loop. */
-final class LoadedCheckpoint implements Applier.CheckpointSource {
+final class LoadedCheckpoint implements CheckpointSource {
 
   private final GroupCheckpoints checkpoints;
   private final long instance;

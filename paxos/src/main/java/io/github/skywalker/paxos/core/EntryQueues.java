@@ -79,15 +79,7 @@ final class EntryQueues {
 
   /** Whether any entry waits. */
   boolean hasMore() {
-    if (own.hasMore()) {
-      return true;
-    }
-    for (Queue queue : queues.values()) {
-      if (!queue.entries.isEmpty()) {
-        return true;
-      }
-    }
-    return false;
+    return own.hasMore() || forwardedBytes > 0;
   }
 
   /** Whether the waiting entries fill a value. */
@@ -101,6 +93,10 @@ final class EntryQueues {
    */
   List<Entry> next() {
     List<Entry> batch = new ArrayList<>();
+    if (forwardedBytes == 0) {
+      own.handOut(batch, maxValueBytes);
+      return batch;
+    }
     long room = maxValueBytes;
     int waiting = own.hasMore() ? 1 : 0;
     for (Queue queue : queues.values()) {

@@ -32,9 +32,9 @@ final class Instances {
   /** The value at one instance. */
   static final class Slot {
     /** The ballot of the vote; null if the value is known to be chosen. */
-    @Nullable Ballot accepted;
+    final @Nullable Ballot accepted;
 
-    Value value;
+    final Value value;
 
     Slot(@Nullable Ballot accepted, Value value) {
       this.accepted = accepted;
@@ -44,12 +44,19 @@ final class Instances {
 
   private final int tailInstances;
   private final LongSupplier share;
-  private final Map<Long, Slot> slots = new HashMap<>();
-  private long floor;
+  private final ChosenTail tail = new ChosenTail();
+
+  /** The votes above {@code chosenUpTo}, by instance. */
+  private final Map<Long, Slot> votes = new HashMap<>();
+
   private long chosenUpTo;
   private long top;
   private long openBytes;
-  private long tailBytes;
+
+  private @Nullable LagBudget lagBudget;
+
+  /** The bytes that this group has added to {@link #lagBudget}. */
+  private long chargedBytes;
 
   /**
    * Starts without values.
@@ -59,16 +66,41 @@ final class Instances {
    * @param share the most bytes of chosen values to keep; asked each time
    */
   Instances(long upTo, int tailInstances, LongSupplier share) {
-    this.floor = upTo;
     this.chosenUpTo = upTo;
     this.top = upTo;
     this.tailInstances = tailInstances;
     this.share = share;
   }
 
+  /** Sets the budget for the votes while this group lags. Null frees the group's part of it. */
+  void setLagBudget(@Nullable LagBudget budget) {
+    charge(0);
+    lagBudget = budget;
+    updateCharge();
+  }
+
+  /**
+   * Whether the node lags if it holds a number of votes up to an instance: they have a gap, or
+   * reach further than the two windows of the tail.
+   */
+  private boolean lags(int voteCount, long upTo) {
+    return upTo - chosenUpTo > Math.min(voteCount, tailInstances);
+  }
+
+  private void updateCharge() {
+    charge(lags(votes.size(), top) ? openBytes : 0);
+  }
+
+  private void charge(long bytes) {
+    if (bytes != chargedBytes && lagBudget != null) {
+      lagBudget.add(bytes - chargedBytes);
+      chargedBytes = bytes;
+    }
+  }
+
   /** No value is in memory at this instance or below it. */
   long floor() {
-    return floor;
+    return chosenUpTo - tail.count();
   }
 
   /** All instances up to this one are known to be chosen. */
@@ -87,25 +119,23 @@ final class Instances {
    */
   List<Long> heldFrom(long first) {
     List<Long> held = new ArrayList<>();
-    if (top - first < 2L * slots.size()) {
-      for (long instance = first; instance <= top; instance++) {
-        if (slots.containsKey(instance)) {
-          held.add(instance);
-        }
-      }
-    } else {
-      for (long instance : slots.keySet()) {
-        if (instance >= first) {
-          held.add(instance);
-        }
-      }
-      Collections.sort(held);
+    for (long instance = Math.max(first, floor() + 1); instance <= chosenUpTo; instance++) {
+      held.add(instance);
     }
+    for (long instance : votes.keySet()) {
+      if (instance >= first) {
+        held.add(instance);
+      }
+    }
+    Collections.sort(held);
     return held;
   }
 
   @Nullable Slot get(long instance) {
-    return slots.get(instance);
+    if (instance > chosenUpTo) {
+      return instance > top ? null : votes.get(instance);
+    }
+    return instance > floor() ? new Slot(null, tail.get((int) (instance - floor() - 1))) : null;
   }
 
   boolean isChosen(long instance) {
@@ -117,13 +147,20 @@ final class Instances {
    * instance is chosen, no other vote can leave the memory.
    */
   boolean hasRoomFor(long instance, Value value) {
+    if (lags(votes.size() + 1, instance) && lagBudget != null) {
+      long added = openBytes - chargedBytes - heldAt(instance) + value.bytes().length;
+      if (added > 0 && !lagBudget.hasRoomFor(added)) {
+        return false;
+      }
+    }
     return instance == chosenUpTo + 1
+        || openBytes + value.bytes().length <= MAX_OPEN_BYTES
         || openBytes - heldAt(chosenUpTo + 1) - heldAt(instance) + value.bytes().length
             <= MAX_OPEN_BYTES;
   }
 
   private long heldAt(long instance) {
-    Slot slot = slots.get(instance);
+    Slot slot = get(instance);
     return slot == null ? 0 : slot.value.bytes().length;
   }
 
@@ -134,7 +171,7 @@ final class Instances {
 
   /** The bytes of chosen values in memory. */
   long tailBytes() {
-    return tailBytes;
+    return tail.bytes();
   }
 
   /** Keeps a vote, in place of the former one for the instance. */
@@ -144,35 +181,22 @@ final class Instances {
         "A vote for instance %d, but all up to %d are chosen",
         instance,
         chosenUpTo);
-    Slot slot = slots.get(instance);
-    if (slot == null) {
-      slots.put(instance, new Slot(ballot, value));
-      top = Math.max(top, instance);
-    } else {
-      openBytes -= slot.value.bytes().length;
-      slot.accepted = ballot;
-      slot.value = value;
-    }
+    forget(votes.put(instance, new Slot(ballot, value)));
+    top = Math.max(top, instance);
     openBytes += value.bytes().length;
+    updateCharge();
   }
 
   /** The value of the next instance is chosen. */
   void choose(long instance, Value value) {
     Invariant.check(
         instance == chosenUpTo + 1, "Instance %d is chosen after %d", instance, chosenUpTo);
-    Slot slot = slots.get(instance);
+    forget(votes.remove(instance));
     // The value is executed in this step. Later, only its bytes may be needed.
-    Value kept = value.withoutContent();
-    if (slot == null) {
-      slots.put(instance, new Slot(null, kept));
-    } else {
-      openBytes -= slot.value.bytes().length;
-      slot.accepted = null;
-      slot.value = kept;
-    }
+    tail.addNewest(value.withoutContent());
     chosenUpTo = instance;
     top = Math.max(top, instance);
-    tailBytes += value.bytes().length;
+    updateCharge();
     trim();
   }
 
@@ -183,31 +207,27 @@ final class Instances {
         "A checkpoint of instance %d, but all up to %d are chosen",
         upTo,
         chosenUpTo);
-    slots.keySet().removeIf(instance -> instance <= upTo && release(instance));
-    floor = upTo;
+    for (long instance : heldFrom(chosenUpTo + 1)) {
+      if (instance <= upTo) {
+        forget(votes.remove(instance));
+      }
+    }
+    tail.clear();
     chosenUpTo = upTo;
     top = Math.max(top, upTo);
+    updateCharge();
   }
 
-  private boolean release(long instance) {
-    Slot slot = slots.get(instance);
-    long bytes = slot == null ? 0 : slot.value.bytes().length;
-    if (instance <= chosenUpTo) {
-      tailBytes -= bytes;
-    } else {
-      openBytes -= bytes;
+  private void forget(@Nullable Slot vote) {
+    if (vote != null) {
+      openBytes -= vote.value.bytes().length;
     }
-    return true;
   }
 
   private void trim() {
     long mostBytes = Math.min(MAX_TAIL_BYTES, share.getAsLong());
-    while (chosenUpTo - floor > tailInstances || (tailBytes > mostBytes && floor < chosenUpTo)) {
-      floor++;
-      Slot gone = slots.remove(floor);
-      if (gone != null) {
-        tailBytes -= gone.value.bytes().length;
-      }
+    while (tail.count() > tailInstances || tail.bytes() > mostBytes) {
+      tail.removeOldest();
     }
   }
 }

@@ -40,7 +40,7 @@ final class Learner {
   private final Execution execution;
 
   /** The highest {@code chosenUpTo} that each peer has reported. */
-  private Map<Integer, Long> chosenAt = Map.of();
+  private PeerProgress chosenAt = PeerProgress.NONE;
 
   private Set<Integer> notVoting = new TreeSet<>();
   private final RetryTimer asking;
@@ -154,11 +154,7 @@ final class Learner {
     if (disagreement.isOutvoted(from)) {
       return;
     }
-    if (chosenUpTo > chosenAt.getOrDefault(from, -1L)) {
-      Map<Integer, Long> newer = new TreeMap<>(chosenAt);
-      newer.put(from, chosenUpTo);
-      chosenAt = newer;
-    }
+    chosenAt = chosenAt.with(from, chosenUpTo);
     take();
     askIfLacking(now);
   }
@@ -178,18 +174,13 @@ final class Learner {
   }
 
   /**
-   * The {@code chosenUpTo} of the peers that vote and were heard from within the lease, by node id.
+   * The {@code chosenUpTo} of the peers that vote, are connected and were heard from within the
+   * lease, by node id.
    */
-  Map<Integer, Long> voting(long now) {
-    Map<Integer, Long> voting = new TreeMap<>(chosenAt);
-    voting.keySet().removeIf(peer -> notVoting.contains(peer) || !grants.hears(peer, now));
-    return voting;
-  }
-
-  /** The same, for the peers that are connected. */
   Map<Integer, Long> reachable(long now) {
-    Map<Integer, Long> reachable = voting(now);
-    reachable.keySet().removeIf(grants::isDisconnected);
+    Map<Integer, Long> reachable = new TreeMap<>(chosenAt);
+    reachable.keySet().removeAll(notVoting);
+    reachable.keySet().removeIf(peer -> grants.isDisconnected(peer) || !grants.hears(peer, now));
     return reachable;
   }
 
@@ -303,7 +294,7 @@ final class Learner {
   void agreed(long now) {
     Map<Integer, Long> others = new TreeMap<>(chosenAt);
     others.keySet().removeIf(disagreement::isOutvoted);
-    chosenAt = others;
+    chosenAt = PeerProgress.of(others);
     take();
     askIfLacking(now);
   }
@@ -349,11 +340,7 @@ final class Learner {
 
   /** How many instances this node lacks, as far as it knows. */
   long lack() {
-    long most = 0;
-    for (long upTo : chosenAt.values()) {
-      most = Math.max(most, upTo - instances.chosenUpTo());
-    }
-    return most;
+    return Math.max(0, chosenAt.highest() - instances.chosenUpTo());
   }
 
   /** Answers a {@link Learn} from memory, or has it answered from the log. */

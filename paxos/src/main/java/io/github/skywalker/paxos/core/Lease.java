@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The lease of this node in a group. While it is live, nothing is chosen in a higher ballot. It is
@@ -39,9 +40,17 @@ public final class Lease {
     }
   }
 
+  private static final long MAX_CHECK_AGE_NANOS = 10_000_000;
+
   private final int self;
   private final Grants grants;
   private volatile View view;
+
+  /** The confirmations from which {@link #liveUntil} was computed. */
+  private @Nullable View checked;
+
+  /** When the last result of {@link #wasLiveRecently} expires. */
+  private long liveUntil;
 
   Lease(int self, Grants grants, Voters voters) {
     this.self = self;
@@ -123,6 +132,24 @@ public final class Lease {
     }
     Arrays.sort(left);
     return left[nodes.length - (nodes.length / 2 + 1)];
+  }
+
+  /**
+   * Whether the lease is live, by a result of {@link #leftNanos} that may be up to 10 ms old. That
+   * is precise enough for the timer of {@link LeaseMonitor}, but not for reads and promises.
+   */
+  @SuppressWarnings("ReferenceEquality") // Each change creates a new view.
+  boolean wasLiveRecently(long nowNanos) {
+    if (checked != view || liveUntil - nowNanos <= 0) {
+      checked = view;
+      liveUntil = nowNanos + Math.min(leftNanos(nowNanos), MAX_CHECK_AGE_NANOS);
+    }
+    return liveUntil - nowNanos > 0;
+  }
+
+  /** Makes the next call of {@link #wasLiveRecently} read the grants again. */
+  void grantsChanged() {
+    checked = null;
   }
 
   private long grantLeft(int member, List<GrantStamp> confirmed, long nowNanos) {

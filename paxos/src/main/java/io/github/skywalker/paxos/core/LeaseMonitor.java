@@ -60,7 +60,7 @@ final class LeaseMonitor {
    * Rule Q6.
    */
   void watch(long now) {
-    if (lease.leftNanos(now) > 0) {
+    if (lease.wasLiveRecently(now)) {
       withoutSince = Grants.NEVER;
       checkAt = Grants.NEVER;
     } else if (withoutSince == Grants.NEVER) {

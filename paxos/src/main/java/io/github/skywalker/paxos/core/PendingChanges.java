@@ -168,8 +168,8 @@ final class PendingChanges {
    * Returns the next change that a prepared node may propose, or null. Refuses the changes before
    * it that it may not propose.
    *
-   * @param chosenAt the {@code chosenUpTo} of the nodes that vote and were heard from within the
-   *     lease
+   * @param chosenAt the {@code chosenUpTo} of the nodes that vote, are connected and were heard
+   *     from within the lease
    * @param caughtUpFrom a node whose {@code chosenUpTo} is at least this has caught up
    */
   @Nullable Value next(Map<Integer, Long> chosenAt, long caughtUpFrom) {

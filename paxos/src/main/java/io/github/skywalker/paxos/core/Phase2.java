@@ -173,7 +173,7 @@ final class Phase2 {
       // A ballot may refuse changes only after it has chosen a value of its own: Rule M5.
       return Value.NOOP;
     }
-    return changes.next(learner.voting(now), instances.chosenUpTo() - windowInstances);
+    return changes.next(learner.reachable(now), instances.chosenUpTo() - windowInstances);
   }
 
   private void propose(Value value, long now) {

@@ -1,26 +1,27 @@
 package io.github.skywalker.paxos.core;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The output of one step. The caller of {@link Replica#step} carries it out in the order of the
- * fields.
+ * fields, and does not change them.
  */
 public final class Ready {
 
   /** A message to another node. */
   public record Send(int to, Message message) {}
 
-  /** Messages to send at once. None depends on the writes of this step. */
-  public final List<Send> sends = new ArrayList<>(4);
+  /** Messages that do not wait for the writes of this step. Only a Chosen may be delayed. */
+  public List<Send> sends = Collections.emptyList();
 
   /** Records to append to the log, in this order, after those of all earlier steps. */
-  public final List<Write> writes = new ArrayList<>(2);
+  public List<Write> writes = Collections.emptyList();
 
   /** Messages to send only after {@link #writes} are synced. Rule D2. */
-  public final List<Send> released = new ArrayList<>(2);
+  public List<Send> released = Collections.emptyList();
 
   /**
    * The serial number of {@link #writes}. When they are synced, {@link Event.Synced} must come with
@@ -36,7 +37,7 @@ public final class Ready {
   public long installedUpTo;
 
   /** Decisions and answers, in order. */
-  public final List<Outcome> outcomes = new ArrayList<>(2);
+  public List<Outcome> outcomes = Collections.emptyList();
 
   private int polled;
 
@@ -51,6 +52,25 @@ public final class Ready {
   }
 
   void send(int to, Message message) {
-    sends.add(new Send(to, message));
+    sends = plus(sends, new Send(to, message));
+  }
+
+  void write(Write write) {
+    writes = plus(writes, write);
+  }
+
+  void release(int to, Message message) {
+    released = plus(released, new Send(to, message));
+  }
+
+  void report(Outcome outcome) {
+    outcomes = plus(outcomes, outcome);
+  }
+
+  /** Creates each list with its first element, since most lists of a step stay empty. */
+  private static <T> List<T> plus(List<T> list, T element) {
+    List<T> longer = list.isEmpty() ? new ArrayList<>(2) : list;
+    longer.add(element);
+    return longer;
   }
 }

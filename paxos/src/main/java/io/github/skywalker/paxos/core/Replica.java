@@ -200,6 +200,11 @@ public final class Replica {
     electionTimer.onAdmission(wake);
   }
 
+  /** Sets the budget that this replica shares with the other groups of its node. */
+  public void setLagBudget(LagBudget budget) {
+    instances.setLagBudget(budget);
+  }
+
   /**
    * Restores the state from a checkpoint, before anything from the log.
    *
@@ -424,6 +429,7 @@ public final class Replica {
   private void end(Status status, String reason) {
     haltReason = reason;
     lastStatus = status;
+    instances.setLagBudget(null);
     proposer.stop(status == Status.HALTED, now);
     ownEntries.end(status, reason);
     reads.stop(status, reason);
@@ -498,6 +504,7 @@ public final class Replica {
         @Override
         public void grantsChanged(Event.GrantsChanged event) {
           if (haltReason == null) {
+            lease.grantsChanged();
             proposer.confirmLease(now);
           }
         }

@@ -34,7 +34,7 @@ final class StepOutput {
   void discard() {
     List<Outcome> decided = ready.outcomes;
     ready = new Ready();
-    ready.outcomes.addAll(decided);
+    ready.outcomes = decided;
   }
 
   void send(int to, Message message) {
@@ -51,7 +51,7 @@ final class StepOutput {
   }
 
   void write(Write write) {
-    ready.writes.add(write);
+    ready.write(write);
   }
 
   /** Sends a message when all writes up to now are synced. Rule D2. */
@@ -59,7 +59,7 @@ final class StepOutput {
     if (ready.writes.isEmpty() && durable >= serial) {
       send(to, message);
     } else {
-      ready.released.add(new Ready.Send(to, message));
+      ready.release(to, message);
     }
   }
 
@@ -68,7 +68,7 @@ final class StepOutput {
     if (isDurable(upTo)) {
       send(to, message);
     } else {
-      ready.released.add(new Ready.Send(to, message));
+      ready.release(to, message);
     }
   }
 
@@ -95,6 +95,6 @@ final class StepOutput {
   }
 
   void report(Outcome outcome) {
-    ready.outcomes.add(outcome);
+    ready.report(outcome);
   }
 }

@@ -9,8 +9,6 @@ import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
-import io.github.skywalker.api.ReadConsistency;
-import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.Value;
@@ -35,7 +33,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -51,9 +48,6 @@ import org.jspecify.annotations.Nullable;
 public final class Group
     implements OutcomeHandler.Source, GroupMembers, CheckpointReceiver, ReconfigurableGroup {
 
-  /** The pause between two searches for read barriers that have timed out. */
-  private static final long SWEEP_NANOS = 100_000_000;
-
   private final int node;
   private final GroupOptions options;
   private final NodeServices services;
@@ -64,19 +58,18 @@ public final class Group
   private final ReplicaLog groupLog;
   private final ChangeRequests changeRequests;
   private final NewMachines newMachines;
-  private final OutcomeHandler outcomeHandler;
+
   private final Applier applier;
   private final @Nullable GroupCheckpointing checkpointing;
   private final GroupLoop groupLoop;
   private final Proposals proposals;
   private final ReadBarriers barriers;
   private final ApplicationWatch watch;
+  private final ReadRequests reads;
+  private final GroupShutdown shutdown;
 
   /** Whether the next heartbeat is to tell the peers about the group. */
   private final AtomicBoolean changed = new AtomicBoolean();
-
-  /** Whether a search for timed-out read barriers is scheduled. Thread: group loop. */
-  private boolean sweeping;
 
   /**
    * Creates a group that does not take part yet.
@@ -124,11 +117,17 @@ public final class Group
             options.maxPendingReads(),
             services.reads(),
             callbacks,
-            barrier -> loop.execute(() -> take(barrier)));
+            barrier -> reads().post(barrier));
     this.groupLog =
-        new ReplicaLog(options.id(), replica.state(), store, services.writer(), this::logFailed);
+        new ReplicaLog(
+            options.id(),
+            replica.state(),
+            store,
+            services.writer(),
+            services.loops().logHandoffOf(options.id()),
+            this::logFailed);
     this.changeRequests = new ChangeRequests(node, boot, options, loop, clock, this::step);
-    this.outcomeHandler =
+    OutcomeHandler outcomeHandler =
         new OutcomeHandler(
             node,
             options,
@@ -163,6 +162,19 @@ public final class Group
             outcomeHandler,
             checkpointing == null ? null : checkpointing.checkpoints(),
             this::announce);
+    this.reads =
+        new ReadRequests(
+            barriers, groupLoop, outcomeHandler, loop, clock, options.proposeTimeout().toNanos());
+    this.shutdown =
+        new GroupShutdown(
+            options.id(),
+            services,
+            groupLoop,
+            this::drain,
+            outcomeHandler,
+            changeRequests,
+            barriers,
+            checkpointing);
   }
 
   private GroupCheckpointing createCheckpointing(GroupCheckpoints kept, Executor callbacks) {
@@ -235,47 +247,12 @@ public final class Group
     proposals.propose(value, how, callback);
   }
 
+  public ReadRequests reads() {
+    return reads;
+  }
+
   private long unappliedBytes() {
     return applier.unappliedBytes();
-  }
-
-  /** Returns an instance that the machines have applied, when they are recent enough. */
-  public CompletableFuture<Long> readBarrier(ReadConsistency consistency) {
-    return consistency == ReadConsistency.LOCAL
-        ? barriers.answerWith(applier.appliedUpTo())
-        : barriers.begin(consistency, null);
-  }
-
-  /** Runs a function between two executions, when the machines are recent enough. */
-  public <T extends @Nullable Object> CompletableFuture<T> read(
-      ReadConsistency consistency, Callable<T> function) {
-    return barriers.begin(consistency, function);
-  }
-
-  /** Asks for the read index of a barrier. Thread: group loop. */
-  private void take(ReadBarriers.Barrier barrier) {
-    long deadline = deadline();
-    barriers.seal(barrier, deadline);
-    sweepLater();
-    if (barrier.consistency() == ReadConsistency.LOCAL) {
-      outcomeHandler.awaitApplied(barrier, 0);
-    } else {
-      step(new Event.Read(barrier, barrier.consistency() != ReadConsistency.LEASE, deadline));
-    }
-  }
-
-  private void sweepLater() {
-    if (!sweeping) {
-      sweeping = true;
-      loop.at(
-          clock.nanos() + SWEEP_NANOS,
-          () -> {
-            sweeping = false;
-            if (barriers.sweep(clock.nanos())) {
-              sweepLater();
-            }
-          });
-    }
   }
 
   @Override
@@ -493,74 +470,7 @@ public final class Group
     groupLoop.logFailed(why);
   }
 
-  /** Halts the group because its node must not take part any more, and has logged the reason. */
-  public void leave(String why) {
-    loop.execute(
-        () -> {
-          outcomeHandler.nodeLeaves();
-          step(new Event.Halt(why));
-        });
-  }
-
-  /** Releases the ballot, answers all requests that wait, and then runs a task on the loop. */
-  public void stop(Runnable then) {
-    loop.execute(
-        () -> {
-          drain();
-          step(new Event.Stop());
-          endRequests("the node was closed");
-          if (checkpointing == null) {
-            then.run();
-          } else {
-            checkpointing.checkpoints().end(then);
-          }
-        });
-  }
-
-  /** Like {@link #leave}, but also calls no machine any more. */
-  public void leaveAtOnce(String why) {
-    outcomeHandler.nodeLeaves();
-    applier.close();
-    leave(why);
-  }
-
-  /** Calls no machine any more, and waits for none. */
-  public void abandonMachines() {
-    outcomeHandler.stop();
-    applier.close();
-  }
-
-  /**
-   * Removes the group from this node for good.
-   *
-   * @return completed when the removal is on disk and no machine is called any more
-   */
-  public CompletableFuture<Void> drop() {
-    loop.execute(
-        () -> {
-          drain();
-          groupLoop.drop(this::dropped);
-          announce();
-          endRequests("the group was removed");
-          if (checkpointing != null) {
-            checkpointing.checkpoints().end(() -> {});
-          }
-        });
-    return groupLoop.removal();
-  }
-
-  /** Deletes the checkpoints of the group. Called when its removal is on disk. */
-  private void dropped() {
-    services.comparison().forget(id());
-    if (checkpointing != null) {
-      loop.execute(checkpointing.checkpoints()::drop);
-    }
-    applier.inOrder(() -> groupLoop.removal().complete(null));
-  }
-
-  private void endRequests(String why) {
-    outcomeHandler.stop();
-    changeRequests.end();
-    barriers.end(Status.STOPPED, why);
+  public GroupShutdown shutdown() {
+    return shutdown;
   }
 }

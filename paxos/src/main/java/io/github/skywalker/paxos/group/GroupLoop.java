@@ -211,6 +211,11 @@ public final class GroupLoop {
         });
   }
 
+  /** Tells the peers, with the next heartbeat, whether this node votes in the group. */
+  void announce() {
+    announce.run();
+  }
+
   /** Returns whether the group was started. Thread: any. */
   public boolean takesPart() {
     return takesPart;
@@ -322,7 +327,7 @@ public final class GroupLoop {
       tell(ready);
     }
     if (!ready.writes.isEmpty() || !ready.released.isEmpty()) {
-      groupLog.append(ready, replica, () -> loop.gather(() -> synced(ready, whenSynced)));
+      groupLog.append(ready, replica, () -> synced(ready, whenSynced));
     }
     tell(ready);
     if (checkpoints != null) {

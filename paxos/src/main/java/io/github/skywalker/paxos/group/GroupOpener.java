@@ -126,6 +126,7 @@ public final class GroupOpener {
     if (!opened.newMachines().told().isEmpty()) {
       opened.announce(); // Tells the peers which machines this node has.
     }
+    replica.setLagBudget(services.lagBudget());
     opened.groupLoop().opened(fault);
     return opened;
   }

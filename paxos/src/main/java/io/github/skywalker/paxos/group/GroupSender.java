@@ -1,23 +1,26 @@
 package io.github.skywalker.paxos.group;
 
+import io.github.skywalker.network.EncodedEnvelope;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.codec.MessageCodec;
+import io.github.skywalker.paxos.codec.Phase2Codec;
 import io.github.skywalker.paxos.core.Message;
 import io.github.skywalker.paxos.core.Outcome;
 import io.github.skywalker.paxos.core.Ready;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the messages of one group, and saves most {@link Message.Chosen} messages of a busy master.
+ * Sends the messages of one group, and omits most {@link Message.Chosen} messages of a busy master.
  *
  * <p>If only callers on this node wait for a value, its announcement is held back for a moment. The
- * next {@link Message.Accept} usually follows at once, and replaces it because it carries the same
- * count. Any other message of the group sends the announcement first, so a read on another node
- * never waits for it.
+ * next {@link Message.Accept} usually follows at once, and replaces it because it carries at least
+ * the same count. Any other message of the replica sends the announcement first, so a read on
+ * another node never waits for it.
  *
  * <p>Thread: group loop.
  */
@@ -36,7 +39,7 @@ final class GroupSender {
   private final @Nullable MessageTrace trace;
 
   /** One announcement to each other member; empty if none is held back. */
-  private List<Ready.Send> held = List.of();
+  private List<Ready.Send> held = Collections.emptyList();
 
   private boolean hasTimer;
 
@@ -91,13 +94,13 @@ final class GroupSender {
 
   private void timerFired() {
     hasTimer = false;
-    releaseBefore(List.of());
+    releaseBefore(Collections.emptyList());
   }
 
   /** Sends the held announcements, unless the next messages replace all of them. */
   private void releaseBefore(List<Ready.Send> next) {
     List<Ready.Send> announcements = held;
-    held = List.of();
+    held = Collections.emptyList();
     for (int i = 0; i < announcements.size(); i++) {
       if (i >= next.size() || !replaces(next.get(i), announcements.get(i))) {
         transmit(announcements);
@@ -123,14 +126,20 @@ final class GroupSender {
       trace.sent(sends);
     }
     Message written = null;
+    EncodedEnvelope encoded = null;
     Envelope envelope = Envelope.getDefaultInstance();
     for (Ready.Send send : sends) {
       Message message = send.message();
       if (message != written) {
-        envelope = MessageCodec.write(group, message);
+        encoded = Phase2Codec.write(group, message);
+        if (encoded == null) {
+          envelope = MessageCodec.write(group, message);
+        }
         written = message;
       }
-      if (message instanceof Message.Vote) {
+      if (encoded != null) {
+        network.sendEncoded(send.to(), encoded, message instanceof Message.Accepted);
+      } else if (message instanceof Message.Vote) {
         network.sendFirst(send.to(), envelope);
       } else {
         boolean isBulk = message instanceof Message.Learned;

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.group;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.checkpoint.CheckpointTransport;
+import io.github.skywalker.paxos.core.LagBudget;
 import io.github.skywalker.paxos.core.RoundTrips;
 import io.github.skywalker.paxos.core.WallClocks;
 import io.github.skywalker.paxos.digest.StateComparison;
@@ -23,6 +24,7 @@ import io.github.skywalker.storage.LogWriter;
  * @param comparison compares the states of machines with those of other nodes
  * @param proposals bounds the waiting proposals of all groups together
  * @param reads bounds the waiting read barriers of all groups together
+ * @param lagBudget bounds the votes of all groups in which the node lags
  * @param clocks the time of day on the nodes
  * @param roundTrips the times in which the other nodes answer
  * @param changes receives the changes in groups that concern the whole node
@@ -40,6 +42,7 @@ public record NodeServices(
     StateComparison comparison,
     Quota proposals,
     Quota reads,
+    LagBudget lagBudget,
     WallClocks clocks,
     RoundTrips roundTrips,
     GroupChanges changes,

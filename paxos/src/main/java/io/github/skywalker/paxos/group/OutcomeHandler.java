@@ -7,6 +7,7 @@ import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Applier;
+import io.github.skywalker.machine.ApplyListener;
 import io.github.skywalker.machine.FirstResult;
 import io.github.skywalker.machine.GroupState.Verdict;
 import io.github.skywalker.machine.Value;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * to the callbacks of the proposals. Other outcomes go to listeners, to the futures of requests,
  * and to the node.
  */
-final class OutcomeHandler implements Outcome.Handler, Applier.Listener {
+final class OutcomeHandler implements Outcome.Handler, ApplyListener {
 
   private static final Logger log = LoggerFactory.getLogger(OutcomeHandler.class);
 

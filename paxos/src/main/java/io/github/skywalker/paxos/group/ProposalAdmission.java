@@ -64,6 +64,9 @@ public final class ProposalAdmission {
 
   private final WaitLimit waitLimit;
 
+  /** The last membership in which this node was found. */
+  private volatile @Nullable Membership containsNode;
+
   /**
    * Creates the admission of one group.
    *
@@ -132,7 +135,7 @@ public final class ProposalAdmission {
     if (now.haltReason() != null) {
       return ProposeResult.of(Status.UNAVAILABLE, now.haltReason());
     }
-    if (!now.membership().contains(node) && !mayBecomeMember(now)) {
+    if (!isMember(now.membership()) && !mayBecomeMember(now)) {
       return notMember(now);
     }
     // This also counts proposals whose callers have got a timeout, until their sequence numbers are
@@ -173,6 +176,17 @@ public final class ProposalAdmission {
     return pending.take(value.length)
         ? null
         : ProposeResult.of(Status.OVERLOADED, pending.refusal());
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Comparing the members takes longer than searching them.
+  private boolean isMember(Membership membership) {
+    if (membership != containsNode) {
+      if (!membership.contains(node)) {
+        return false;
+      }
+      containsNode = membership;
+    }
+    return true;
   }
 
   /** Returns whether a machine needs the time of the group, which has none yet. */

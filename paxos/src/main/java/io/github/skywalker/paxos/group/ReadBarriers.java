@@ -39,8 +39,19 @@ public final class ReadBarriers {
     @Nullable Object result;
     @Nullable Throwable failure;
 
+    /** Whether the function has returned or thrown. */
+    volatile boolean hasRun;
+
     Read(@Nullable Callable<?> function) {
       this.function = function;
+    }
+
+    void answer() {
+      if (failure == null) {
+        future.complete(result);
+      } else {
+        future.completeExceptionally(failure);
+      }
     }
   }
 
@@ -52,7 +63,9 @@ public final class ReadBarriers {
     /** Guarded by {@code open} until {@link #seal}, and not changed afterwards. */
     private final List<Read> reads = new ArrayList<>();
 
-    /** The number of reads that no longer count towards the bound; may exceed their number. */
+    /**
+     * The number of reads that no longer count towards the bound; may exceed {@code reads.size()}.
+     */
     private final AtomicInteger freed = new AtomicInteger();
 
     /** Whether the machines will complete the barrier, even after its deadline. */
@@ -97,8 +110,8 @@ public final class ReadBarriers {
    * @param maxPending the number of reads of this group that may wait
    * @param ofNode bounds the reads of all groups of the node together
    * @param callbacks completes the futures
-   * @param opened receives each new barrier on the user's thread, and has it {@linkplain #seal
-   *     sealed} on the group loop
+   * @param opened receives each new barrier on the user's thread, and makes the group loop call
+   *     {@link #seal}
    */
   ReadBarriers(
       int group, int maxPending, Quota ofNode, Executor callbacks, Consumer<Barrier> opened) {
@@ -216,11 +229,7 @@ public final class ReadBarriers {
         barrier,
         read -> {
           freeOne(barrier);
-          if (read.failure == null) {
-            read.future.complete(read.result);
-          } else {
-            read.future.completeExceptionally(read.failure);
-          }
+          read.answer();
         });
   }
 
@@ -231,10 +240,11 @@ public final class ReadBarriers {
       MemoryAlarm.check(thrown);
       read.failure = thrown;
     }
+    read.hasRun = true;
     boolean unused = Thread.interrupted(); // Set by the function; it would disturb the machines.
   }
 
-  /** Fails a barrier. Thread: any. */
+  /** Fails the reads of a barrier, except those whose function has run. Thread: any. */
   void fail(Barrier barrier, Status status, String detail) {
     boolean held = barrier.awaitsMachines;
     answerAll(
@@ -243,7 +253,11 @@ public final class ReadBarriers {
           if (!held) {
             freeOne(barrier);
           }
-          read.future.completeExceptionally(failure(status, detail));
+          if (read.hasRun) {
+            read.answer();
+          } else {
+            read.future.completeExceptionally(failure(status, detail));
+          }
         });
   }
 
@@ -263,8 +277,8 @@ public final class ReadBarriers {
         };
     callbacks.execute(task);
     if (barrier.reads.size() > 1) {
-      // If the code of one user never returns, a closing node replaces the thread. The new thread
-      // then answers the remaining reads.
+      // The same task again. If the code of one user never returns, a closing node replaces the
+      // thread. The new thread then answers the remaining reads.
       callbacks.execute(task);
     }
   }

@@ -7,11 +7,12 @@ import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.core.Ready;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.core.Write;
+import io.github.skywalker.paxos.runtime.LogHandoff;
 import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.LogWriter;
 import java.io.IOException;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,21 +29,28 @@ final class ReplicaLog {
   private final LogRecordCodec records;
   private final LogStore store;
   private final LogWriter writer;
+  private final LogHandoff handoff;
   private final Consumer<IOException> failed;
-  private final AtomicLong readableUpTo = new AtomicLong();
+  private long readableUpTo;
 
   /** The number of steps whose records were appended. */
   private long appendedSteps;
 
-  /** The number of steps whose records are on disk. */
-  private final AtomicLong syncedSteps = new AtomicLong();
+  /** The number of steps whose records are known to be on disk. */
+  private long syncedSteps;
 
   ReplicaLog(
-      int group, GroupState state, LogStore store, LogWriter writer, Consumer<IOException> failed) {
+      int group,
+      GroupState state,
+      LogStore store,
+      LogWriter writer,
+      LogHandoff handoff,
+      Consumer<IOException> failed) {
     this.group = group;
     this.records = new LogRecordCodec(group, state);
     this.store = store;
     this.writer = writer;
+    this.handoff = handoff;
     this.failed = failed;
   }
 
@@ -51,44 +59,54 @@ final class ReplicaLog {
    *
    * @param replica the replica after the step; all values that it knows to be chosen are written by
    *     this step or earlier ones
-   * @param synced called by the log writer when the records are on disk
+   * @param synced called on the group loop when the records are on disk
    */
   void append(Ready ready, Replica replica, Runnable synced) {
-    append(
-        ready,
-        replica.chosenUpTo(),
-        new LogRecordCodec.Stamp(replica.promised(), replica.votedUpTo(), store.newestBatch()),
-        synced);
+    var stamp =
+        new LogRecordCodec.Stamp(replica.promised(), replica.votedUpTo(), store.newestBatch());
+    appendedSteps++;
+    handoff.append(
+        writer, records.of(ready.writes, stamp), new Completion(replica.chosenUpTo(), synced));
   }
 
-  private void append(Ready ready, long chosenUpTo, LogRecordCodec.Stamp stamp, Runnable synced) {
+  /** Takes the result of one append from the log writer to the group loop. */
+  private final class Completion implements LogWriter.Completion, Runnable {
+    private final long chosenUpTo;
+    private final Runnable then;
+
+    Completion(long chosenUpTo, Runnable then) {
+      this.chosenUpTo = chosenUpTo;
+      this.then = then;
+    }
+
+    @Override
+    public void synced() {
+      handoff.complete(this);
+    }
+
+    @Override
+    public void failed(IOException why) {
+      failed.accept(why);
+    }
+
+    @Override
+    public void run() {
+      readableUpTo = Math.max(readableUpTo, chosenUpTo);
+      syncedSteps++;
+      then.run(); // Last, since its messages may make others read the log.
+    }
+  }
+
+  /**
+   * Removes all records up to an instance, because a checkpoint covers them. Thread: the one that
+   * opens the group.
+   */
+  void cover(long instance) {
+    var stamp = new LogRecordCodec.Stamp(Ballot.ZERO, LogRecordCodec.UNKNOWN, 0);
     appendedSteps++;
     writer.append(
-        records.of(ready.writes, stamp),
-        new LogWriter.Completion() {
-          @Override
-          public void synced() {
-            readableUpTo.accumulateAndGet(chosenUpTo, Math::max);
-            syncedSteps.incrementAndGet();
-            synced.run(); // Last, since its messages may make others read the log.
-          }
-
-          @Override
-          public void failed(IOException why) {
-            failed.accept(why);
-          }
-        });
-  }
-
-  /** Removes all records up to an instance, because a checkpoint covers them. */
-  void cover(long instance) {
-    Ready ready = new Ready();
-    ready.writes.add(new Write.Covered(instance, instance));
-    append(
-        ready,
-        instance,
-        new LogRecordCodec.Stamp(Ballot.ZERO, LogRecordCodec.UNKNOWN, 0),
-        () -> {});
+        records.of(List.of(new Write.Covered(instance, instance)), stamp),
+        new Completion(instance, () -> {}));
   }
 
   /**
@@ -97,10 +115,10 @@ final class ReplicaLog {
    * @param chosenUpTo the last instance that the replica knows to be chosen
    */
   long readableUpTo(long chosenUpTo) {
-    if (syncedSteps.get() == appendedSteps) {
-      readableUpTo.accumulateAndGet(chosenUpTo, Math::max);
+    if (syncedSteps == appendedSteps) {
+      readableUpTo = Math.max(readableUpTo, chosenUpTo);
     }
-    return readableUpTo.get();
+    return readableUpTo;
   }
 
   /** Reads a chosen value, at most at {@link #readableUpTo}. Thread: any. */

@@ -38,6 +38,7 @@ public final class Loops implements AutoCloseable {
   private final String threadPrefix;
   private final List<RunLoop> groups = new ArrayList<>();
   private final List<Mailbox> mailboxes = new ArrayList<>();
+  private final List<LogHandoff> logHandoffs = new ArrayList<>();
   private final List<? extends TaskLoop> apply;
 
   /** For each group loop, one executor for each apply loop. */
@@ -66,6 +67,7 @@ public final class Loops implements AutoCloseable {
       start(groups, options.groupLoops(), name + "-groups", world);
     }
     for (int i = 0; i < groups.size(); i++) {
+      logHandoffs.add(new LogHandoff(groups.get(i)));
       mailboxes.add(
           new Mailbox(
               groups.get(i),
@@ -120,9 +122,14 @@ public final class Loops implements AutoCloseable {
     return groups.get(Math.floorMod(group, groups.size()));
   }
 
-  /** Makes all group loops run the tasks that were gathered for them. */
-  public void wakeGroups() {
-    groups.forEach(TaskLoop::wake);
+  /** Returns the connection between the loop of a group and the log writer. */
+  public LogHandoff logHandoffOf(int group) {
+    return logHandoffs.get(Math.floorMod(group, logHandoffs.size()));
+  }
+
+  /** Passes the completions of a synced batch to the group loops. Thread: log loop. */
+  public void batchSynced() {
+    logHandoffs.forEach(LogHandoff::batchSynced);
   }
 
   /** Returns the mailbox for messages to a group. */

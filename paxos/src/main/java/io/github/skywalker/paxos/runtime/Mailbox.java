@@ -53,7 +53,12 @@ public final class Mailbox {
 
   /** Returns the size for which a message counts. */
   public static long cost(Envelope message) {
-    return MESSAGE_OVERHEAD_BYTES + (long) message.getSerializedSize();
+    return cost(message.getSerializedSize());
+  }
+
+  /** Returns the size for which a message of this length counts. */
+  public static long cost(int bytes) {
+    return MESSAGE_OVERHEAD_BYTES + (long) bytes;
   }
 
   /**

@@ -42,8 +42,8 @@ public final class Quota {
       taken.decrementAndGet();
       return false;
     }
-    if (takenBytes.addAndGet(bytes) > mostBytes || (within != null && !within.take(bytes))) {
-      takenBytes.addAndGet(-bytes);
+    if (addBytes(bytes) > mostBytes || (within != null && !within.take(bytes))) {
+      addBytes(-bytes);
       taken.decrementAndGet();
       return false;
     }
@@ -53,10 +53,15 @@ public final class Quota {
   /** Frees the place of a request of a size. */
   public void giveBack(int bytes) {
     taken.decrementAndGet();
-    takenBytes.addAndGet(-bytes);
+    addBytes(-bytes);
     if (within != null) {
       within.giveBack(bytes);
     }
+  }
+
+  /** Reads have no bytes, and so need no atomic update. */
+  private long addBytes(int bytes) {
+    return bytes == 0 ? takenBytes.get() : takenBytes.addAndGet(bytes);
   }
 
   /** Returns the number of requests that wait. */

@@ -44,6 +44,13 @@ public interface World {
     return options.segmentBytes();
   }
 
+  /**
+   * Returns the bytes for the votes of all groups in which the node lags: an eighth of the heap.
+   */
+  default long lagBytes() {
+    return Runtime.getRuntime().maxMemory() / 8;
+  }
+
   /** Opens the index of the log. If it is missing, it is created again from the log. */
   SegmentIndex index(Path directory, long reserveBytes) throws IOException;
 

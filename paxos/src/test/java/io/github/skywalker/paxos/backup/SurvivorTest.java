@@ -83,7 +83,7 @@ final class SurvivorTest {
       former.node(3).checkpoint(0).get(30, TimeUnit.SECONDS);
       propose(former, "behind", 10);
       long version = former.node(2).master(0).orElseThrow().version();
-      former.node(master(former)).retireMaster(0).get(30, TimeUnit.SECONDS);
+      await(() -> former.node(master(former)).retireMaster(0).join().status() == Status.OK);
       await(() -> former.node(2).master(0).orElseThrow().version() > version);
       ProposeOptions old = ProposeOptions.DEFAULT.withMasterVersion(version);
       assertEquals(Status.CONFLICT, propose(former, "relied on a former mastership", old));

@@ -10,6 +10,7 @@ import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.Applier;
+import io.github.skywalker.machine.ApplyListener;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.GroupState.Verdict;
 import io.github.skywalker.machine.Tickets;
@@ -181,7 +182,7 @@ final class CheckpointSchedulerTest {
     public void restore(long instance, Path from) {}
   }
 
-  private static final class IgnoredResults implements Applier.Listener {
+  private static final class IgnoredResults implements ApplyListener {
     @Override
     public void wakeUpAt(long instance, long time) {}
 

@@ -14,6 +14,8 @@ import io.github.skywalker.machine.Value;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The bounds of the log in memory. The values of the simulator are too small to reach them. */
 class InstancesTest {
@@ -26,6 +28,41 @@ class InstancesTest {
     return value("x".repeat(bytes));
   }
 
+  /** Rule Q2. */
+  @ParameterizedTest
+  @ValueSource(strings = {"log", "checkpoint", "stop"})
+  void groupsThatLagShareABudgetUntilTheirLagEnds(String end) {
+    Value value = of(1_000);
+    LagBudget budget = new LagBudget(2L * value.bytes().length);
+    Instances other = new Instances(0, 10, () -> Long.MAX_VALUE);
+    instances.setLagBudget(budget);
+    other.setLagBudget(budget);
+    instances.accept(2, Ballot.ZERO, value);
+    assertTrue(other.hasRoomFor(2, value));
+    instances.accept(3, Ballot.ZERO, value);
+    assertFalse(other.hasRoomFor(2, value));
+    assertFalse(instances.hasRoomFor(4, value));
+    assertTrue(instances.hasRoomFor(1, value));
+
+    switch (end) {
+      case "log" -> instances.choose(1, value);
+      case "checkpoint" -> instances.cover(2);
+      default -> instances.setLagBudget(null);
+    }
+    other.accept(2, Ballot.ZERO, value);
+    assertTrue(other.hasRoomFor(3, value));
+  }
+
+  @Test
+  void twoWindowsOfVotesWithoutAGapNeedNoBudget() {
+    instances.setLagBudget(new LagBudget(0));
+    for (int i = 1; i <= 10; i++) {
+      assertTrue(instances.hasRoomFor(i, of(1)));
+      instances.accept(i, Ballot.ZERO, of(1));
+    }
+    assertFalse(instances.hasRoomFor(11, of(1)));
+  }
+
   @Test
   void theLastChosenValuesAreKept() {
     for (int i = 1; i <= 12; i++) {
@@ -34,6 +71,21 @@ class InstancesTest {
     assertEquals(2, instances.floor());
     assertNull(instances.get(2));
     assertNotNull(instances.get(3));
+  }
+
+  @Test
+  void chosenValuesKeepTheirInstancesWhenTheShareGrows() {
+    long[] share = {3L * value("v01").bytes().length};
+    Instances shared = new Instances(0, 10, () -> share[0]);
+    for (int i = 1; i <= 40; i++) {
+      share[0] = i > 6 ? MIB : share[0];
+      shared.choose(i, value("v" + i));
+      for (long held : shared.heldFrom(1)) {
+        assertEquals(value("v" + held), shared.get(held).value);
+      }
+    }
+    shared.accept(43, ballot(1), value("open"));
+    assertEquals(List.of(39L, 40L, 43L), shared.heldFrom(39));
   }
 
   @Test

@@ -58,6 +58,21 @@ class LeaseTest {
   }
 
   @Test
+  void aRecentCheckDoesNotOutlastTheGrantOrTheBallot() {
+    assertTrue(lease.wasLiveRecently(10));
+    assertFalse(lease.wasLiveRecently(100));
+    grants.hold(2, BEFORE, 100, 200, 101);
+    assertTrue(lease.wasLiveRecently(101));
+    grants.hold(2, BEFORE, 102, 103, 104);
+    lease.grantsChanged();
+    assertFalse(lease.wasLiveRecently(104));
+    grants.hold(2, BEFORE, 105, 200, 106);
+    assertTrue(lease.wasLiveRecently(106));
+    lease.end();
+    assertFalse(lease.wasLiveRecently(107));
+  }
+
+  @Test
   void onlyConfirmationsThatCanStillCountAreKept() {
     grants.lapseHeld(100);
     grants.hold(2, AFTER, 90, 190, 101);

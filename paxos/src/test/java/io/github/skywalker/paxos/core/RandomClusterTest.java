@@ -3,13 +3,14 @@ package io.github.skywalker.paxos.core;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RandomClusterTest {
 
   private static final long FIRST_SEED = Long.getLong("seed", 1);
   private static final long AGAIN_SEEDS = Boolean.getBoolean("long") ? 3_000 : 60;
-  private static final long SEEDS = Long.getLong("seeds", 4_000);
+  private static final long SEEDS = Long.getLong("seeds", 500);
 
   @Test
   void repeatedOldMessagesBreakNoRule() {
@@ -35,8 +36,18 @@ class RandomClusterTest {
 
   @Test
   void theRulesHoldInRandomRunsAndEveryRequestIsAnswered() {
+    run(FIRST_SEED, SEEDS);
+  }
+
+  @Test
+  @Tag("extended")
+  void theRulesHoldInManyMoreRuns() {
+    run(FIRST_SEED + SEEDS, 3_500);
+  }
+
+  private static void run(long first, long seeds) {
     RandomCluster.Figures figures = new RandomCluster.Figures();
-    for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
+    for (long seed = first; seed < first + seeds; seed++) {
       try {
         RandomCluster cluster = new RandomCluster(seed, figures);
         cluster.runWithFaults();
@@ -50,7 +61,7 @@ class RandomClusterTest {
     }
     for (String what : List.of("crash", "ok", "cancelled", "ReadIndex", "MembershipChanged")) {
       assertTrue(
-          figures.counts.getOrDefault(what, 0L) > SEEDS / 10,
+          figures.counts.getOrDefault(what, 0L) > seeds / 10,
           () -> "too little happened: " + figures.counts);
     }
   }

@@ -41,6 +41,7 @@ import java.util.TreeSet;
  * passes 2 1          at node 2, the promise of another group passes from 1 to another node
  * knows 1 2 9         a heartbeat tells 1 that the chosenUpTo of 2 is 9; learns-only; ended
  * connect 1 2         1 has a new connection to 2
+ * disconnect 1 2      1 notices that its connection to 2 has ended
  * crash 1, restart 1 [wait=1000]; with "restart 1 damaged", its log is damaged and it only learns
  * restart 1 lost=3    the record of the chosen instance 3 is lost; "recall 1" finds those behind it
  * copy 1, put-back 1  copies the disk of 1; puts it back to the copy, while 1 is down
@@ -135,7 +136,12 @@ final class ScriptedCluster {
         testNode(words)
             .step(new Event.PeerChosen(peer, boot, number(words.get(2)), participation), now);
       }
-      case "connect" -> testNode(words).step(new Event.Connected((int) number(words.get(1))), now);
+      case "connect" -> {
+        int peer = (int) number(words.get(1));
+        testNode(words).grants().setConnected(peer, true);
+        testNode(words).step(new Event.Connected(peer), now);
+      }
+      case "disconnect" -> testNode(words).grants().setConnected((int) number(words.get(1)), false);
       case "crash" -> testNode(words).crash();
       case "restart" -> {
         long wait = number(options.getOrDefault("wait", "0")) * MS;

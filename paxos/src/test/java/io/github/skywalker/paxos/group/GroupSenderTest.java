@@ -38,8 +38,8 @@ class GroupSenderTest {
     Tickets tickets = Tickets.of(1 + forwarded);
     tickets.put(0, "caller");
     Ready step = new Ready();
-    step.sends.addAll(toAll(new Message.Chosen(BALLOT, 1)));
-    step.outcomes.add(new Outcome.Decided(1, Value.NOOP, 0, List.of(), tickets));
+    step.sends = toAll(new Message.Chosen(BALLOT, 1));
+    step.outcomes = List.of(new Outcome.Decided(1, Value.NOOP, 0, List.of(), tickets));
     sender.send(step);
   }
 

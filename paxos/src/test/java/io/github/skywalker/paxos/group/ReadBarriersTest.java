@@ -90,6 +90,26 @@ class ReadBarriersTest {
   }
 
   @Test
+  void aSlowFunctionDoesNotFailAReadThatHasItsResult() {
+    var quick = barriers.begin(ReadConsistency.LEASE, () -> 1L);
+    var slow =
+        barriers.begin(
+            ReadConsistency.LEASE,
+            () -> {
+              barriers.sweep(100); // The deadline passes while this function runs.
+              callBack();
+              return 2L;
+            });
+    Barrier shared = seal();
+    assertTrue(barriers.awaitMachines(shared));
+    barriers.complete(shared, 5);
+    callBack();
+    assertEquals(1L, quick.getNow(null));
+    assertEquals(Status.TIMEOUT, failure(slow));
+    assertEquals(0, barriers.pending());
+  }
+
+  @Test
   void readsOfDifferentKindsShareNoBarrier() {
     var lease = barriers.begin(ReadConsistency.LEASE, null);
     var linearizable = read();

@@ -117,6 +117,7 @@ final class SimNetwork implements Network {
   @Override
   public void send(int node, Lane lane, Envelope message) {
     requests.sent(node, message);
+    process.sentAccepts().sent(node, message);
     earlyVotes.sends(message);
     upgradeAttempts.sends(message);
     Peer peer = peers.get(node);

@@ -26,6 +26,7 @@ final class SimProcess implements SimulatedNode.Surroundings {
   private final Draws draws;
   private final long number;
   private final Bounds bounds;
+  private final SentAccepts sentAccepts;
   private SimulatedNode node;
   private SimNetwork network;
   private int boot;
@@ -45,6 +46,7 @@ final class SimProcess implements SimulatedNode.Surroundings {
     this.draws = draws;
     this.number = (long) start << 8 | host.id();
     this.bounds = new Bounds(this, host.swarm(), fabric.judge());
+    this.sentAccepts = new SentAccepts(host.id(), fabric.judge());
   }
 
   Host host() {
@@ -59,6 +61,10 @@ final class SimProcess implements SimulatedNode.Surroundings {
   /** Returns the limits on the operations and bytes that wait in this process. */
   Bounds bounds() {
     return bounds;
+  }
+
+  SentAccepts sentAccepts() {
+    return sentAccepts;
   }
 
   TransferCounter transfers() {
@@ -141,6 +147,7 @@ final class SimProcess implements SimulatedNode.Surroundings {
   /** Notes a step of a group; see {@link Bounds#stepped}. */
   void stepped(int group, Replica replica, Event event, Ready ready, boolean installs) {
     fabric.idleGroups().stepped(host.id(), group, event, ready);
+    sentAccepts.stepped(group, ready);
     bounds.stepped(node, group, replica, ready, installs);
   }
 

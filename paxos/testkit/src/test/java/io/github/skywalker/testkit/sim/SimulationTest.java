@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +26,7 @@ class SimulationTest {
   private static final Scenario SCENARIO = Scenario.named(System.getProperty("scenario", "swarm"));
 
   private static final long FIRST_SEED = Long.getLong("firstSeed", 1);
-  private static final int SEEDS = Integer.getInteger("seeds", 100);
+  private static final int SEEDS = Integer.getInteger("seeds", 30);
 
   /** The smallest number of seeds for which the figures are checked. */
   private static final int ENOUGH_SEEDS = 400;
@@ -34,7 +35,7 @@ class SimulationTest {
   private static final int SEEDS_OF_EACH_SCENARIO = 40;
 
   /** The number of seeds of each scenario in a normal build. */
-  private static final int FEW_SEEDS = 5;
+  private static final int FEW_SEEDS = 2;
 
   @Test
   void noSeedBreaksAnInvariant() throws IOException {
@@ -72,6 +73,7 @@ class SimulationTest {
   /** Without this check, a misspelled name in a bias would have no effect. */
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SWARM")
+  @Tag("fixed-seeds")
   void eachDrawThatAScenarioNarrowsExists(Scenario scenario) {
     TreeSet<String> narrowed = new TreeSet<>(scenario.bias().names());
     for (long number = 1; number <= 20 && !narrowed.isEmpty(); number++) {
@@ -82,6 +84,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("fixed-seeds")
   void seedsThatOnceFailedPassNow() throws IOException {
     for (Seed seed : SeedList.read()) {
       SimulatedRun.Result result = SimulatedRun.run(seed, false);

@@ -1,8 +1,8 @@
-package io.github.skywalker.paxos;
+package io.github.skywalker.paxos.monitoring;
 
 import io.github.skywalker.api.Health;
-import io.github.skywalker.paxos.HealthCheck.Finding;
-import io.github.skywalker.paxos.HealthCheck.Kind;
+import io.github.skywalker.paxos.monitoring.HealthCheck.Finding;
+import io.github.skywalker.paxos.monitoring.HealthCheck.Kind;
 import io.github.skywalker.util.Clock;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * as an election, are not logged. Later warnings follow after growing pauses. Thread: heartbeat
  * loop.
  */
-final class ServiceMonitor {
+public final class ServiceMonitor {
 
   /** The time without a master after which a group is reported. */
   static final long FIRST_WARNING_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -59,13 +59,13 @@ final class ServiceMonitor {
    *
    * @param findings returns {@link HealthCheck#findings}
    */
-  ServiceMonitor(Supplier<Map<Finding, SortedSet<Integer>>> findings, Clock clock) {
+  public ServiceMonitor(Supplier<Map<Finding, SortedSet<Integer>>> findings, Clock clock) {
     this.findings = findings;
     this.clock = clock;
   }
 
   /** Checks the groups, unless it has done so a short time ago. */
-  void check() {
+  public void check() {
     long now = clock.nanos();
     if (nextCheck != Long.MIN_VALUE && now - nextCheck < 0) {
       return;

@@ -1,4 +1,4 @@
-package io.github.skywalker.paxos;
+package io.github.skywalker.paxos.masters;
 
 import io.github.skywalker.api.Member;
 import io.github.skywalker.paxos.core.Replica;

@@ -1,4 +1,4 @@
-package io.github.skywalker.paxos;
+package io.github.skywalker.paxos.monitoring;
 
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.NodeStatistics.Durations;
@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.LongAdder;
  *
  * <p>Thread: log loop, unless a method says otherwise.
  */
-final class LogObserver implements LogWriter.Observer {
+public final class LogObserver implements LogWriter.Observer {
 
   private final Collection<Group> groups;
   private final Loops loops;
@@ -32,7 +32,7 @@ final class LogObserver implements LogWriter.Observer {
    *
    * @param groups a view of the groups that are open on the node
    */
-  LogObserver(Collection<Group> groups, Loops loops, NodeObserver observer) {
+  public LogObserver(Collection<Group> groups, Loops loops, NodeObserver observer) {
     this.groups = groups;
     this.loops = loops;
     this.observer = observer;
@@ -40,7 +40,7 @@ final class LogObserver implements LogWriter.Observer {
 
   @Override
   public void synced(int moreRecords, long moreBytes, long nanos) {
-    loops.wakeGroups(); // They have gathered the completions of this batch.
+    loops.batchSynced();
     syncs.add(nanos);
     records.add(moreRecords);
     bytes.add(moreBytes);

@@ -1,4 +1,4 @@
-package io.github.skywalker.paxos;
+package io.github.skywalker.paxos.masters;
 
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,4 +1,4 @@
-package io.github.skywalker.paxos;
+package io.github.skywalker.paxos.monitoring;
 
 import io.github.skywalker.api.ClusterControl.GroupSelection;
 import io.github.skywalker.api.GroupReport.Phase;
@@ -9,9 +9,9 @@ import io.github.skywalker.api.NodeReport;
 import io.github.skywalker.api.NodeReport.GroupState;
 import io.github.skywalker.api.NodeReport.ProblemKind;
 import io.github.skywalker.api.NodeStatistics;
-import io.github.skywalker.paxos.HealthCheck.Finding;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupView;
+import io.github.skywalker.paxos.monitoring.HealthCheck.Finding;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Version;
 import java.io.IOException;
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * Describes the state of this node as a whole. Reads the last state of each group, which takes some
  * milliseconds for thousands of groups. Thread: any.
  */
-final class NodeReporter {
+public final class NodeReporter {
 
   /** The most characters of one problem. Reasons can contain messages of exceptions. */
   private static final int MAX_TEXT = 500;
@@ -59,7 +59,7 @@ final class NodeReporter {
    * @param groups a view of the groups that are open on the node
    * @param dataDirectory null if the node keeps its data in memory
    */
-  NodeReporter(
+  public NodeReporter(
       Member self,
       Collection<Group> groups,
       HealthCheck healthCheck,
@@ -78,7 +78,7 @@ final class NodeReporter {
   }
 
   /** Returns the state of the node, with some of its groups. */
-  NodeReport report(GroupSelection selection) {
+  public NodeReport report(GroupSelection selection) {
     List<NodeReport.Problem> problems = new ArrayList<>();
     Map<Integer, String> reasons = new HashMap<>();
     for (Map.Entry<Finding, SortedSet<Integer>> each : healthCheck.findings().entrySet()) {

@@ -1,9 +1,9 @@
-package io.github.skywalker.paxos;
+package io.github.skywalker.paxos.monitoring;
 
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.paxos.HealthCheck.Finding;
-import io.github.skywalker.paxos.HealthCheck.Kind;
+import io.github.skywalker.paxos.monitoring.HealthCheck.Finding;
+import io.github.skywalker.paxos.monitoring.HealthCheck.Kind;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread: the loop that is passed to the constructor, unless a method says otherwise.
  */
-final class ReadySignal {
+public final class ReadySignal {
 
   private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -30,7 +30,7 @@ final class ReadySignal {
   private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
   private boolean ended;
 
-  ReadySignal(HealthCheck check, RunLoop loop, Clock clock, Executor callbacks) {
+  public ReadySignal(HealthCheck check, RunLoop loop, Clock clock, Executor callbacks) {
     this.check = check;
     this.loop = loop;
     this.clock = clock;
@@ -38,7 +38,7 @@ final class ReadySignal {
   }
 
   /** Returns a future that completes when the node is ready. Thread: any. */
-  CompletableFuture<Void> await() {
+  public CompletableFuture<Void> await() {
     CompletableFuture<Void> future = new CompletableFuture<>();
     loop.execute(
         () -> {
@@ -67,7 +67,7 @@ final class ReadySignal {
   }
 
   /** Fails all futures, because the node is being closed. Thread: any. */
-  void close() {
+  public void close() {
     loop.execute(this::end);
   }
 

@@ -1,4 +1,4 @@
-package io.github.skywalker.paxos;
+package io.github.skywalker.paxos.masters;
 
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeObserver;
@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread: heartbeat loop.
  */
-final class ClockWatch {
+public final class ClockWatch {
 
   private static final Logger log = LoggerFactory.getLogger(ClockWatch.class);
 
@@ -32,7 +32,7 @@ final class ClockWatch {
 
   private boolean isWrong;
 
-  ClockWatch(
+  public ClockWatch(
       Member self, WallClocks clocks, Clock clock, MasterBalancer balancer, NodeObserver observer) {
     this.self = self;
     this.clocks = clocks;
@@ -42,7 +42,7 @@ final class ClockWatch {
   }
 
   /** Compares the clocks. Called after each heartbeat. */
-  void check() {
+  public void check() {
     long ahead = clocks.isUsed() ? clocks.deviationMillis(clock.nanos(), isWrong) : 0;
     changed = (ahead != 0) == isWrong ? 0 : changed + 1;
     if (changed < CHECKS) {

@@ -1,4 +1,4 @@
-package io.github.skywalker.paxos;
+package io.github.skywalker.paxos.monitoring;
 
 import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.api.Health;
@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
  * Finds the groups that a node cannot serve, and the reason for each. Reads only the last state of
  * each group, so it is cheap even for thousands of groups. Thread: any.
  */
-final class HealthCheck {
+public final class HealthCheck {
 
   /** The kinds of problems. */
-  enum Kind {
+  public enum Kind {
     /** The group has halted on this node. Only a restart can change that. */
     HALTED,
     /** The group has no master, or this node is not connected to it. */
@@ -42,7 +42,7 @@ final class HealthCheck {
   }
 
   /** A problem that several groups can have in common. */
-  record Finding(Kind kind, String reason) {}
+  public record Finding(Kind kind, String reason) {}
 
   private final int self;
   private final Collection<Group> groups;
@@ -57,7 +57,7 @@ final class HealthCheck {
    * @param groups a view of the groups that are open on the node
    * @param timeComes returns whether groups that need a time get one without a call of the user
    */
-  HealthCheck(
+  public HealthCheck(
       int self,
       Collection<Group> groups,
       Grants grants,
@@ -73,14 +73,14 @@ final class HealthCheck {
   }
 
   /** Returns the problems of all groups. */
-  Health health() {
+  public Health health() {
     List<Health.Problem> problems = new ArrayList<>();
     findings().forEach((finding, ids) -> problems.add(new Health.Problem(ids, finding.reason())));
     return new Health(problems);
   }
 
   /** Returns the ids of the groups that have each problem. */
-  Map<Finding, SortedSet<Integer>> findings() {
+  public Map<Finding, SortedSet<Integer>> findings() {
     Map<Finding, SortedSet<Integer>> found = new LinkedHashMap<>();
     long now = clock.nanos();
     for (Group group : groups) {

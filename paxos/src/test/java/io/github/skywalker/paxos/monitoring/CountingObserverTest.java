@@ -1,4 +1,4 @@
-package io.github.skywalker.paxos;
+package io.github.skywalker.paxos.monitoring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,4 +1,4 @@
-package io.github.skywalker.paxos;
+package io.github.skywalker.paxos.masters;
 
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread: heartbeat loop, unless a method says otherwise.
  */
-final class MasterBalancer {
+public final class MasterBalancer {
 
   private static final Logger log = LoggerFactory.getLogger(MasterBalancer.class);
 
@@ -105,7 +105,7 @@ final class MasterBalancer {
    * @param heartbeats knows the other nodes and their priorities
    * @param groups a view of the groups that are open on the node
    */
-  MasterBalancer(
+  public MasterBalancer(
       int self,
       int priority,
       Clock clock,
@@ -123,7 +123,7 @@ final class MasterBalancer {
   }
 
   /** Called when a group has another master or another membership. Thread: any. */
-  void changed() {
+  public void changed() {
     changes.incrementAndGet();
   }
 
@@ -131,12 +131,12 @@ final class MasterBalancer {
    * Begins to balance the masters at the next heartbeat, without waiting. This includes the groups
    * whose masters otherwise stay where they are. Thread: any.
    */
-  void balanceNow() {
+  public void balanceNow() {
     isRequested = true;
   }
 
   /** Hands over a few groups, if this node leads too many. Called after each heartbeat. */
-  void beat() {
+  public void beat() {
     long now = clock.nanos();
     Map<Integer, Integer> available = heartbeats.successors(now);
     if (!available.equals(others)) {
@@ -235,7 +235,7 @@ final class MasterBalancer {
    * @return successors for the groups that this node leads, such that the other nodes get equal
    *     shares
    */
-  Map<Group, Integer> close() {
+  public Map<Group, Integer> close() {
     heartbeats.setMasterPriority(Heartbeats.CLOSING);
     Map<Integer, Integer> priorities = new TreeMap<>(others);
     priorities.put(self, Integer.MIN_VALUE);

@@ -1,4 +1,4 @@
-package io.github.skywalker.paxos;
+package io.github.skywalker.paxos.monitoring;
 
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.NodeStatistics;
@@ -22,7 +22,7 @@ import java.util.Set;
  * Reads the totals of a node. Reads only the last state of each group, like {@link HealthCheck}.
  * Thread: any.
  */
-final class StatisticsReader {
+public final class StatisticsReader {
 
   private final NodeOptions options;
   private final Collection<Group> groups;
@@ -38,7 +38,7 @@ final class StatisticsReader {
    *
    * @param groups a view of the groups that are open on the node
    */
-  StatisticsReader(
+  public StatisticsReader(
       NodeOptions options,
       Collection<Group> groups,
       NodeServices services,
@@ -56,7 +56,7 @@ final class StatisticsReader {
     this.healthCheck = healthCheck;
   }
 
-  NodeStatistics read() {
+  public NodeStatistics read() {
     Network.Traffic traffic = services.network().traffic();
     return new NodeStatistics(
         results.totals(),

@@ -1,4 +1,4 @@
-package io.github.skywalker.paxos;
+package io.github.skywalker.paxos.monitoring;
 
 import io.github.skywalker.api.ClusterControl.GroupSelection;
 import io.github.skywalker.api.Member;
@@ -18,11 +18,11 @@ import java.util.Arrays;
  * Converts reports of nodes to messages and back. The methods that read throw {@link
  * IllegalArgumentException} if a message is malformed.
  */
-final class ReportCodec {
+public final class ReportCodec {
 
   private ReportCodec() {}
 
-  static StatusWanted write(GroupSelection selection) {
+  public static StatusWanted write(GroupSelection selection) {
     return StatusWanted.newBuilder()
         .setSearch(selection.search())
         .setFirst(selection.first())
@@ -30,11 +30,11 @@ final class ReportCodec {
         .build();
   }
 
-  static GroupSelection read(StatusWanted wanted) {
+  public static GroupSelection read(StatusWanted wanted) {
     return new GroupSelection(wanted.getSearch(), wanted.getFirst(), wanted.getCount());
   }
 
-  static NodeStatus write(NodeReport report) {
+  public static NodeStatus write(NodeReport report) {
     NodeStatus.Builder out =
         NodeStatus.newBuilder()
             .setNode(MessageCodec.write(report.node()))
@@ -70,7 +70,7 @@ final class ReportCodec {
         .build();
   }
 
-  static NodeReport read(NodeStatus in) {
+  public static NodeReport read(NodeStatus in) {
     return new NodeReport(
         read(in.getNode()),
         in.getVersion(),
@@ -87,7 +87,7 @@ final class ReportCodec {
         in.getShownList().stream().map(ReportCodec::read).toList());
   }
 
-  static Member read(io.github.skywalker.proto.Member in) {
+  public static Member read(io.github.skywalker.proto.Member in) {
     return new Member(in.getNode(), in.getHost(), in.getPort());
   }
 

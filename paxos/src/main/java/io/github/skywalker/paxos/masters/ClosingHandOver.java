@@ -1,4 +1,4 @@
-package io.github.skywalker.paxos;
+package io.github.skywalker.paxos.masters;
 
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Thread: one loop of the node, unless a method says otherwise.
  */
-final class ClosingHandOver {
+public final class ClosingHandOver {
 
   /** The most groups that move at once. */
   private static final int MAX_MOVING = 512;
@@ -70,7 +70,7 @@ final class ClosingHandOver {
    *     long, since the other nodes may be down, too
    * @param longestNanos the hand-over ends after this time in any case
    */
-  ClosingHandOver(
+  public ClosingHandOver(
       RunLoop loop,
       Clock clock,
       Collection<Group> groups,
@@ -91,7 +91,7 @@ final class ClosingHandOver {
    *
    * @return completes when other nodes lead all groups that can be handed over, or the time is over
    */
-  CompletableFuture<Void> begin() {
+  public CompletableFuture<Void> begin() {
     loop.execute(this::look);
     return over;
   }

@@ -1,10 +1,10 @@
-package io.github.skywalker.paxos;
+package io.github.skywalker.paxos.monitoring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.github.skywalker.paxos.HealthCheck.Finding;
-import io.github.skywalker.paxos.HealthCheck.Kind;
+import io.github.skywalker.paxos.monitoring.HealthCheck.Finding;
+import io.github.skywalker.paxos.monitoring.HealthCheck.Kind;
 import io.github.skywalker.util.LogLines;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,4 +1,4 @@
-package io.github.skywalker.paxos;
+package io.github.skywalker.paxos.monitoring;
 
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.Status;
@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.LongAdder;
  * Counts the events of a node for its statistics, and passes them to the observer of the user.
  * Thread: any.
  */
-final class CountingObserver implements NodeObserver {
+public final class CountingObserver implements NodeObserver {
 
   final LongAdder elections = new LongAdder();
   final LongAdder electionsWon = new LongAdder();
@@ -20,7 +20,7 @@ final class CountingObserver implements NodeObserver {
 
   private final NodeObserver users;
 
-  CountingObserver(NodeObserver users) {
+  public CountingObserver(NodeObserver users) {
     this.users = users;
   }
 

@@ -1,4 +1,4 @@
-package io.github.skywalker.paxos;
+package io.github.skywalker.paxos.monitoring;
 
 import io.github.skywalker.api.NodeStatistics;
 import io.github.skywalker.api.NodeStatistics.Checkpoints;
@@ -19,11 +19,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Converts the statistics of nodes to messages and back. */
-final class StatisticsCodec {
+public final class StatisticsCodec {
 
   private StatisticsCodec() {}
 
-  static NodeTotals write(NodeStatistics statistics) {
+  public static NodeTotals write(NodeStatistics statistics) {
     Log log = statistics.log();
     Groups groups = statistics.groups();
     Checkpoints checkpoints = statistics.checkpoints();
@@ -76,7 +76,7 @@ final class StatisticsCodec {
     return out.build();
   }
 
-  static NodeStatistics read(NodeTotals in) {
+  public static NodeStatistics read(NodeTotals in) {
     Map<Status, Long> results = new EnumMap<>(Status.class);
     for (Status status : Status.values()) {
       results.put(status, in.getResultsOrDefault(status.name(), 0));

@@ -1,0 +1,30 @@
+package io.github.skywalker.machine;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/** Provides the files of a checkpoint that the machines load. Thread: apply loop. */
+public interface CheckpointSource {
+
+  /**
+   * Returns whether the checkpoint contains the state of a machine. If not, no value for the
+   * machine was executed up to the instance of the checkpoint.
+   */
+  boolean contains(int machine) throws IOException;
+
+  /** Returns whether a machine had executed a value at the instance of the checkpoint. */
+  boolean isUsed(int machine) throws IOException;
+
+  /** Returns the result of {@link Capture#requests} at the instance of the checkpoint. */
+  byte @Nullable [] requests() throws IOException;
+
+  /** Records on disk that the machines begin to load the checkpoint. */
+  void begin() throws IOException;
+
+  /** Returns the directory with the files of a machine. */
+  Path directoryOf(int machine) throws IOException;
+
+  /** Records on disk that all machines have loaded the checkpoint. */
+  void end() throws IOException;
+}

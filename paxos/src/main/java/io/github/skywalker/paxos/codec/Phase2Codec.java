@@ -1,0 +1,149 @@
+package io.github.skywalker.paxos.codec;
+
+import static io.github.skywalker.proto.Ballot.BOOT_FIELD_NUMBER;
+import static io.github.skywalker.proto.Ballot.EPOCH_FIELD_NUMBER;
+import static io.github.skywalker.proto.Ballot.NODE_FIELD_NUMBER;
+import static io.github.skywalker.proto.Ballot.ROUND_FIELD_NUMBER;
+
+import io.github.skywalker.machine.Ballot;
+import io.github.skywalker.machine.MalformedValueException;
+import io.github.skywalker.machine.Value;
+import io.github.skywalker.network.EncodedEnvelope;
+import io.github.skywalker.paxos.core.GrantStamp;
+import io.github.skywalker.paxos.core.Message;
+import io.github.skywalker.proto.Accept;
+import io.github.skywalker.proto.Accepted;
+import io.github.skywalker.proto.Chosen;
+import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.proto.Stamp;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes and decodes the three messages that each instance needs, without the objects and builders
+ * of the generated classes.
+ *
+ * <p>The bytes are an ordinary {@link Envelope}, which every version can parse. They have a fixed
+ * layout: all fields are present, and the value is the last one. Messages with any other layout are
+ * left to {@link MessageCodec}.
+ */
+public final class Phase2Codec {
+  /** A message to the replica of a group. */
+  public record Decoded(int group, Message message) {}
+
+  /** The longest head is that of Accepted: eight numbers and three lengths, each with a tag. */
+  private static final int MAX_HEAD_BYTES = 8 * 11 + 3 * 2;
+
+  private static final byte[] NO_VALUE = new byte[0];
+
+  private Phase2Codec() {}
+
+  /** Encodes a message; null if it does not belong to Phase 2. */
+  public static @Nullable EncodedEnvelope write(int group, Message message) {
+    FieldWriter out;
+    if (message instanceof Message.Accept accept) {
+      out = write(accept);
+    } else if (message instanceof Message.Accepted accepted) {
+      out = write(accepted);
+    } else if (message instanceof Message.Chosen chosen) {
+      out = write(chosen);
+    } else {
+      return null;
+    }
+    out.number(Envelope.GROUP_FIELD_NUMBER, group);
+    return out.finish();
+  }
+
+  private static FieldWriter write(Message.Accept message) {
+    FieldWriter out = new FieldWriter(MAX_HEAD_BYTES, message.value().bytes());
+    out.enclose(Accept.VALUE_FIELD_NUMBER, 0);
+    out.number(Accept.UP_TO_FIELD_NUMBER, message.upTo());
+    out.number(Accept.INSTANCE_FIELD_NUMBER, message.instance());
+    write(out, Accept.BALLOT_FIELD_NUMBER, message.ballot());
+    out.enclose(Envelope.ACCEPT_FIELD_NUMBER, 0);
+    return out;
+  }
+
+  private static FieldWriter write(Message.Accepted message) {
+    FieldWriter out = new FieldWriter(MAX_HEAD_BYTES, NO_VALUE);
+    out.number(Stamp.NUMBER_FIELD_NUMBER, message.stamp().number());
+    out.number(Stamp.BOOT_FIELD_NUMBER, message.stamp().boot());
+    out.enclose(Accepted.STAMP_FIELD_NUMBER, 0);
+    out.number(Accepted.INSTANCE_FIELD_NUMBER, message.instance());
+    write(out, Accepted.BALLOT_FIELD_NUMBER, message.ballot());
+    out.enclose(Envelope.ACCEPTED_FIELD_NUMBER, 0);
+    return out;
+  }
+
+  private static FieldWriter write(Message.Chosen message) {
+    FieldWriter out = new FieldWriter(MAX_HEAD_BYTES, NO_VALUE);
+    out.number(Chosen.UP_TO_FIELD_NUMBER, message.upTo());
+    write(out, Chosen.BALLOT_FIELD_NUMBER, message.ballot());
+    out.enclose(Envelope.CHOSEN_FIELD_NUMBER, 0);
+    return out;
+  }
+
+  private static void write(FieldWriter out, int field, Ballot ballot) {
+    int before = out.size();
+    out.number(BOOT_FIELD_NUMBER, ballot.boot());
+    out.number(NODE_FIELD_NUMBER, ballot.node());
+    out.number(ROUND_FIELD_NUMBER, ballot.round());
+    out.number(EPOCH_FIELD_NUMBER, ballot.epoch());
+    out.enclose(field, before);
+  }
+
+  /** Decodes a message; null if it has another kind or layout, or is malformed. */
+  public static @Nullable Decoded read(byte[] bytes, int offset, int length) {
+    FieldReader in = new FieldReader(bytes, offset, length);
+    int group = (int) in.number(Envelope.GROUP_FIELD_NUMBER);
+    int kind = in.nextField();
+    in.enterLast(kind);
+    Message message =
+        switch (kind) {
+          case Envelope.ACCEPT_FIELD_NUMBER -> readAccept(in);
+          case Envelope.ACCEPTED_FIELD_NUMBER -> readAccepted(in);
+          case Envelope.CHOSEN_FIELD_NUMBER ->
+              new Message.Chosen(
+                  readBallot(in, Chosen.BALLOT_FIELD_NUMBER), in.number(Chosen.UP_TO_FIELD_NUMBER));
+          default -> null;
+        };
+    return message != null && in.isComplete() ? new Decoded(group, message) : null;
+  }
+
+  private static @Nullable Message readAccept(FieldReader in) {
+    Ballot ballot = readBallot(in, Accept.BALLOT_FIELD_NUMBER);
+    long instance = in.number(Accept.INSTANCE_FIELD_NUMBER);
+    long upTo = in.number(Accept.UP_TO_FIELD_NUMBER);
+    in.enterLast(Accept.VALUE_FIELD_NUMBER);
+    byte[] value = in.rest();
+    try {
+      return in.isComplete()
+          ? new Message.Accept(ballot, instance, Value.decode(value), upTo)
+          : null;
+    } catch (MalformedValueException malformed) {
+      return null; // MessageCodec finds the same fault, and reports it.
+    }
+  }
+
+  private static Message readAccepted(FieldReader in) {
+    Ballot ballot = readBallot(in, Accepted.BALLOT_FIELD_NUMBER);
+    long instance = in.number(Accepted.INSTANCE_FIELD_NUMBER);
+    in.enterLast(Accepted.STAMP_FIELD_NUMBER);
+    return new Message.Accepted(
+        ballot,
+        instance,
+        new GrantStamp(
+            (int) in.number(Stamp.BOOT_FIELD_NUMBER), in.number(Stamp.NUMBER_FIELD_NUMBER)));
+  }
+
+  private static Ballot readBallot(FieldReader in, int field) {
+    long end = in.enter(field);
+    Ballot ballot =
+        new Ballot(
+            in.number(EPOCH_FIELD_NUMBER),
+            in.number(ROUND_FIELD_NUMBER),
+            (int) in.number(NODE_FIELD_NUMBER),
+            (int) in.number(BOOT_FIELD_NUMBER));
+    in.leave(end);
+    return ballot;
+  }
+}

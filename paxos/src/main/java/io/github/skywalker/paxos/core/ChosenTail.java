@@ -1,0 +1,70 @@
+package io.github.skywalker.paxos.core;
+
+import io.github.skywalker.machine.Value;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The last chosen values of a group, oldest first, in a ring that grows as needed. */
+final class ChosenTail {
+  private @Nullable Value[] values = new @Nullable Value[2];
+
+  /** The size of each value, so that removing the oldest one causes no cache miss. */
+  private int[] sizes = new int[2];
+
+  private int first;
+  private int count;
+  private long bytes;
+
+  int count() {
+    return count;
+  }
+
+  /** The total size of the values. */
+  long bytes() {
+    return bytes;
+  }
+
+  /** Returns a value by its distance from the oldest one. */
+  Value get(int index) {
+    return Objects.requireNonNull(values[position(Objects.checkIndex(index, count))]);
+  }
+
+  void addNewest(Value value) {
+    if (count == values.length) {
+      grow();
+    }
+    int at = position(count++);
+    values[at] = value;
+    sizes[at] = value.bytes().length;
+    bytes += sizes[at];
+  }
+
+  void removeOldest() {
+    bytes -= sizes[first];
+    values[first] = null;
+    first = position(1);
+    count--;
+  }
+
+  void clear() {
+    while (count > 0) {
+      removeOldest();
+    }
+  }
+
+  private int position(int index) {
+    return (first + index) & (values.length - 1); // The length is a power of two.
+  }
+
+  private void grow() {
+    @Nullable Value[] moreValues = new @Nullable Value[2 * count];
+    int[] moreSizes = new int[2 * count];
+    for (int i = 0; i < count; i++) {
+      moreValues[i] = values[position(i)];
+      moreSizes[i] = sizes[position(i)];
+    }
+    values = moreValues;
+    sizes = moreSizes;
+    first = 0;
+  }
+}
