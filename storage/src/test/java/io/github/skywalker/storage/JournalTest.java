@@ -24,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -553,6 +554,31 @@ class JournalTest {
             write(journal, value(0, i, "x".repeat(10_000)));
           }
         });
+  }
+
+  /**
+   * A new file has a block at its end. If the disk has just enough space for a large batch, the log
+   * creates the file, and then refuses the batch with another message.
+   */
+  @Test
+  void aLargeBatchIsWrittenOrRefusedWithAnyAmountOfFreeSpace() throws IOException {
+    String large = "x".repeat(40_000);
+    Set<String> outcomes = new HashSet<>();
+    for (int pages = 5; pages <= 20; pages++) {
+      JournalFixture small = new JournalFixture(1);
+      small.disk.setCapacity((long) pages * Disk.PAGE_BYTES);
+      Journal journal = small.open();
+      try {
+        write(journal, value(0, 1, large));
+        outcomes.add("written");
+      } catch (NoSpaceException full) {
+        outcomes.add(full.getMessage().replaceFirst(".* bytes for ([a-z ]+),.*", "$1"));
+        small.disk.setCapacity(1 << 20);
+        write(journal, value(0, 1, large));
+      }
+      assertEquals("\7" + large, text(small.crashAndOpen().read(0, 1)));
+    }
+    assertEquals(Set.of("its next segment", "the rest of its segment", "written"), outcomes);
   }
 
   /** Uses the whole space of the disk for another file. */

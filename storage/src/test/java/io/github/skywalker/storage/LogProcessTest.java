@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.FileDisk;
 import io.github.skywalker.storage.disk.SmallMount;
 import io.github.skywalker.storage.index.MemoryIndex;
@@ -57,7 +58,7 @@ class LogProcessTest {
       try (BufferedReader said = process.inputReader(UTF_8)) {
         String line = LogProcess.follow(said, acknowledged, 1 + random.nextInt(800));
         assertTrue(line.startsWith("ok "), () -> "The process said: " + line);
-        // The output before the kill.
+
         process.toHandle().destroyForcibly(); // The output before the SIGKILL can still be read.
         LogProcess.follow(said, acknowledged, Integer.MAX_VALUE);
       }
@@ -117,12 +118,15 @@ class LogProcessTest {
       for (long reserve : new long[] {8 << 20, 0}) {
         Path filler = small.fill(12 << 20);
         String failure = runUntilItFails(List.of(), data, reserve, 20_000);
-        assertTrue(
-            failure.contains(reserve > 0 ? "must leave a reserve of 8388608" : "o space left")
-                || failure.contains("must leave a reserve of 0"),
-            failure);
         if (reserve > 0) {
-          assertTrue(Files.getFileStore(mount).getUsableSpace() >= reserve);
+          assertTrue(failure.contains("must leave a reserve of 8388608"), failure);
+          // A free segment file has one block, and may be created at the same time as the last one.
+          long usable = Files.getFileStore(mount).getUsableSpace();
+          assertTrue(usable >= reserve - Disk.PAGE_BYTES, usable + " bytes are free");
+        } else {
+          // The sizes of the batches decide which step is the first to lack space.
+          assertTrue(
+              failure.matches(".*(reserve of 0|rest of its segment|No space left).*"), failure);
         }
         failure = runUntilItFails(List.of(), data, reserve, 20_000);
         assertFalse(failure.isEmpty(), "A log without room went on");
@@ -185,10 +189,7 @@ class LogProcessTest {
     }
   }
 
-  /**
-   * Kills the process while the log copies needed records of old segments, and while the log is
-   * opened.
-   */
+  /** The log reads when it copies needed records of old segments, and when it is opened. */
   @Test
   void anIoErrorAtAReadDoesNotStopTheLog() throws Exception {
     assumeTrue(mayTrace(), "strace is not there, or may not be used");

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -239,7 +240,7 @@ class CrewTest {
    */
   @Test
   void noThreadParksWhileATaskIsWaiting() {
-    long end = System.nanoTime() + SECONDS.toNanos(20);
+    long end = System.nanoTime() + SECONDS.toNanos(Boolean.getBoolean("long") ? 20 : 3);
     AtomicInteger ran = new AtomicInteger();
     TaskLoop alone = Crew.start("crew-test-alone", 1).get(0);
     for (int i = 1; i <= 300_000 && System.nanoTime() < end; i++) {
@@ -365,25 +366,23 @@ class CrewTest {
   }
 
   @Test
-  void anotherThreadRunsTheTasksBehindOneThatDoesNotReturn() {
-    CountDownLatch inside = new CountDownLatch(1);
+  void anotherThreadRunsTheTasksBehindOneThatDoesNotReturn() throws Exception {
+    CompletableFuture<Thread> inside = new CompletableFuture<>();
     CountDownLatch released = new CountDownLatch(1);
-    CountDownLatch returned = new CountDownLatch(1);
     CountDownLatch next = new CountDownLatch(1);
     first.execute(
         () -> {
-          inside.countDown();
+          inside.complete(Thread.currentThread());
           await(released);
-          returned.countDown();
         });
-    await(inside);
+    Thread replaced = inside.get(30, SECONDS);
     first.execute(next::countDown);
     first.replaceThread();
     await(next);
     assertTrue(first.close(SECONDS.toNanos(30)));
 
     released.countDown();
-    await(returned);
+    replaced.join(30_000); // Closing does not wait for it.
     second.execute(() -> {});
     close();
   }

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,12 +57,13 @@ class DirectoryLockTest {
    * A backup within the process does this: closing a file releases all locks of the process on it.
    */
   @Test
-  void copyingTheDirectoryWithinTheProcessDoesNotReleaseTheLock() throws Exception {
+  void theLockIsTakenAgainAfterACopyWithinTheProcess() throws Exception {
     try (RealNode node = RealNode.open(data)) {
       node.journal.append(List.of(LogProcess.value(1, 1, 100)));
       node.journal.sync();
       copyAll(data, copies.resolve("first"));
       Map<String, byte[]> before = RealNode.contents(data);
+      awaitRenewal();
 
       Process sameBuild = LogProcess.start(List.of(), data, 0, 100, 3, 3);
       String said = new String(sameBuild.getInputStream().readAllBytes(), UTF_8);
@@ -69,6 +71,7 @@ class DirectoryLockTest {
       assertEquals(LogProcess.FAILED, sameBuild.waitFor());
 
       copyAll(data, copies.resolve("second"));
+      awaitRenewal();
       Process former = OldVersionProcess.start(data, false);
       assertEquals("refused", new String(former.getInputStream().readAllBytes(), UTF_8).strip());
       assertSame(before, RealNode.contents(data));
@@ -150,6 +153,18 @@ class DirectoryLockTest {
   private static void assertSame(Map<String, byte[]> expected, Map<String, byte[]> found) {
     assertEquals(expected.keySet(), found.keySet());
     expected.forEach((name, bytes) -> assertArrayEquals(bytes, found.get(name), name));
+  }
+
+  /** Waits until a process that only reads is refused. A JVM can start before the next renewal. */
+  private void awaitRenewal() throws Exception {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+    String said = "";
+    while (!said.contains("Another process holds the lock")) {
+      assertTrue(deadline - System.nanoTime() > 0, "The lock was not taken again: " + said);
+      Process reader = lookFromAnotherProcess();
+      said = new String(reader.getInputStream().readAllBytes(), UTF_8);
+      reader.waitFor();
+    }
   }
 
   private void assertOthersAreKeptOut() throws Exception {

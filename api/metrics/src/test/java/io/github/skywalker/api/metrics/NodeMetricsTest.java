@@ -83,8 +83,8 @@ final class NodeMetricsTest {
     Node node = start(1);
     propose(node, 99, 10);
     nodes.machine(1).hold();
-    long begin = System.nanoTime();
     CompletableFuture<ProposeResult> slow = node.propose(0, new byte[10]);
+    long begin = System.nanoTime();
     await(() -> System.nanoTime() - begin > TimeUnit.MILLISECONDS.toNanos(64));
     nodes.machine(1).release();
     slow.get(30, TimeUnit.SECONDS);

@@ -44,6 +44,7 @@ final class AdminPagesTest {
       cluster.start();
       String token = Files.readString(directory.resolve("admin-token")).strip();
       for (int node = 1; node <= 3; node++) {
+        cluster.awaitLogged(node, "has an admin page on");
         String page =
             "http://127.0.0.1:" + (cluster.plan().basePort() + AdminPages.PORT_OFFSET + node - 1);
         assertTrue(send(HttpRequest.newBuilder(URI.create(page))).body().contains("<title>"));

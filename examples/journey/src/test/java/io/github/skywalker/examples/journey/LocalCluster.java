@@ -61,8 +61,8 @@ final class LocalCluster implements AutoCloseable {
     this.tls = tls;
   }
 
-  /** Starts the cluster, and reads its output until it is ready. */
-  Process start() throws IOException {
+  /** Starts the cluster, and waits until each node knows all masters. */
+  Process start() throws IOException, InterruptedException {
     List<String> words = new ArrayList<>(List.of("cluster", "--data", plan.data().toString()));
     words.addAll(TlsFlags.words(tls));
     Process started = run(new ProcessBuilder(LaunchCommand.command(words)));
@@ -78,10 +78,44 @@ final class LocalCluster implements AutoCloseable {
       }
       if (line.startsWith("Every group has a master")) {
         assertEquals(NODES, nodes.size(), said.toString());
+        awaitAllNodes();
         return started;
       }
     }
     throw new AssertionError("The cluster did not start: " + said + logs());
+  }
+
+  /** The cluster is ready as soon as a majority has started, but tests ask single nodes. */
+  private void awaitAllNodes() throws IOException, InterruptedException {
+    try (Servers servers = servers()) {
+      for (InetSocketAddress address : plan.clientAddresses()) {
+        while (!knowsAllMasters(servers, address)) {
+          pause();
+        }
+      }
+    }
+  }
+
+  private static boolean knowsAllMasters(Servers servers, InetSocketAddress address) {
+    try {
+      return servers.inspect(address, "MASTER").stream()
+          .allMatch(group -> group.number("master").isPresent());
+    } catch (IOException starting) {
+      return false;
+    }
+  }
+
+  /** Waits until the log of a node contains a text. */
+  void awaitLogged(int node, String text) throws IOException, InterruptedException {
+    while (!Files.readString(plan.logOf(node)).contains(text)) {
+      pause();
+    }
+  }
+
+  /** Waits before a condition is checked again. Fails if the cluster has exited. */
+  private void pause() throws InterruptedException {
+    assertFalse(
+        cluster.waitFor(50, TimeUnit.MILLISECONDS), () -> "the cluster has exited" + logs());
   }
 
   /** Returns the processes of the nodes, by node id. */
@@ -108,6 +142,10 @@ final class LocalCluster implements AutoCloseable {
   }
 
   private Process run(ProcessBuilder builder) throws IOException {
+    if (!Boolean.getBoolean("long")) {
+      // The processes are short-lived. The nodes of the cluster inherit the variable.
+      builder.environment().put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1");
+    }
     Process process = builder.redirectErrorStream(true).start();
     processes.add(process);
     return process;
@@ -135,8 +173,7 @@ final class LocalCluster implements AutoCloseable {
   /** Waits until a node has applied everything that the other nodes report as chosen. */
   void awaitCaughtUp(Servers servers, int node) throws Exception {
     while (!isCaughtUp(servers, node)) {
-      assertFalse(
-          cluster.waitFor(50, TimeUnit.MILLISECONDS), () -> "the cluster has exited" + logs());
+      pause();
     }
   }
 
@@ -210,9 +247,13 @@ final class LocalCluster implements AutoCloseable {
     return FreePorts.findBase(offsets);
   }
 
+  /** Ends the nodes first, because an orphan may never be reported as ended. */
   @Override
   public void close() {
-    processes.forEach(Process::destroyForcibly);
     nodes.values().forEach(ProcessHandle::destroyForcibly);
+    if (cluster != null && cluster.isAlive()) {
+      nodes.values().forEach(node -> node.onExit().join());
+    }
+    processes.forEach(process -> process.destroyForcibly().onExit().join());
   }
 }

@@ -63,6 +63,7 @@ final class ServerProcesses implements AutoCloseable {
     words.add(ServerLifetime.STOP_AT_END_OF_INPUT);
     List<String> command = LaunchCommand.command(words);
     command.set(command.indexOf("-cp") + 1, classPath);
+    command.add(1, "-XX:TieredStopAtLevel=1"); // The process is short-lived.
     processes.put(
         node,
         new ProcessBuilder(command)
@@ -141,6 +142,6 @@ final class ServerProcesses implements AutoCloseable {
 
   @Override
   public void close() {
-    processes.values().forEach(Process::destroyForcibly);
+    processes.values().forEach(process -> process.destroyForcibly().onExit().join());
   }
 }

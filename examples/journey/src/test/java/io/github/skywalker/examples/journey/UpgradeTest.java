@@ -58,6 +58,9 @@ class UpgradeTest {
       try (Load load = new Load(processes.addresses(1, 2, 3));
           Servers servers = new Servers(processes.addresses(1, 2, 3), RedisClient::connect)) {
         ClusterState state = new ClusterState(processes, servers);
+        for (int node : List.of(1, 2, 3)) {
+          processes.await("node " + node, () -> !state.report(node).isEmpty());
+        }
         processes.await("a first write", () -> load.written() > 0);
         for (Program program : List.of(PRESENT, released)) {
           for (int node = 1; node <= 3; node++) {

@@ -44,6 +44,7 @@ final class Cluster {
     }
     List<String> command = new ArrayList<>(java);
     command.add("-Xmx512m");
+    command.add("-XX:TieredStopAtLevel=1"); // The process is short-lived.
     command.addAll(options);
     command.add(ClusterProgram.class.getName());
     command.add(name);

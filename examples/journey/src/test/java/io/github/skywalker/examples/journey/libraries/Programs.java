@@ -3,6 +3,7 @@ package io.github.skywalker.examples.journey.libraries;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /** Runs the command line tools of Redis. */
@@ -17,11 +18,16 @@ public final class Programs {
    * @throws IOException if the program fails, or runs for more than a minute
    */
   public static String run(String line) throws IOException, InterruptedException {
+    return run(line, Duration.ofMinutes(1));
+  }
+
+  /** Like {@link #run(String)}, with another time limit. */
+  static String run(String line, Duration limit) throws IOException, InterruptedException {
     Process process = new ProcessBuilder(line.trim().split(" +")).redirectErrorStream(true).start();
     var unused =
         process
             .onExit()
-            .orTimeout(1, TimeUnit.MINUTES)
+            .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
             .exceptionally(late -> process.destroyForcibly());
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
     if (process.waitFor() != 0) {

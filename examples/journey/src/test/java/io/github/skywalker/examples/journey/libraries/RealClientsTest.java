@@ -100,13 +100,7 @@ class RealClientsTest {
     List<Counting> clients =
         List.of(
             new Counting("redis-cli", () -> Long.parseLong(cli("incr " + TAG + "cli"))),
-            new Counting(
-                "redis-benchmark",
-                () -> {
-                  // In cluster mode, the program needs to choose the hash tags itself.
-                  benchmark(isCluster ? "-n 9 -c 3 -t incr" : "-n 9 -c 3 incr " + TAG + "load");
-                  return Long.parseLong(cli("incr " + TAG + "runs"));
-                }),
+            new Counting("redis-benchmark", this::countShortBenchmark),
             new Counting("subscriber", messages(port, masters.get(2))),
             new Counting("Jedis", () -> jedis.incr(TAG + "jedis")),
             new Counting("Lettuce", () -> lettuce.incr(TAG + "lettuce")),
@@ -161,8 +155,23 @@ class RealClientsTest {
   }
 
   private String benchmark(String arguments) throws Exception {
-    return Programs.run(
-        "redis-benchmark --csv" + (isCluster ? " --cluster" : "") + target() + arguments);
+    return Programs.run(benchmarkCommand() + arguments);
+  }
+
+  /** Runs a few requests of redis-benchmark, and returns the number of such runs. */
+  private long countShortBenchmark() throws Exception {
+    if (isCluster) {
+      // The program chooses the hash tags itself. It may never end if it connects to a killed
+      // master.
+      Programs.run(benchmarkCommand() + "-n 9 -c 3 -t incr", Duration.ofSeconds(5));
+    } else {
+      benchmark("-n 9 -c 3 incr " + TAG + "load");
+    }
+    return Long.parseLong(cli("incr " + TAG + "runs"));
+  }
+
+  private String benchmarkCommand() {
+    return "redis-benchmark --csv" + (isCluster ? " --cluster" : "") + target();
   }
 
   private String target() {

@@ -9,8 +9,10 @@ import io.github.skywalker.examples.service.cluster.AdminPages;
 import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.util.FreePorts;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,6 +80,10 @@ final class RunningCluster implements AutoCloseable {
 
   /** Returns the client port of the master of each group, when all nodes have their share. */
   List<Integer> awaitMasters(String password) throws Exception {
+    // A majority suffices for the start, so one server may not listen yet.
+    for (int port : ports()) {
+      Conditions.await("client port " + port, () -> listens(port));
+    }
     List<Integer> masters = new ArrayList<>();
     try (RawClient client =
         new RawClient(new InetSocketAddress(InetAddress.getLoopbackAddress(), ports().get(0)))) {
@@ -97,6 +103,15 @@ final class RunningCluster implements AutoCloseable {
     return masters;
   }
 
+  private static boolean listens(int port) throws IOException {
+    try {
+      new Socket(InetAddress.getLoopbackAddress(), port).close();
+      return true;
+    } catch (ConnectException starting) {
+      return false;
+    }
+  }
+
   /** Kills the server with this client port. */
   void kill(int port) {
     nodes.get(port).destroyForcibly();
@@ -107,6 +122,6 @@ final class RunningCluster implements AutoCloseable {
   public void close() {
     nodes.values().forEach(ProcessHandle::destroyForcibly);
     nodes.values().forEach(node -> node.onExit().join());
-    launcher.destroyForcibly();
+    launcher.destroyForcibly().onExit().join();
   }
 }

@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.examples.journey.server.session.ClientOptions;
 import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.util.FreePorts;
@@ -47,10 +48,19 @@ class ThreeServersTest {
                 .allMatch(each -> slots.contains(" :" + each.clientAddress().getPort() + " "));
           });
     }
+    Conditions.await("the end of the election", this::isSettled);
     int id = servers.get(0).node().master(0).orElseThrow().member().nodeId();
     master = servers.get(id - 1);
     replica = servers.get(id % 3);
     third = servers.get((id + 1) % 3);
+  }
+
+  /** Returns whether all servers know the same master, and no other server contends. */
+  private boolean isSettled() {
+    List<GroupReport> reports = servers.stream().map(server -> server.node().report(0)).toList();
+    return reports.stream().map(GroupReport::master).distinct().count() == 1
+        && reports.stream().anyMatch(GroupReport::isMaster)
+        && reports.stream().noneMatch(report -> report.phase() == GroupReport.Phase.PREPARING);
   }
 
   private void startServer(int id, boolean redirect) throws IOException {
@@ -62,7 +72,7 @@ class ThreeServersTest {
                 directory.resolve("node-" + id),
                 1,
                 FreePorts.find(),
-                Duration.ofSeconds(2)),
+                Duration.ofSeconds(4)),
             new ClientOptions("", redirect, 100, 1 << 20, ClientAuth.REQUIRE, 0),
             PaxosNode::start));
   }

@@ -48,7 +48,7 @@ class ImportCommandTest {
   @BeforeEach
   void start() throws Exception {
     apache = ApacheServer.start(Files.createDirectory(directory.resolve("apache")));
-    saber = LocalCluster.start(directory.resolve("saber"), 1);
+    saber = LocalCluster.start(directory.resolve("saber"), 1, LocalCluster.LONG_LEASE);
     source = apache.connect();
     target = saber.connect();
     source.addAuthInfo("digest", "ada:pw".getBytes(UTF_8));

@@ -53,11 +53,12 @@ class OperationsTest {
             "snapCount=20",
             "reconfigEnabled=true",
             "DigestAuthenticationProvider.superDigest=" + Acl.user(credentials).getId())) {
+      // Server 3 must miss the writes. It may count as caught up until its stop is noticed.
+      cluster.stop(3);
       ZooKeeperAdmin client = cluster.connectTo(1, 30_000);
       for (int i = 0; i < 200; i++) {
         client.create("/" + i, null, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
       }
-      cluster.stop(3);
       String line = cluster.addLine();
       cluster.launch(4);
       assertThrows(
@@ -87,7 +88,7 @@ class OperationsTest {
 
   @Test
   void sessionsAndWatchesSurviveARestartOfTheWholeCluster() throws Exception {
-    try (LocalCluster cluster = LocalCluster.start(directory, 1)) {
+    try (LocalCluster cluster = LocalCluster.start(directory, 1, "masterLease=4000")) {
       ZooKeeper client = cluster.connect();
       client.create("/in-checkpoint", null, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
       cluster.node(1).checkpoint(0).get();

@@ -31,7 +31,7 @@ class ShellTest {
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
-    cluster = LocalCluster.start(directory, 1);
+    cluster = LocalCluster.start(directory, 1, LocalCluster.LONG_LEASE);
   }
 
   @AfterAll
