@@ -78,6 +78,12 @@
   <build>
     <pluginManagement>
       <plugins>
+        <!-- "mvn spotless:apply" needs the plugin in every module, also in this one without sources. -->
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>3.11.0</version>
+        </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-clean-plugin</artifactId>

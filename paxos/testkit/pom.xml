@@ -97,6 +97,10 @@
                   <includes>
                     <include>**/SimulationTest.java</include>
                   </includes>
+                  <!-- These tests ignore the number of seeds, and the normal build has run them. -->
+                  <excludedGroups>fixed-seeds</excludedGroups>
+                  <!-- This run is long enough for the optimizing compiler. -->
+                  <argLine>@{argLine} -Xmx2g -XX:+UseParallelGC -XX:FreqInlineSize=50 -XX:InlineSmallCode=500</argLine>
                   <systemPropertyVariables>
                     <seeds>500</seeds>
                   </systemPropertyVariables>
