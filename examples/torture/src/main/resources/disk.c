@@ -82,7 +82,7 @@ __attribute__((constructor)) static void begin(void) {
 
 static int is_set(int what) { return control != NULL && control[what] != 0; }
 
-/* Whether a file is in the data directory. Returns its status in what. */
+/* Whether a file is a regular file in the data directory. Stores its status in *what. */
 static int is_ours(int file, struct stat *what) {
   char link[64];
   char path[4096];
@@ -153,7 +153,10 @@ static int hold(const struct stat *what, const unsigned char *bytes, size_t leng
   return 0;
 }
 
-/* Writes the pieces that survive SIGKILL without a sync. Reads of the process are not affected. */
+/*
+ * Writes a random share of the 512-byte pieces to the real file at once, so that they survive
+ * SIGKILL without a sync. Reads of the process are not affected.
+ */
 static void leak(int file, const unsigned char *bytes, size_t length, off64_t at) {
   for (size_t done = 0; done < length;) {
     size_t now = PIECE - (size_t)((at + (off64_t)done) % PIECE);

@@ -46,7 +46,7 @@ final class Client {
   private volatile Socket socket = new Socket();
   private volatile long answeredAt;
 
-  /** The latencies of this second, in microseconds. Guarded by {@code this}. */
+  /** The latencies since the last report, in microseconds. Guarded by {@code this}. */
   private LongSummaryStatistics latencies = new LongSummaryStatistics();
 
   Client(Configuration configuration, int outstanding, int size, long count) {
@@ -57,8 +57,8 @@ final class Client {
   }
 
   /**
-   * Runs until all values are chosen. A value without an answer is not repeated, since it may be
-   * chosen.
+   * Runs until all values are chosen. An unanswered value is not sent again, because it may have
+   * been chosen already.
    */
   void run() throws InterruptedException {
     ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
@@ -101,7 +101,8 @@ final class Client {
     try {
       new DataInputStream(proposer.getInputStream()).readByte();
     } catch (IOException failure) {
-      throw new IOException("it is not ready. Does a majority of the acceptors run?", failure);
+      throw new IOException(
+          "the current proposer is not ready. Does a majority of the acceptors run?", failure);
     }
   }
 
@@ -159,7 +160,10 @@ final class Client {
         micros.getAverage());
   }
 
-  /** Ends a read or a write that waits for a proposer whose machine has failed. */
+  /**
+   * Closes the socket if the proposer has been silent for too long. This unblocks a read or write
+   * after the proposer's host has failed.
+   */
   private void closeIfSilent() {
     Socket present = socket;
     if (present.isConnected()

@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The connections that carry values from clients to members. The member sends one byte when it is
- * ready. A request is a length of four bytes and a value. The answers come in the same order: an
- * empty string for a chosen value, or the reason of a failure.
+ * ready. A request is a four-byte length followed by the value. The answers come in the same order:
+ * an empty string for a chosen value, or the reason of a failure.
  */
 final class Connections {
 
@@ -75,7 +75,10 @@ final class Connections {
     }
   }
 
-  /** Waits for a client. Fails only if the port is closed, since a lack of descriptors can pass. */
+  /**
+   * Waits for a client. Fails only if the port is closed. Other errors, such as a lack of file
+   * descriptors, can be temporary and are retried.
+   */
   private static Socket accept(ServerSocket listener) throws IOException {
     boolean hasWarned = false;
     while (true) {

@@ -40,7 +40,7 @@ final class Deliveries implements StateMachine {
   }
 
   /**
-   * Whether the delivered values take a third of the heap, if the log is in memory. Thread: any.
+   * Whether an in-memory log of the delivered values would exceed a third of the heap. Thread: any.
    */
   boolean fillMemory() {
     return logBytes.get() > Runtime.getRuntime().maxMemory() / 3;

@@ -80,8 +80,8 @@ final class Nodes {
   }
 
   /**
-   * Runs a learner until it fails. It is a follower with a random id, and a log that ends with the
-   * process.
+   * Runs a learner until it fails. A learner is a follower with a random id. Its log is deleted
+   * when the process exits.
    */
   void runLearner() throws IOException, InterruptedException {
     Member self = newFollower();
@@ -109,7 +109,10 @@ final class Nodes {
     throw new IOException(deliveries.failure.join());
   }
 
-  /** Chooses a free port on the interface that leads to the acceptors. Sends nothing. */
+  /**
+   * Returns a random id and a free port on the network interface that leads to the acceptors. The
+   * UDP socket only finds that interface, and sends nothing.
+   */
   private Member newFollower() throws IOException {
     Member acceptor = configuration.acceptors.values().iterator().next();
     try (DatagramSocket route = new DatagramSocket()) {

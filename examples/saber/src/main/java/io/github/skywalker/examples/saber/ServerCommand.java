@@ -65,8 +65,8 @@ final class ServerCommand implements Callable<Integer> {
       names = "--listen",
       paramLabel = "[HOST:]PORT",
       description =
-          "address on which this server listens for other servers, if they reach it through another"
-              + " one, as in a container (quorumListenAddress)")
+          "address on which this server listens for other servers, if it differs from the address"
+              + " that they connect to, as in a container (quorumListenAddress)")
   private @Nullable String listen;
 
   @Option(names = "--set", paramLabel = "KEY=VALUE", description = "any setting of zoo.cfg")

@@ -27,10 +27,10 @@ import java.util.concurrent.TimeUnit;
 /** The checks after all faults have ended. */
 final class FinalChecks {
 
-  /** The time limit until every node executes commands after the last fault. */
+  /** The time after the last fault within which every node must execute commands again. */
   private static final long BACK_SECONDS = 60;
 
-  /** The time limit until all nodes have the same state. */
+  /** The time within which all nodes must reach the same state. */
   private static final long EQUAL_SECONDS = 60;
 
   private static final int ASK_MILLIS = 5000;
@@ -95,7 +95,7 @@ final class FinalChecks {
     }
   }
 
-  /** Reports a failed membership change; the reason is empty if it has not failed. */
+  /** Reports a failed membership change. Does nothing if {@code why} is empty. */
   private void reportFailure(int node, String why) {
     if (!why.isEmpty()) {
       results.wrong("the final membership change has failed: node " + node + ", " + why);

@@ -21,7 +21,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
-/** A run: starts a cluster, causes faults, ends them, and checks the results. */
+/**
+ * One run of the torture test: starts a cluster, causes faults, ends them, and checks the results.
+ */
 final class Torture {
 
   /** The file in the directory of a run that contains the history of all clients. */
@@ -114,8 +116,8 @@ final class Torture {
   }
 
   /**
-   * Removes the shutdown hook. If the process is about to exit, this thread waits and leaves the
-   * rest to the hook.
+   * Removes the shutdown hook. If the process is already exiting, blocks forever while the hook
+   * cleans up.
    */
   private static void removeHook(Thread hook) {
     try {

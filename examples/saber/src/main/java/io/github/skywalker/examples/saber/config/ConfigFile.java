@@ -17,7 +17,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The keys and values of a {@code zoo.cfg}. Remembers the keys that were read. */
+/**
+ * The keys and values of a {@code zoo.cfg}. Tracks which keys were looked up, so that unused
+ * settings can be reported.
+ */
 public final class ConfigFile {
 
   private static final int MAX_BYTES = 1 << 20;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The setting {@code server.N=host:port[:electionPort][:participant][;[clientHost:]clientPort]}.
  *
- * @param electionPort only repeated in {@code /zookeeper/config}; 0 if the line has none
+ * @param electionPort not used, but shown in {@code /zookeeper/config}; 0 if the line has none
  * @param clientHost empty if the line has none
  * @param clientPort 0 if the line has none
  */

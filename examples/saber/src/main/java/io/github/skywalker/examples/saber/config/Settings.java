@@ -108,7 +108,10 @@ public record Settings(
             + ". Remove the setting; to protect the ports, use --tls-cert, --tls-key and --tls-ca");
   }
 
-  /** A single server also has a port for other servers: 1000 below the client port, if possible. */
+  /**
+   * Returns the line of a standalone server. Its node still needs a port for other servers, which
+   * is 1000 below the client port if possible.
+   */
   private static ServerLine single(ConfigFile file) {
     int port = file.number("clientPort", 2181, 1, 65_535);
     int below = port - Addresses.CLIENT_PORT_OFFSET;
@@ -158,7 +161,9 @@ public record Settings(
   }
 
   /**
-   * Whether other machines cannot use the address in {@link #self}, although clients may be there.
+   * Whether this is a standalone server that accepts clients on all addresses, but has 127.0.0.1 as
+   * its host. That host must not be published in {@code /zookeeper/config}, because remote clients
+   * cannot reach it.
    */
   public boolean lacksPublicAddress() {
     return members.size() == 1

@@ -117,7 +117,7 @@ public final class ImportCommand implements Callable<Integer> {
     if (!credentials.stream().allMatch(line -> line.contains(":"))) {
       throw new IllegalArgumentException("Each line of " + auth + " must be USER:PASSWORD");
     }
-    // Failed requests report the loss of a connection.
+    // Events are ignored, because a lost connection also fails the requests.
     ZooKeeper client = new Connector(config, waitSeconds).open(servers, event -> {});
     credentials.forEach(line -> client.addAuthInfo("digest", line.getBytes(UTF_8)));
     return client;
@@ -151,8 +151,9 @@ public final class ImportCommand implements Callable<Integer> {
   }
 
   /**
-   * Prevents that --replace deletes the source. Addresses can differ for the same cluster, so a
-   * node is the test.
+   * Fails if source and target are the same cluster, because {@code --replace} would then delete
+   * the source. One cluster can have several addresses, so the test creates a marker node in the
+   * target and looks for it in the source.
    */
   private static void requireTwoClusters(ZooKeeper source, ZooKeeper target)
       throws IOException, InterruptedException, KeeperException {

@@ -31,7 +31,7 @@ final class Requests {
     this.free = new Semaphore(window);
   }
 
-  /** Waits until a request for this number of further nodes may be sent. */
+  /** Waits until one more request may be sent, and adds {@code count} nodes to the progress. */
   void begin(int count) throws IOException, InterruptedException {
     free.acquire();
     check();

@@ -158,7 +158,7 @@ final class SourceTree {
                 + id.getScheme()
                 + ". Change it to world, digest or ip.");
       }
-      // Nobody could log in with the placeholder that ZooKeeper returns for a hidden digest.
+      // ZooKeeper returns "x" for a hidden digest. Copying that would lock the user out.
       if (id.getScheme().equals("digest") && id.getId().endsWith(":x")) {
         throw new IOException(
             "The source hides the ACL of "

@@ -24,7 +24,7 @@ record TreeWriter(ZooKeeper target, PrintWriter out) {
   private static final int WINDOW = 16;
   private static final int BATCH_BYTES = 64 << 10;
 
-  /** An estimate of the size of an operation without path and data, and of an entry of an ACL. */
+  /** The estimated size of one ACL entry, and of one operation without its path and data. */
   private static final int OVERHEAD_BYTES = 128;
 
   /** Fails unless the target is saber and allows an import. */
@@ -32,16 +32,19 @@ record TreeWriter(ZooKeeper target, PrintWriter out) {
     Stat stat = new Stat();
     try {
       List<ACL> acl = target.getACL("/", stat);
-      // The check always fails, so nothing is changed.
+      // No node has the version -2, so the multi always fails and changes nothing.
       target.multi(List.of(ImportedStat.op("/", stat, acl), Op.check("/", -2)));
     } catch (KeeperException.BadVersionException expected) {
-      // The first operation would have succeeded.
+      // Only the version check has failed, so the target accepts the import request.
     } catch (KeeperException.NoNodeException other) {
-      throw new IOException("The target is not saber. Are --from and --to exchanged?", other);
+      throw new IOException("The target is not saber. Are --from and --to swapped?", other);
     }
   }
 
-  /** Fails if the target has one of the top-level nodes, or deletes it with its descendants. */
+  /**
+   * Checks the target for top-level nodes that the source has as well. With {@code replace},
+   * deletes them with their descendants; otherwise fails.
+   */
   void makeRoom(List<SourceTree.Entry> entries, boolean replace)
       throws IOException, InterruptedException, KeeperException {
     Set<String> existing = new HashSet<>(target.getChildren("/", false));

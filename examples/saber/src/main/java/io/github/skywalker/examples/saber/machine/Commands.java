@@ -17,7 +17,7 @@ public final class Commands {
   static final int HEARTBEAT = 3;
   static final int ANNOUNCE = 4;
 
-  /** A connection that has closed or fallen silent, and the time that its session has left. */
+  /** A connection that has closed or fallen silent, and the time until its session expires. */
   public record LostClient(long session, long connection, int remainingMillis) {}
 
   private Commands() {}
@@ -25,7 +25,8 @@ public final class Commands {
   /**
    * Opens or resumes a session.
    *
-   * @param request has the negotiated timeout and, for a new session, the new password
+   * @param request the client's request, with the negotiated timeout and, for a new session, the
+   *     new password
    * @param address the IP address of the client
    */
   public static byte[] connect(
@@ -43,7 +44,7 @@ public final class Commands {
    * Begins a batch of writes. Append each request, as the client has sent it, with {@link
    * Encoder#putBuffer}.
    *
-   * @param number counts the batches of the connection, from 0 up
+   * @param number the sequence number of the batch within its connection, starting at 0
    * @param bytes the expected size of the requests
    */
   public static Encoder batch(long session, long connection, long number, int bytes) {
@@ -54,7 +55,10 @@ public final class Commands {
         .putLong(number);
   }
 
-  /** Returns the replacement of an auth request in a batch. It keeps passwords out of the log. */
+  /**
+   * Returns the entry that replaces an auth request in a batch. The entry contains only the proven
+   * identities, which keeps passwords out of the log.
+   */
   public static byte[] authenticated(int xid, List<Id> identities) {
     Encoder out = new Encoder().put(new RequestHeader(xid, OpCode.auth));
     identities.forEach(out::put);
@@ -62,7 +66,8 @@ public final class Commands {
   }
 
   /**
-   * Renews the lease of a server process, and lets sessions and nodes expire.
+   * Renews the lease of a server process, reports its lost clients, and triggers the expiry of
+   * sessions and nodes.
    *
    * @param serves whether the process accepts clients now
    * @param sweepMillis the time between two searches for expired containers and TTL nodes
@@ -82,7 +87,10 @@ public final class Commands {
     return out.toArray();
   }
 
-  /** Publishes the members. Those without an entry in {@code addresses} keep their addresses. */
+  /**
+   * Publishes the list of servers. Members without an entry in {@code addresses} keep their
+   * addresses.
+   */
   public static byte[] announce(Set<Integer> members, Map<Integer, String> addresses) {
     Encoder out = new Encoder().putInt(ANNOUNCE);
     members.forEach(id -> out.putInt(id).putString(addresses.getOrDefault(id, "")));

@@ -19,14 +19,15 @@ import java.util.List;
 /**
  * The state of the machine at one instance, for a checkpoint or a comparison between servers.
  *
- * @param header the encoded state besides the nodes
+ * @param header the encoded state other than the nodes: zxid, time of the last sweep, servers and
+ *     sessions
  */
 record Image(byte[] header, List<Znode> nodes) implements Checkpoint.Snapshot, StateDigest {
 
   /** The key of the first entry in the file. It names the format. */
   private static final byte[] HEADER = "saber 1".getBytes(UTF_8);
 
-  /** The key of all other entries. Each has a block of nodes. */
+  /** The key of all other entries, whose values are blocks of nodes. */
   private static final byte[] NODES = "nodes".getBytes(UTF_8);
 
   private static final int BLOCK_BYTES = 1 << 16;
@@ -68,7 +69,7 @@ record Image(byte[] header, List<Znode> nodes) implements Checkpoint.Snapshot, S
     }
   }
 
-  /** Adds the hashes of all nodes, so the result does not depend on their order. */
+  /** Sums the hashes of all nodes, so the result does not depend on their order. */
   @Override
   public byte[] compute() {
     long sum = Hashing.farmHashFingerprint64().hashBytes(header).asLong();

@@ -5,7 +5,10 @@ import org.apache.jute.Record;
 import org.apache.zookeeper.KeeperException.Code;
 import org.jspecify.annotations.Nullable;
 
-/** The clients of this server, as the machine sees them. All calls hold the lock of the machine. */
+/**
+ * The interface through which {@link SaberMachine} reaches the clients of this server. Guarded by
+ * the monitor of {@code SaberMachine}.
+ */
 public interface LocalClients extends ChangeListener {
 
   /** Receives the results for one connection. */
@@ -17,14 +20,17 @@ public interface LocalClients extends ChangeListener {
     /** Reports the result of the oldest unanswered write, before the next write is executed. */
     void written(Code code, @Nullable Record reply);
 
-    /** Closes the connection after the replies so far. */
+    /** Closes the connection after the queued replies have been sent. */
     void close(String reason);
 
     /** Closes the connection because of a fault of the client, and logs a warning. */
     void expel(String reason);
   }
 
-  /** Returns null if the connection belongs to another server, or has closed. */
+  /**
+   * Returns the receiver for a connection; null if the connection belongs to another server, or has
+   * closed.
+   */
   @Nullable Receiver find(long connection);
 
   /** Closes all connections. */

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SaberMachine implements StateMachine, Checkpoint {
 
-  /** The most containers and TTL nodes that one heartbeat deletes. */
+  /** The maximum number of containers and TTL nodes that one heartbeat deletes. */
   private static final int SWEEP_NODES = 10_000;
 
   private final Tree tree = new Tree();
@@ -111,7 +111,10 @@ public final class SaberMachine implements StateMachine, Checkpoint {
     }
   }
 
-  /** Executes writes, unless that would break the order in which the client has sent its writes. */
+  /**
+   * Executes a batch of writes if it is the next batch from the session's current connection.
+   * Otherwise drops the batch and closes the connection, which preserves the client's order.
+   */
   private void batch(Decoder in, long time) throws IOException {
     Session session = sessions.find(in.readLong("session"));
     long connection = in.readLong("connection");
@@ -198,7 +201,10 @@ public final class SaberMachine implements StateMachine, Checkpoint {
     transaction.commit(clients);
   }
 
-  /** Publishes only complete lists, because Curator replaces its own list of servers by them. */
+  /**
+   * Updates the list of servers. Writes it to {@link Tree#CONFIG} only when the addresses of all
+   * members are known, because Curator replaces its own list with that one.
+   */
   private void announce(Decoder in, long time) throws IOException {
     Map<Integer, String> before = Map.copyOf(servers);
     servers.clear();
@@ -246,7 +252,8 @@ public final class SaberMachine implements StateMachine, Checkpoint {
   }
 
   /**
-   * Closes all connections: the clients get their missed events when they set their watches again.
+   * Loads a checkpoint. Closes all connections first, so that the clients set their watches again
+   * and receive the events that they missed.
    */
   @Override
   public synchronized void restore(long instance, Path directory) throws IOException {

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.proto.ConnectResponse;
 
-/** The replicated state of a session. Guarded by the machine. */
+/** The replicated state of a session. Guarded by the monitor of {@code SaberMachine}. */
 public final class Session {
 
   /** The deadline of a session while its server has a connection to the client. */
@@ -29,7 +29,7 @@ public final class Session {
   /** The number of the next batch of writes from the connection. */
   long nextBatch;
 
-  /** The end of the session, by the clock of {@link Sessions}. */
+  /** The time at which the session expires, by the clock of {@link Sessions}. */
   long deadline = CONNECTED;
 
   List<Id> identities = List.of();

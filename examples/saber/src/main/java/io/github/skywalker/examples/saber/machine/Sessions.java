@@ -17,11 +17,11 @@ import org.apache.zookeeper.data.Id;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All sessions, and the rules for their expiry. Guarded by the machine.
+ * All sessions, and the rules for their expiry. Guarded by the monitor of {@code SaberMachine}.
  *
  * <p>Pings are not replicated. Each server process renews one lease for all its sessions with a
- * heartbeat, which also names the clients that the process has lost. The timeout of a session
- * begins when its client is lost, or when the lease of its process ends.
+ * heartbeat, which also lists the lost clients: those that have disconnected or fallen silent. The
+ * timeout of a session begins when its client is lost, or when the lease of its process ends.
  *
  * <p>Timeouts use a clock that follows the time of the group, but skips gaps between the heartbeats
  * of servers that accept clients. Clients cannot reconnect during such a gap: the cluster has no
@@ -44,7 +44,10 @@ public final class Sessions {
   private long lastTime;
   private long clock;
 
-  /** The clock stops here until the next heartbeat of a server that accepts clients. */
+  /**
+   * The clock does not advance past this value until the next heartbeat of a server that accepts
+   * clients.
+   */
   private long clockLimit;
 
   public int size() {
@@ -56,7 +59,7 @@ public final class Sessions {
     return (int) leases.values().stream().filter(end -> end > clock).count();
   }
 
-  /** Passes each session that counts as connected to a server process to an action. */
+  /** Calls an action for each session of a server process whose client is not reported as lost. */
   public void forEachConnected(long process, Consumer<Session> action) {
     for (Session session : sessions.values()) {
       if (session.process == process && session.deadline == Session.CONNECTED) {

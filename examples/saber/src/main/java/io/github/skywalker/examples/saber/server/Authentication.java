@@ -28,7 +28,7 @@ final class Authentication {
     identities.add(this.address);
   }
 
-  /** Returns the identities that an auth request proves; none if it fails. */
+  /** Returns the identities that an auth request proves; empty if the authentication fails. */
   List<Id> authenticate(Request request) {
     AuthPacket packet;
     try {

@@ -34,11 +34,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes the requests of one connection in their order. Guarded by the machine.
+ * Executes the requests of one connection in their order. Guarded by the monitor of {@code
+ * SaberMachine}.
  *
- * <p>Writes that arrive together form one proposal, and many proposals can be open. A read behind
- * an open write waits in the same queue. It is answered while the machine executes the proposal,
- * between this write and the next one. So a read does not delay the writes behind it.
+ * <p>Writes that arrive together form one proposal, and many proposals can be in flight. A request
+ * is open until it is answered. A read that follows an open write waits in the same queue. The read
+ * is answered while the machine executes the proposal, between that write and the next one. So a
+ * read does not delay later writes.
  */
 final class Client implements LocalClients.Receiver {
 
@@ -66,7 +68,10 @@ final class Client implements LocalClients.Receiver {
     CLOSED
   }
 
-  /** An unanswered request. Without a refusal, the machine or {@link Reads} answers it. */
+  /**
+   * An unanswered request. If {@code refusal} is set, that error code is the answer. Otherwise the
+   * machine answers a write, and {@link Reads} answers a read.
+   */
   private record Open(Request request, boolean isWrite, long weight, @Nullable Code refusal) {}
 
   private final Shared server;
@@ -86,7 +91,10 @@ final class Client implements LocalClients.Receiver {
   private int largestOpenWrite;
   private long silentMillis;
 
-  /** The number of requests in the input that arrived before the last read barrier began. */
+  /**
+   * The number of requests in the input that arrived before the last read barrier began. A {@code
+   * sync} among them needs no barrier of its own.
+   */
   private int synced;
 
   Client(Shared server, InetSocketAddress address, Outbox outbox) {
@@ -137,7 +145,10 @@ final class Client implements LocalClients.Receiver {
     return mayAdd && (phase == Phase.NEW || phase == Phase.SERVING);
   }
 
-  /** Takes requests from the input, and returns their weight. {@link #takeProposal} must follow. */
+  /**
+   * Takes requests from the input, and returns the sum of their {@link Request#weight}. The caller
+   * must call {@link #takeProposal} afterwards.
+   */
   int admit(Queue<Request> input, int inputBytes) {
     if (!input.isEmpty() && !server.heartbeat().hasLease()) {
       close(Heartbeat.NO_LEASE);
@@ -358,14 +369,17 @@ final class Client implements LocalClients.Receiver {
     }
   }
 
-  /** Reports the arrival of a request, which may have to wait behind unsent output. */
+  /**
+   * Resets the silence timer when a request arrives, even if unsent output delays its admission.
+   */
   void endSilence() {
     silentMillis = 0;
   }
 
   /**
-   * Counts one heartbeat, and returns whether the client was silent for its whole timeout. Time in
-   * which this process is paused, or in which the client waits for the cluster, does not count.
+   * Adds one heartbeat period to the silence timer, and returns whether the client was silent for
+   * its whole timeout. Time in which this process is paused, or in which the client waits for the
+   * cluster, does not count.
    */
   boolean countSilence() {
     boolean waits = phase == Phase.WAITING || !open.isEmpty();
@@ -374,7 +388,7 @@ final class Client implements LocalClients.Receiver {
         >= (session == null ? HANDSHAKE_MILLIS : session.timeoutMillis());
   }
 
-  /** Closes the connection. Thread: any, without the lock. */
+  /** Closes the connection. Thread: any. Takes the monitor of the machine. */
   void fail(String reason) {
     synchronized (server.machine()) {
       close(reason);

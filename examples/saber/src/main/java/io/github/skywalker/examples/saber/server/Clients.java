@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** All clients of this server process. Guarded by the machine. */
+/** All clients of this server process. Guarded by the monitor of {@code SaberMachine}. */
 final class Clients implements LocalClients {
 
   private static final Logger LOG = LoggerFactory.getLogger(Clients.class);
@@ -30,7 +30,10 @@ final class Clients implements LocalClients {
 
   private static final int LARGE_BACKLOG_BYTES = 2 << 20;
 
-  /** Random, so that the ids of connections differ between servers and between their starts. */
+  /**
+   * The id of this server process. It is random, so that the connection ids derived from it differ
+   * between servers and between restarts.
+   */
   private final long process = new SecureRandom().nextLong();
 
   private final Map<Long, Client> byId = new LinkedHashMap<>();

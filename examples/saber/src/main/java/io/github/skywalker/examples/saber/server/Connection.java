@@ -106,7 +106,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     boolean isClosed;
     boolean hasMore;
     synchronized (server.machine()) {
-      isAwake.set(true); // This call sends the output that it causes.
+      isAwake.set(true); // Suppresses wake(): this call sends the new output itself.
       if (hasNewInput) {
         hasNewInput = false;
         client.endSilence();

@@ -14,7 +14,10 @@ import java.util.function.Supplier;
 /** Answers the monitoring commands, in the formats that tools for ZooKeeper parse. */
 final class FourLetterWords {
 
-  /** Tools choose features by the number, and some require the date. */
+  /**
+   * The version in ZooKeeper's format. Tools select features by the version number, and some
+   * require the build date.
+   */
   private static final String VERSION =
       "3.9.0-saber-" + PaxosNode.version() + ", built on 01/01/1970 00:00 GMT";
 

@@ -24,9 +24,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Renews the lease under which this server holds its sessions, and reports lost clients.
  *
- * <p>The server counts the lease from the proposal of a heartbeat, and the machine from its
- * execution. So a server without a majority closes its connections before the timeouts of their
- * sessions begin, and the clients have their whole timeouts to find another server.
+ * <p>This server measures the lease from the time at which it proposes a heartbeat. The state
+ * machine measures it from the later time at which the heartbeat is executed. So a server without a
+ * majority closes its connections before the timeouts of their sessions begin, and the clients have
+ * their whole timeouts to find another server.
  */
 final class Heartbeat implements AutoCloseable {
 
@@ -41,7 +42,7 @@ final class Heartbeat implements AutoCloseable {
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("sessions", true));
 
-  /** Longer than the replacement of a master, so that clients stay connected during it. */
+  /** The duration of the lease. It outlasts a master failover, so that clients stay connected. */
   private final int leaseMillis;
 
   private volatile long leaseEnd = System.nanoTime();
@@ -102,7 +103,10 @@ final class Heartbeat implements AutoCloseable {
     }
   }
 
-  /** Compares the replicated sessions with the connections, so a lost report is made again. */
+  /**
+   * Closes silent connections, and returns the lost clients. Compares the replicated sessions with
+   * the open connections each time, so a client is reported again if a heartbeat fails.
+   */
   private List<Commands.LostClient> findLostClients() {
     List<Commands.LostClient> lost = new ArrayList<>();
     synchronized (machine) {

@@ -6,7 +6,10 @@ import java.util.function.LongSupplier;
 import org.apache.jute.Record;
 import org.jspecify.annotations.Nullable;
 
-/** The frames for a client that its connection has not taken yet. Guarded by the machine. */
+/**
+ * The frames for a client that its connection has not taken yet. Guarded by the monitor of {@code
+ * SaberMachine}.
+ */
 final class Outbox {
 
   private static final int MAX_INITIAL_BYTES = 32 << 10;
@@ -37,7 +40,7 @@ final class Outbox {
     frames.endFrame(start);
   }
 
-  /** Lets the connection send the frames, and pass on more requests. */
+  /** Schedules the connection to send the frames and to admit more requests. */
   void wake() {
     wake.run();
   }

@@ -9,15 +9,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proposes the commands of clients in their order. Commands beyond a window wait here, so that the
- * node refuses neither them nor a heartbeat because of overload. Thread: any, without the lock of
- * the machine.
+ * Proposes the commands of clients in their order. Limits the bytes in flight, and queues further
+ * commands here. Otherwise an overloaded node could refuse commands or heartbeats. Thread: any,
+ * without the lock of the machine.
  */
 final class Proposer {
 
   private static final int WINDOW_BYTES = 8 << 20;
 
-  /** The least share of a command in the window, which limits the number of open commands. */
+  /**
+   * The minimum size with which a command counts toward the window. It limits the number of
+   * commands in flight.
+   */
   private static final int MIN_WEIGHT = 4 << 10;
 
   private record Waiting(byte[] command, Consumer<String> onFailure) {
@@ -53,7 +56,10 @@ final class Proposer {
     drain();
   }
 
-  /** Only one thread proposes at a time, which keeps the order. */
+  /**
+   * Proposes waiting commands while the window has room. Only one thread does so at a time, which
+   * keeps their order.
+   */
   private void drain() {
     synchronized (this) {
       if (isDraining) {

@@ -43,7 +43,10 @@ import org.apache.zookeeper.proto.SyncResponse;
 import org.apache.zookeeper.proto.WhoAmIResponse;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the requests of a client that change no replicated state. Guarded by the machine. */
+/**
+ * Answers the requests of a client that change no replicated state. Guarded by the monitor of
+ * {@code SaberMachine}.
+ */
 final class Reads {
 
   /** The limit for the reply to a {@code multiRead}, which can name a large node many times. */

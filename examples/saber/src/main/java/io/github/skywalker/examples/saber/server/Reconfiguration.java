@@ -39,7 +39,10 @@ final class Reconfiguration {
     this.server = server;
   }
 
-  /** Starts the change. The future fails if the outcome is unknown. Guarded by the machine. */
+  /**
+   * Starts the change. The future fails if the outcome is unknown. Guarded by the monitor of {@code
+   * SaberMachine}.
+   */
   CompletableFuture<Code> start(Request request, List<Id> caller) {
     try {
       RequestException.check(server.settings().reconfigEnabled(), Code.RECONFIGDISABLED);

@@ -22,7 +22,7 @@ record Request(int xid, int type, byte[] frame, long arrival) {
     return new Decoder(ByteBuffer.wrap(frame).position(HEADER_BYTES));
   }
 
-  /** The approximate memory that the request takes. */
+  /** The approximate memory that the request takes, in bytes. */
   int weight() {
     return frame.length + 128;
   }

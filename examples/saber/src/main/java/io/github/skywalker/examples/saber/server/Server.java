@@ -35,8 +35,8 @@ public final class Server implements AutoCloseable {
   /**
    * Starts a server. It serves clients as soon as it has contact with a majority.
    *
-   * @param joins whether the other servers of the settings have founded the cluster without this
-   *     one
+   * @param joins whether this server joins a cluster that the other servers in the settings have
+   *     founded
    * @param tls the certificates for both ports; null for connections without TLS
    * @throws IOException if a file or a port cannot be used; all resources are closed in that case
    */

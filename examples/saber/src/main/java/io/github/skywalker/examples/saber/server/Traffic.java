@@ -6,7 +6,7 @@ import java.util.LongSummaryStatistics;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.jspecify.annotations.Nullable;
 
-/** Counts frames and latencies for monitoring. Guarded by the machine. */
+/** Counts frames and latencies for monitoring. Guarded by the monitor of {@code SaberMachine}. */
 final class Traffic {
 
   private final @Nullable Traffic total;

@@ -16,7 +16,8 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooDefs.Perms;
 
 /**
- * The watches of the clients of this server. Each kind of watch is a bit. Guarded by the machine.
+ * The watches of the clients of this server. Each kind of watch is a bit. Guarded by the monitor of
+ * {@code SaberMachine}.
  */
 final class Watches {
 

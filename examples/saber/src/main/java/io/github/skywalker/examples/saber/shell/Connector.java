@@ -41,7 +41,7 @@ public final class Connector {
       throw new IllegalArgumentException("--wait must be at least 1; got " + waitSeconds);
     }
     this.waitSeconds = waitSeconds;
-    // The client logs its environment, and a stack trace for each attempt to connect.
+    // Silences ZooKeeper's client, which logs its environment and a stack trace for each attempt.
     if (System.getenv("LOG_LEVEL") == null
         && LoggerFactory.getLogger("org.apache.zookeeper") instanceof Logger logger) {
       logger.setLevel(Level.OFF);

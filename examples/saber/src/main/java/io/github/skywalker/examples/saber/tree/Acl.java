@@ -28,7 +28,10 @@ public final class Acl {
   /** The identity that has all permissions. */
   public static final Id SUPER_USER = new Id("super", "");
 
-  /** The bytes of the permissions, two lengths and the name of the scheme. */
+  /**
+   * The encoded size of a digest entry without its id: the permissions, two length fields and the
+   * name of the scheme.
+   */
   private static final long USER_OVERHEAD = 18;
 
   private static final int MAX_ENTRIES = 1000;

@@ -29,10 +29,13 @@ public final class Transaction {
 
   private static final long MAX_TTL = (1L << 40) - 1;
 
-  /** Leaves room for all later transactions. */
+  /** The limit for imported zxids, so that later transactions cannot overflow the counter. */
   private static final long MAX_IMPORTED_ZXID = 1L << 62;
 
-  /** Limits the growth of checkpoints, which repeat the ACL for each node. */
+  /**
+   * The limit for the ACL entries that the scheme {@code auth} expands to in one transaction. It
+   * limits the growth of checkpoints, which repeat the ACL for each node.
+   */
   private static final long MAX_EXPANDED_BYTES = 4 << 20;
 
   /** One changed node. The type is {@code None} if watches ignore the change. */
@@ -43,7 +46,7 @@ public final class Transaction {
   private final List<Id> caller;
   private final List<Change> changes = new ArrayList<>(2);
 
-  /** The permissions that the caller is known to have, so a multi searches no ACL repeatedly. */
+  /** Caches the caller's permissions for each ACL, so that a multi does not repeat a check. */
   private final IdentityHashMap<Acl, Integer> granted = new IdentityHashMap<>(2);
 
   private long expandedBytes;

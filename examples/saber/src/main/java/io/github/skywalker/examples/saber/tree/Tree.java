@@ -127,7 +127,7 @@ public final class Tree {
     return ephemerals.values().stream().mapToInt(Set::size).sum();
   }
 
-  /** Returns the first paths of containers and TTL nodes that are due for deletion. */
+  /** Returns up to {@code limit} paths of containers and TTL nodes that are due for deletion. */
   public List<String> expired(long time, int limit) {
     return expirable.stream().filter(path -> get(path).hasExpired(time)).limit(limit).toList();
   }

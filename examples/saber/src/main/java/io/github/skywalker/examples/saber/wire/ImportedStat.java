@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ImportedStat {
 
-  /** The path of the request is this prefix and the path of the node. */
+  /** The path of the request is this prefix followed by the path of the node. */
   private static final String PREFIX = "/zookeeper/import";
 
   private ImportedStat() {}
@@ -29,7 +29,10 @@ public final class ImportedStat {
     return Op.setData(path.equals("/") ? PREFIX : PREFIX + path, data, -1);
   }
 
-  /** Returns the path of the node; null if the request is an ordinary {@code setData}. */
+  /**
+   * Returns the path of the node that an import request changes; null if the request is an ordinary
+   * {@code setData}.
+   */
   public static @Nullable String target(String requestPath) {
     if (requestPath.equals(PREFIX)) {
       return "/";

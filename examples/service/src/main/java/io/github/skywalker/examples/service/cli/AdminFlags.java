@@ -19,8 +19,8 @@ public final class AdminFlags {
       names = PORT,
       paramLabel = "[HOST:]PORT",
       description =
-          "port for the admin page, metrics and probes, which only this computer can reach unless a"
-              + " host is given; default: none of them")
+          "port for the admin page, metrics and probes; without a host, only this computer can"
+              + " reach it; default: no port is opened")
   private @Nullable String port;
 
   @Option(
@@ -32,9 +32,10 @@ public final class AdminFlags {
   private @Nullable Path tokenFile;
 
   /**
-   * Returns the options of the page; null if there is to be none.
+   * Returns the options of the page; null if no port was given.
    *
-   * @throws IllegalArgumentException if the port is malformed, or there is only a token
+   * @throws IllegalArgumentException if the port is malformed, or a token file is given without a
+   *     port
    * @throws IOException if the file with the token is unusable
    */
   public @Nullable AdminOptions options() throws IOException {

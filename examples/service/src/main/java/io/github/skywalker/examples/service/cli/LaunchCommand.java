@@ -66,8 +66,8 @@ public final class LaunchCommand {
   }
 
   /**
-   * Returns the JVM options that the service has for its nodes, without a heap size or a collector
-   * if the user has chosen one.
+   * Returns the service's default JVM options for its nodes. Omits the heap size or the collector
+   * if the user's options, {@code chosen}, set one.
    */
   private static List<String> defaultOptions(String chosen) {
     List<String> options =

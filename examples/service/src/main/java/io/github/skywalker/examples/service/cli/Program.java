@@ -36,8 +36,7 @@ public final class Program {
         new CommandLine(commands) {
           @Override
           public ParseResult parseArgs(String... words) {
-            // In a command of the shell, a word that begins with @ is data, not a file with
-            // options.
+            // In a shell command, a word that begins with @ is data, not a file of options.
             setExpandAtFiles(words.length == 0 || !words[0].equals("shell"));
             return super.parseArgs(words);
           }

@@ -51,7 +51,10 @@ final class TrainingRun {
     System.exit(worst);
   }
 
-  /** A command can time out, because this process has the lowest priority. */
+  /**
+   * Runs a command, and repeats it after a failure. Commands can time out, because the launcher
+   * gives this process the lowest CPU priority.
+   */
   private static int executeWithRetries(String line) throws Exception {
     int code = 1;
     for (int attempt = 0; attempt < ATTEMPTS && code != 0; attempt++) {

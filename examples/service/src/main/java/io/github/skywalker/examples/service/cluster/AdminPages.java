@@ -16,14 +16,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The admin pages of a cluster on this machine: one for each node, so that there still is one when
+ * The admin pages of a cluster on this machine: one for each node, so that a page is available when
  * a node is down. They share a token, which is stored beside the data of the nodes.
  */
 public final class AdminPages {
 
   /**
-   * The difference between the port for other nodes and the port of the page. It is no multiple of
-   * 1000, so that a second cluster with another round base port finds its ports free.
+   * The difference between the port for other nodes and the port of the page. It is not a multiple
+   * of 1000, so that a second cluster with another round base port finds its ports free.
    */
   public static final int PORT_OFFSET = 1500;
 

@@ -26,7 +26,7 @@ import java.util.Properties;
 public record ClusterPlan(Path data, int nodes, int groups, int basePort) {
 
   /**
-   * The values of a service for a new cluster.
+   * A service's defaults and limits for a new cluster.
    *
    * @param groups the number of groups if no other is requested
    * @param maxGroups the highest number of groups that the service supports

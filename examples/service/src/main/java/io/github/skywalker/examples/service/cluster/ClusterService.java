@@ -12,7 +12,8 @@ public interface ClusterService {
   List<String> serverArguments(int node);
 
   /**
-   * Asks the nodes in how many groups one of them is the master. Skips nodes that do not answer.
+   * Queries the nodes, and returns the number of groups that have a master. Skips nodes that do not
+   * answer.
    */
   int groupsWithMaster();
 

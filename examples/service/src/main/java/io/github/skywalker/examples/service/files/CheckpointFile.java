@@ -41,7 +41,7 @@ public final class CheckpointFile {
       out.write(value);
     }
 
-    /** Writes the mark of the end. */
+    /** Writes the end marker. */
     public void end() throws IOException {
       out.writeInt(END);
     }

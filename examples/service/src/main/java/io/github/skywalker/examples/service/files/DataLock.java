@@ -10,8 +10,9 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock file that keeps other processes out of a data directory. It must be taken before a
- * database is opened: a database that cannot be opened counts as damaged, and is deleted.
+ * A lock file that keeps other processes out of a data directory. Take the lock before opening a
+ * database in the directory. Otherwise a database that another process has open would fail to open,
+ * count as damaged, and be deleted.
  */
 public final class DataLock implements AutoCloseable {
 

@@ -123,7 +123,6 @@ public final class ClientPort implements AutoCloseable {
         .addListener(ChannelFutureListener.CLOSE);
   }
 
-  /** Returns the address of the port. */
   public InetSocketAddress address() {
     return (InetSocketAddress) listener.localAddress();
   }

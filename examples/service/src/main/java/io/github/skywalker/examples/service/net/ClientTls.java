@@ -54,7 +54,10 @@ public final class ClientTls implements AutoCloseable {
     return start(options, ClientAuth.REQUIRE);
   }
 
-  /** Like {@link #start(TlsOptions)}, and says whether clients must present a certificate. */
+  /**
+   * Like {@link #start(TlsOptions)}, but {@code certificates} sets whether clients must present a
+   * certificate.
+   */
   public static ClientTls start(TlsOptions options, ClientAuth certificates) throws IOException {
     return new ClientTls(TlsFiles.read(options), certificates);
   }

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 
 /**
- * Formats bytes for people: as text if they are printable UTF-8, otherwise with a hexadecimal
+ * Formats bytes for display: as text if they are printable UTF-8, otherwise with a hexadecimal
  * number for each byte that is not printable ASCII.
  */
 public final class Printable {

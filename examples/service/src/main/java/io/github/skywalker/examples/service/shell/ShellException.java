@@ -1,6 +1,6 @@
 package io.github.skywalker.examples.service.shell;
 
-/** A shell command has failed. The message is printed for the user. */
+/** The failure of a shell command. The message is printed for the user. */
 public final class ShellException extends Exception {
 
   private static final long serialVersionUID = 1L;

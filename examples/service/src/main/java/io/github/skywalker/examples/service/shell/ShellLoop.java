@@ -41,8 +41,8 @@ public final class ShellLoop {
     boolean exited();
 
     /**
-     * Returns the words that can follow the words {@code before}. Those without the prefix may be
-     * left out.
+     * Returns the words that can follow the words {@code before}. Words that do not begin with
+     * {@code prefix} may be left out.
      */
     Collection<String> complete(List<String> before, String prefix);
 
@@ -75,7 +75,7 @@ public final class ShellLoop {
    * Runs the shell.
    *
    * @param words a command; empty to read commands from the terminal or standard input
-   * @return the exit code: 0 if every command succeeded, and after a session in a terminal
+   * @return the exit code: 0 if every command succeeded; always 0 after a session in a terminal
    */
   public int run(List<String> words) throws IOException {
     if (!words.isEmpty()) {
@@ -134,7 +134,10 @@ public final class ShellLoop {
     return execute(words);
   }
 
-  /** Refuses words that have lost bytes in decoding, because different words would become equal. */
+  /**
+   * Runs a command. Refuses words with bytes that could not be decoded, because different words
+   * would become equal.
+   */
   private int execute(List<String> words) {
     for (int i = 0; i < words.size(); i++) {
       if (words.get(i).indexOf(UNREADABLE) >= 0) {

@@ -18,7 +18,7 @@ import java.util.Random;
  */
 public record Addresses(int port, int clientPort) {
 
-  /** The highest number of nodes. */
+  /** The highest node id, including those of replacements. */
   static final int MOST_NODES = 250;
 
   /** The lowest port. All ports are below the range that the operating system assigns. */

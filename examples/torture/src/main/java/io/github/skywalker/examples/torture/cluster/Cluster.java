@@ -68,7 +68,7 @@ public final class Cluster {
     }
   }
 
-  /** Whether this machine supports a fault. */
+  /** Whether a fault can be caused on this computer. */
   public boolean canHave(Fault fault) {
     return switch (fault.needs()) {
       case NOTHING -> true;

@@ -75,7 +75,7 @@ public enum Fault {
     return needs;
   }
 
-  /** Returns the name for people. */
+  /** Returns the name for messages, such as "kill all". */
   public String words() {
     return name().toLowerCase(java.util.Locale.ROOT).replace('_', ' ');
   }

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The reports of all nodes that they were master. Checks that two nodes never were master of a
+ * Collects the {@link MasterReport}s of all nodes, and checks that no two nodes were master of a
  * group at the same time. Thread: any.
  *
  * <p>The versions of masterships increase, and a mastership never returns after the next one has
@@ -20,7 +20,6 @@ public final class Masterships {
   private final Map<Integer, TreeMap<Long, MasterReport>> reports = new HashMap<>();
   private final List<String> wrong = new ArrayList<>();
 
-  /** Adds a report. */
   synchronized void add(MasterReport report) {
     TreeMap<Long, MasterReport> ofGroup =
         reports.computeIfAbsent(report.group(), unknown -> new TreeMap<>());

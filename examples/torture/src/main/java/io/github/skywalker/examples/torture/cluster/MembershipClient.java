@@ -60,7 +60,8 @@ public final class MembershipClient {
   }
 
   /**
-   * Changes the membership of all groups. Retries until all are changed or the time is over.
+   * Changes the membership of all groups. Retries until all are changed or {@code millis} have
+   * passed.
    *
    * @param out the node to remove; 0 for none
    * @param in the node to add; 0 for none

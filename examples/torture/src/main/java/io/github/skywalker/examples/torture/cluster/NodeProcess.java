@@ -66,12 +66,11 @@ public final class NodeProcess {
     return ready.getCount() == 0;
   }
 
-  /** Returns the exit code. */
   public int exitCode() {
     return process.exitValue();
   }
 
-  /** From now on, an exit of the process is not an error. */
+  /** Marks an exit of the process as expected, so that it is not reported as an error. */
   public void expectEnd() {
     endIsExpected = true;
   }
@@ -82,8 +81,8 @@ public final class NodeProcess {
   }
 
   /**
-   * Waits until the node is ready, the process has exited, or the time is over. Returns whether the
-   * node is ready.
+   * Waits until the node is ready, the process has exited, or {@code millis} have passed. Returns
+   * whether the node is ready.
    */
   public boolean awaitReady(long millis) throws InterruptedException {
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);

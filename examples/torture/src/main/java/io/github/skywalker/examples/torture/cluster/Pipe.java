@@ -83,7 +83,7 @@ final class Pipe extends ChannelInboundHandlerAdapter {
     waitingBytes += bytes.readableBytes();
   }
 
-  /** Sends the bytes whose delay has passed. */
+  /** Sends the bytes whose delay has passed, unless this direction is blocked. */
   void pump() {
     long now = System.nanoTime();
     boolean wrote = false;

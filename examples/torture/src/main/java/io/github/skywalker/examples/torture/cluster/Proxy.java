@@ -38,12 +38,12 @@ public final class Proxy implements AutoCloseable {
   private final Map<Pair, Disturbance> disturbances = new ConcurrentHashMap<>();
   private final Set<Integer> nodes = new HashSet<>();
 
-  /** Thread: event loop only. */
+  /** Thread: the event loop of the proxy. */
   private final Set<Pipe> pipes = new HashSet<>();
 
   private final Random random;
 
-  /** The numbers of disturbed pieces of bytes. */
+  /** This counter and the next two count the disturbed pieces; see {@link Disturbance}. */
   public final LongAdder corrupted = new LongAdder();
 
   public final LongAdder repeated = new LongAdder();

@@ -18,7 +18,8 @@ import java.util.List;
  * @param keptInstances the number of instances before the newest checkpoint that stay in the logs
  * @param directory the directory for all files of the run
  * @param keep whether to keep the files of a run that passes
- * @param classPathFront precedes the class path of the nodes; empty for none
+ * @param classPathFront an entry that is put first in the class path of the nodes, such as a
+ *     deliberately broken build; empty for none
  */
 public record RunSettings(
     int seconds,

@@ -16,8 +16,8 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Causes faults, one after the other, in a sequence that depends on the seed. Runs on the thread of
- * the caller.
+ * Causes faults, one after the other, in a sequence that depends on the seed. Runs on the caller's
+ * thread.
  */
 public final class FaultInjector {
 

@@ -203,8 +203,8 @@ final class FileDamage {
   }
 
   /**
-   * Flips a bit in a byte that is not zero, if possible: most bytes of a new file are zeros without
-   * a meaning.
+   * Flips a random bit, and returns the offset of its byte. Prefers a byte that is not zero,
+   * because most of a new file is preallocated with zeros.
    */
   private long flipBit(Path file) throws IOException {
     try (FileChannel channel =

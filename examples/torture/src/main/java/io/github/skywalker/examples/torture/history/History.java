@@ -21,7 +21,6 @@ public final class History {
 
   private final List<Step> steps = new ArrayList<>();
 
-  /** Adds a step. */
   public synchronized void add(Step step) {
     steps.add(step);
   }
@@ -56,7 +55,7 @@ public final class History {
   /**
    * Reads a history.
    *
-   * @param name names the source in error messages
+   * @param name the name of the source, for error messages
    */
   public static History read(String name, BufferedReader in) throws IOException {
     History history = new History();

@@ -72,8 +72,9 @@ public final class Linearizability {
   private final List<Operation> operations;
 
   /**
-   * Operations that can only explain why a compare-and-set found another value than it expected.
-   * They are tried only when such a mismatch needs them.
+   * The unanswered operations whose values no client has seen. They can only explain a mismatch: a
+   * compare-and-set that found another value than it expected. The search tries them only when a
+   * mismatch needs an explanation.
    */
   private final BitSet onlyForMismatches = new BitSet();
 
@@ -177,9 +178,9 @@ public final class Linearizability {
 
   /**
    * Whether an operation that only explains mismatches must be tried now. This is the case if a
-   * mismatch may come next, but the key has the value that this compare-and-set expected. At any
-   * other time the operation can wait. Only the first such operation is tried, because all of them
-   * have the same effect.
+   * mismatched compare-and-set may come next, but the key currently has the value that it expected.
+   * Otherwise the operation can be ordered later. Only the first such operation is tried, because
+   * all of them have the same effect.
    */
   private boolean isNeeded(Mark call, String state) {
     Mark firstSpare = null;

@@ -11,7 +11,7 @@ package io.github.skywalker.examples.torture.history;
  * @param called the time of the call, in nanoseconds
  * @param returned the latest time at which the operation took effect; {@link #NEVER} without an
  *     answer
- * @param certain whether the operation took effect; otherwise this is unknown
+ * @param certain true if the operation took effect; false if its outcome is unknown
  * @param mismatch whether this is a compare-and-set that found another value than it expected
  */
 record Operation(
@@ -27,10 +27,7 @@ record Operation(
   /** Later than any time. */
   static final long NEVER = Long.MAX_VALUE;
 
-  /**
-   * Returns this operation with the information that it took effect, at the latest at the given
-   * time.
-   */
+  /** Returns a copy that is marked as having taken effect by the given time. */
   Operation certainBy(long when) {
     return new Operation(process, kind, value, expected, called, when, true, mismatch);
   }

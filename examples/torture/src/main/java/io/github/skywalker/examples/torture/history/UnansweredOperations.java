@@ -8,15 +8,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Reduces the operations with an unknown outcome. Otherwise {@link Linearizability} would have to
- * try each of them at every later time.
+ * Resolves or drops operations with an unknown outcome before the search. Otherwise {@link
+ * Linearizability} would have to try each of them at every later time.
  *
- * <p>An operation writes or appends a word. If no other operation has written the same word, the
- * answers of other operations are sufficient to decide. If another operation has seen the word, the
- * operation took effect before that answer. If none has, the operation can only explain why a
- * compare-and-set found another value than it expected. Without a later answer of this kind, the
- * operation can be omitted: removing it from an order that explains all answers leaves an order
- * that still explains them.
+ * <p>The rules apply to an unanswered operation that writes or appends a word that no other
+ * operation writes. If an answer shows the word, the operation took effect before that answer. If
+ * no answer shows it, the operation can only explain a mismatch: a compare-and-set that found
+ * another value than it expected. If no mismatch is answered after its call, the operation is
+ * dropped: removing it from an order that explains all answers leaves an order that still explains
+ * them.
  */
 final class UnansweredOperations {
 
@@ -106,7 +106,7 @@ final class UnansweredOperations {
     return List.of(state.split(" ", -1));
   }
 
-  /** Marks the operations as certain whose words were seen. Returns whether there were any. */
+  /** Marks each operation whose word was seen as certain. Returns whether there were any. */
   private boolean markSeenOperations() {
     boolean any = false;
     for (int i = 0; i < operations.size(); i++) {
@@ -123,8 +123,9 @@ final class UnansweredOperations {
   }
 
   /**
-   * Collects the words that uncertain operations may have seen, and those that a mismatch expected,
-   * because it distinguishes them from other words.
+   * Collects the words that uncertain operations may have seen. Also collects the words that a
+   * mismatch expected, because writing such a word affects that compare-and-set differently from
+   * writing any other word.
    */
   private void collectPossiblySeenWords() {
     boolean more = true;

@@ -43,7 +43,8 @@ final class MasterWatch {
   }
 
   /**
-   * Reads the version before and after the question, so that the answer belongs to this version.
+   * Records a report if the node is master of the group. Reads the master before and after {@code
+   * isMaster}, so that the result belongs to one version of the mastership.
    */
   private void ask(int group) {
     Optional<Master> master = node.master(group);

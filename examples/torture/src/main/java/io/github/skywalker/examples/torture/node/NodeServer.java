@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A node of the cluster: the library, a state machine for each group, and a port for clients.
- * Clients send and receive lines of JSON. The process prints {@link NodeOutput}s for the process
- * that started it.
+ * Clients send and receive lines of JSON. The process reports to its parent process with the lines
+ * of {@link NodeOutput}.
  */
 public final class NodeServer {
 

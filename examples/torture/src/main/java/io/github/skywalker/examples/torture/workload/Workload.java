@@ -24,9 +24,9 @@ import java.util.concurrent.atomic.LongAdder;
  * The clients, which read, write, compare-and-set and append on all nodes, and record all calls and
  * answers.
  *
- * <p>A client that writes can wait long for an isolated node. Therefore each founding member has an
- * additional client that only reads, and never changes to another node. It detects stale answers of
- * an isolated node.
+ * <p>A write on an isolated node can block its client for a long time. Therefore each founding
+ * member has an additional client that only reads, and never changes to another node. That client
+ * detects stale reads on an isolated node.
  */
 public final class Workload {
 
@@ -34,8 +34,8 @@ public final class Workload {
   private static final int RECONNECT_MILLIS = 50;
 
   /**
-   * The number of operations after which a client uses random nodes, and after which it returns to
-   * its own.
+   * The number of operations after which a client switches between its own node and random nodes.
+   * Also the maximum number of operations on one connection.
    */
   private static final int OPERATIONS_PER_NODE = 200;
 
@@ -50,7 +50,7 @@ public final class Workload {
   private volatile boolean stopped;
   private volatile boolean heavy;
 
-  /** The numbers of operations by result. */
+  /** This counter and the next two count the operations by outcome. */
   public final LongAdder ok = new LongAdder();
 
   public final LongAdder refused = new LongAdder();
@@ -87,7 +87,7 @@ public final class Workload {
     }
   }
 
-  /** A client. */
+  /** One client, which runs on its own thread and sends one command at a time. */
   private final class Client {
     private final int number;
     private final boolean onlyReads;
@@ -198,8 +198,8 @@ public final class Workload {
     }
 
     /**
-     * Records an answer. A read without an answer had no effect; the outcome of any other operation
-     * is unknown.
+     * Records an answer in the history. An unanswered read is recorded as failed, because it has no
+     * effect. Any other unanswered operation has an unknown outcome.
      */
     private void note(Step call, NodeAnswer answer) {
       boolean read = call.kind() == OperationKind.READ;
