@@ -13,7 +13,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The command line options of the client port. Their names are those of Redis, if it has them. */
+/**
+ * The command line options of the client port. An option that Redis also has uses the same name.
+ */
 final class ClientFlags {
 
   @Option(
@@ -53,7 +55,8 @@ final class ClientFlags {
   /**
    * Checks the options, and reads the password.
    *
-   * @param announcedPort the port that cluster clients are told; 0 for the port that is opened
+   * @param announcedPort the port that is announced to cluster clients; 0 for the client port
+   *     itself
    */
   ClientOptions options(boolean usesTls, int announcedPort) throws IOException {
     if (certificates != null && !usesTls) {
@@ -119,7 +122,7 @@ final class ClientFlags {
     return password == null ? Map.of() : Map.of(RedisClient.PASSWORD_VARIABLE, password);
   }
 
-  /** Returns the options that redis-cli needs for such a server, each with a blank before it. */
+  /** Returns the options that redis-cli needs for a server with these flags, each after a space. */
   String redisOptions() {
     return (redirect ? " -c" : "") + (password != null || passwordFile != null ? " --askpass" : "");
   }

@@ -84,8 +84,8 @@ final class JourneyCluster implements ClusterService {
   }
 
   /**
-   * Counts the groups in which a node reports that it is the master. The master that the log names
-   * may have lost that role.
+   * Counts the groups in which a node reports that it is the master. The master in the log is not
+   * used, because that node may have lost the role.
    */
   private int countGroupsWithMaster(Servers servers) {
     Set<String> withMaster = new HashSet<>();
@@ -123,7 +123,7 @@ final class JourneyCluster implements ClusterService {
         redisOptions(tls) + clients.redisOptions());
   }
 
-  /** Returns the options of redis-cli for TLS, each with a blank before it. */
+  /** Returns the options of redis-cli for TLS, each after a space. */
   static String redisOptions(@Nullable TlsOptions tls) {
     if (tls == null) {
       return "";

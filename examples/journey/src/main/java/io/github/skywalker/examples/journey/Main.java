@@ -32,8 +32,8 @@ import picocli.CommandLine.Parameters;
 
 /**
  * The command line program, with the commands {@code journey cluster}, {@code journey server},
- * {@code journey shell}, {@code journey backup}, {@code journey restore} and {@code journey
- * recover}.
+ * {@code journey shell}, {@code journey backup}, {@code journey restore}, {@code journey recover}
+ * and {@code journey reshard}.
  */
 @Command(
     name = "journey",

@@ -18,7 +18,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The command {@code journey reshard}. The servers do the work, and it shows their progress. */
+/**
+ * The command {@code journey reshard}. The servers move the keys; the command starts the move and
+ * prints its progress.
+ */
 @Command(
     name = "reshard",
     footer = {"Example:", "  journey reshard --servers 127.0.0.1:8001"},
@@ -76,7 +79,7 @@ final class ReshardCommand implements Callable<Integer> {
     }
   }
 
-  /** Returns the progress from the first server that knows it, or null. */
+  /** Starts the move if necessary. Returns its progress; null if no server can report it. */
   private @Nullable String ask(Servers.Connector connector, List<String> failures)
       throws IOException {
     for (String server : servers) {

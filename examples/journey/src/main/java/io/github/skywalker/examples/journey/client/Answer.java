@@ -12,7 +12,7 @@ public sealed interface Answer {
   /** A status, for example OK. */
   record Simple(String text) implements Answer {}
 
-  /** An error: its class in capitals, then a sentence. */
+  /** An error: a prefix in capitals, such as ERR, and then the message. */
   record Failure(String text) implements Answer {
 
     /** Whether the command had no effect, and may succeed later or on another server. */
@@ -31,14 +31,14 @@ public sealed interface Answer {
   /** An integer. */
   record Count(long value) implements Answer {}
 
-  /** A value. */
+  /** A bulk string. */
   record Bulk(byte[] bytes) implements Answer {
     public String text() {
       return new String(bytes, UTF_8);
     }
   }
 
-  /** The answer for a key that does not exist. */
+  /** A null string or a null array, for example for a key that does not exist. */
   record Nil() implements Answer {}
 
   /** An array. */

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Formats the answers to commands of Redis for people. Pairs are a table, other arrays a numbered
- * list.
+ * Formats the answers to Redis commands for the shell's output. An array of pairs becomes a table,
+ * and any other array a numbered list.
  */
 final class AnswerText {
 

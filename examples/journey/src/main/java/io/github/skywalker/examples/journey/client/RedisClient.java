@@ -26,10 +26,10 @@ public final class RedisClient implements Servers.Connection {
   /** The environment variable with the password of the servers. */
   public static final String PASSWORD_VARIABLE = "JOURNEY_PASSWORD";
 
-  /** The length of a string or an array that does not exist. */
+  /** The length that marks a null string or a null array. */
   private static final int NIL = -1;
 
-  /** The highest number of nested arrays that is accepted. Valid answers have fewer. */
+  /** The highest number of nested arrays that is accepted. Only a script can return more. */
   private static final int MAX_LEVELS = 8;
 
   private static final int MAX_ITEMS = 1 << 20;
@@ -66,7 +66,7 @@ public final class RedisClient implements Servers.Connection {
     };
   }
 
-  /** Names the user, because a server without a password accepts only that form. */
+  /** Sends AUTH with the user name, because a server without a password accepts only that form. */
   private void authenticate(String password) throws IOException {
     List<byte[]> words =
         Stream.of("AUTH", "default", password).map(word -> word.getBytes(UTF_8)).toList();

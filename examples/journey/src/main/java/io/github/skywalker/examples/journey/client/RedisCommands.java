@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RedisCommands {
 
-  /** The commands for completion, in addition to those on data. */
+  /** The commands that tab completion offers in addition to the data commands. */
   private static final List<String> OTHER_NAMES =
       List.of(
           "client",
@@ -43,7 +43,7 @@ final class RedisCommands {
           "wait",
           "watch");
 
-  /** The names of the shell for commands of Redis. */
+  /** Maps the shell's own command names to the Redis commands that they stand for. */
   static final Map<String, String> ALIASES = Map.of("put", "set", "get", "get", "delete", "del");
 
   private static final int NO_TIMEOUT = 0;
@@ -176,7 +176,10 @@ final class RedisCommands {
     }
   }
 
-  /** While keys are watched, there is one attempt: a second one would run without the watches. */
+  /**
+   * Sends through the router, or on the connection that has watched keys, if there is one. In that
+   * case there is only one attempt, because a second one would run without the watches.
+   */
   private Answer sendWhereWatched(byte @Nullable [] key, Router.Exchange exchange)
       throws ShellException, InterruptedException {
     Servers.Connection connection = watching;
@@ -198,7 +201,8 @@ final class RedisCommands {
   }
 
   /**
-   * Prints messages until the connection or the output ends. Returns the error that tells which.
+   * Subscribes, and prints messages until the connection or the output is closed. Returns an error
+   * that names the cause.
    */
   private Answer subscribe(Servers.Connection connection, List<byte[]> words, int millis)
       throws IOException {
@@ -222,8 +226,8 @@ final class RedisCommands {
   }
 
   /**
-   * Returns keys with a prefix, if a key follows the words {@code before}. A large database is
-   * searched only in part.
+   * Returns the keys that begin with a prefix, if the command in {@code before} takes a key as its
+   * next word. A large database is searched only in part.
    */
   Set<String> completeKey(List<String> before, String prefix) {
     Set<String> keys = new TreeSet<>();

@@ -71,7 +71,10 @@ public final class Router {
     return send(key, (connection, millis) -> connection.call(words, millis), effect);
   }
 
-  /** One attempt: commands on one connection, with a time limit for each answer. */
+  /**
+   * One attempt, which sends commands on one connection. {@code millis} limits the wait for each
+   * answer.
+   */
   interface Exchange {
     Answer run(Servers.Connection connection, int millis) throws IOException;
   }
@@ -204,7 +207,7 @@ public final class Router {
         : withoutClass(failure.text());
   }
 
-  /** Removes the class of an error, which is meant for programs. */
+  /** Removes the prefix of an error, such as ERR, which is meant for programs. */
   private static String withoutClass(String text) {
     return text.replaceFirst("^[A-Z]+ ", "");
   }

@@ -157,8 +157,8 @@ public final class Servers implements AutoCloseable {
   }
 
   /**
-   * Adds a node with its default client address. Nodes know each other's port for nodes, but not
-   * the client port.
+   * Adds a node with its default client address. The membership contains only the port for other
+   * nodes, so the client port is assumed.
    */
   private void addDefaultAddress(String member) {
     Member parsed = Member.parse(member);
@@ -220,7 +220,7 @@ public final class Servers implements AutoCloseable {
     }
   }
 
-  /** Whether a server is connected. */
+  /** Whether at least one server is connected. */
   boolean isAnyConnected() {
     return !connections.isEmpty();
   }

@@ -49,7 +49,7 @@ public final class ShellCommands {
     this.err = err;
   }
 
-  /** Returns the commands of Redis, on the same connections. */
+  /** Returns the runner for Redis commands, which uses the same connections. */
   RedisCommands redisCommands() {
     return new RedisCommands(servers, router, out);
   }

@@ -20,7 +20,7 @@ final class BitCommands {
     table.write("bitop", -4, BitCommands::combine).keysAt(2, -1, 1);
   }
 
-  /** Parses an offset in units of some bits, and returns it in bits. */
+  /** Parses an offset that counts fields of {@code unit} bits, and returns the offset in bits. */
   static long offset(Call call, byte[] word, int unit) {
     long offset = Numbers.integer(word, BAD_OFFSET);
     call.require(offset >= 0 && offset <= 0xffff_ffffL / unit, BAD_OFFSET);

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** BITFIELD: integers of any width within a string. */
+/** The command BITFIELD, which reads and writes integers of up to 64 bits within a string. */
 final class BitFieldCommand {
 
   private static final String BAD_TYPE =
@@ -23,7 +23,9 @@ final class BitFieldCommand {
       return !name.equals("get");
     }
 
-    /** Returns the number in the lowest bits. */
+    /**
+     * Truncates a number to the width of the field, and extends the sign if the field is signed.
+     */
     long wrap(long bits) {
       int unused = Long.SIZE - width;
       return isSigned ? (bits << unused) >> unused : (bits << unused) >>> unused;
@@ -41,7 +43,7 @@ final class BitFieldCommand {
         return null;
       }
       long max = (1L << (isSigned ? width - 1 : width)) - 1;
-      // SET reads a negative number for an unsigned field as a large one.
+      // For an unsigned field, SET treats a negative argument as a large unsigned number.
       return exact.signum() > 0 || (isSet && !isSigned) ? max : wrap(max + 1);
     }
   }

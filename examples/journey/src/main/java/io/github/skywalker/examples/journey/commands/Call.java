@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** One execution of a command: its words, the keys of the group, and the place for its reply. */
+/** One execution of a command: its words, the keys of the group, and the buffer for its reply. */
 final class Call {
 
   /** The longest part of an argument that an error repeats. */
@@ -54,7 +54,7 @@ final class Call {
     return shown(index).toLowerCase(Locale.ROOT);
   }
 
-  /** Returns whether a word is an option, and is followed by at least this many words. */
+  /** Returns whether a word equals {@code option}, and at least {@code arguments} words follow. */
   boolean has(int index, String option, int arguments) {
     return index + arguments < words.length && is(words[index], option);
   }
@@ -76,7 +76,10 @@ final class Call {
     return true;
   }
 
-  /** Returns whether a word is the first of two options. It must be one of them. */
+  /**
+   * Returns whether a word is the first of two options. Throws a syntax error if the word is
+   * neither.
+   */
   boolean either(int index, String first, String second) {
     syntax(has(index, first) || has(index, second));
     return has(index, first);
@@ -86,7 +89,7 @@ final class Call {
     return Numbers.integer(words[index], Numbers.NOT_INTEGER);
   }
 
-  /** Parses an integer that can be negated. */
+  /** Parses an integer other than {@link Long#MIN_VALUE}, so that negating it cannot overflow. */
   long signed(int index) {
     long value = integer(index);
     require(
@@ -140,7 +143,7 @@ final class Call {
     }
   }
 
-  /** A range of indexes, without its end. */
+  /** A range of indexes; {@code to} is exclusive. */
   record Range(int from, int to) {
 
     /** Converts two inclusive indexes, of which negative ones count from the end. */
@@ -150,7 +153,10 @@ final class Call {
       return from < to ? new Range((int) from, (int) to) : new Range(0, 0);
     }
 
-    /** Like {@link #of}. In a string, an end before the beginning means the first byte. */
+    /**
+     * Like {@link #of}, but a negative {@code last} that points before the string selects its first
+     * byte.
+     */
     static Range ofString(long first, long last, int size) {
       return of(first, Math.max(last, -size), size);
     }

@@ -2,13 +2,16 @@ package io.github.skywalker.examples.journey.commands;
 
 import java.util.List;
 
-/** The flags in the reply of COMMAND that only inform clients, and the order of all flags. */
+/**
+ * Builds the flags in the reply of COMMAND. Adds {@code denyoom} and {@code fast}, which only
+ * inform clients, and sorts all flags in the order of Redis.
+ */
 final class CommandFlags {
 
   private static final List<String> ORDER =
       names("write readonly denyoom pubsub noscript blocking fast movablekeys");
 
-  /** The commands that can need more memory. */
+  /** The commands that can increase the memory use; Redis flags them {@code denyoom}. */
   private static final List<String> GROWING =
       names(
           """
@@ -34,7 +37,10 @@ final class CommandFlags {
 
   private CommandFlags() {}
 
-  /** Returns the flags of a command with one more flag, and with the informative ones. */
+  /**
+   * Returns {@code flags} with {@code added}, and with {@code denyoom} and {@code fast} if they
+   * apply to the command.
+   */
   static List<String> with(String command, List<String> flags, String added) {
     return ORDER.stream()
         .filter(

@@ -20,7 +20,7 @@ public final class CommandRunner {
     this.scripts = new ScriptCommands(keys);
   }
 
-  /** Begins a proposal or a read, with the seed of its random choices. */
+  /** Begins a proposal or a read. {@code next} is the seed for its random choices. */
   public void begin(long next) {
     scripts.beginProposal();
     seed = next;

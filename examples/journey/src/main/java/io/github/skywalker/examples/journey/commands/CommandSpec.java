@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A command: its name, the number of its words, the places of its keys, and its code. */
+/** The definition of a command: its name, arity, key positions and implementation. */
 public final class CommandSpec {
 
   private final String name;
@@ -43,7 +43,7 @@ public final class CommandSpec {
     return this;
   }
 
-  /** Lets a single replica answer the command. */
+  /** Marks the command as read-only, so that a single replica can answer it. */
   CommandSpec local() {
     isReadOnly = true;
     return this;
@@ -60,7 +60,7 @@ public final class CommandSpec {
     return keysAt(0, 0, 0);
   }
 
-  /** Marks the key as a channel, which any group can publish to. */
+  /** Marks the key argument as a channel. A group does not check that it owns a channel. */
   CommandSpec channel() {
     hasChannel = true;
     return this;
@@ -71,7 +71,7 @@ public final class CommandSpec {
     return flag("movablekeys");
   }
 
-  /** Adds the keys that follow their number. */
+  /** Declares that the word at {@code index} is a count, and that this many keys follow it. */
   CommandSpec countedKeys(int index) {
     return moreKeys(
         words -> {
@@ -132,7 +132,10 @@ public final class CommandSpec {
     return timeoutIndex != 0;
   }
 
-  /** Returns the keys of a command, as far as its words are valid. */
+  /**
+   * Returns the keys of a command. With a wrong number of words or an invalid key count, the keys
+   * that cannot be located are omitted.
+   */
   public List<byte[]> keys(byte[][] words) {
     if (!accepts(words.length)) {
       return List.of();
@@ -156,7 +159,7 @@ public final class CommandSpec {
     return hasChannel ? List.of() : keys(words);
   }
 
-  /** Returns the keys that a blocked command waits for, which excludes a destination. */
+  /** Returns the keys that a blocked command waits for. A destination key is not among them. */
   public List<byte[]> awaitedKeys(byte[][] words) {
     return lastKey == 2 ? List.of(words[1]) : keys(words);
   }

@@ -14,7 +14,7 @@ public final class DataCommands {
 
   private final List<CommandSpec> commands = new ArrayList<>();
 
-  /** A hash table with open addressing, which finds a name without converting it. */
+  /** A hash table with open addressing, so that a lookup needs no String for the name. */
   private final @Nullable CommandSpec[] cells = new CommandSpec[CELLS];
 
   private String category = "";
@@ -37,7 +37,7 @@ public final class DataCommands {
     define("connection", MessageCommands::defineEchoes);
   }
 
-  /** Returns the command with a name in any case, or null. */
+  /** Returns the command with a name, ignoring case; null if there is none. */
   public static @Nullable CommandSpec find(byte[] name) {
     return TABLE.cells[TABLE.cellOf(name)];
   }

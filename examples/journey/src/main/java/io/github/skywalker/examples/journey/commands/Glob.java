@@ -7,7 +7,7 @@ public final class Glob {
 
   private static final int MISMATCH = -1;
 
-  /** The work for one text after which a pattern counts as not matching. */
+  /** The steps for each byte of pattern and text after which a match is given up as failed. */
   private static final long STEPS_PER_BYTE = 256;
 
   private Glob() {}
@@ -17,7 +17,9 @@ public final class Glob {
     return matches(pattern, text, comparisons -> {});
   }
 
-  /** Also reports the number of bytes that were compared. */
+  /**
+   * Like {@link #matches(byte[], byte[])}, and passes the number of compared bytes to {@code work}.
+   */
   static boolean matches(byte[] pattern, byte[] text, LongConsumer work) {
     int at = 0;
     int afterStar = MISMATCH;

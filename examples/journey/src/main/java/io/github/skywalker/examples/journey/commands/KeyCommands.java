@@ -141,7 +141,7 @@ final class KeyCommands {
     call.out.flag(changes);
   }
 
-  /** Sets the expiry time of an existing key, or removes the key if the time is over. */
+  /** Sets the expiry time of an existing key, or removes the key if that time has passed. */
   static void expireAt(Call call, long time) {
     if (time <= call.keys.now()) {
       call.keys.remove(call.key());

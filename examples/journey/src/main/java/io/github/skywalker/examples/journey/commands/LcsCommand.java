@@ -8,7 +8,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.Set;
 
-/** LCS: the longest common subsequence of two strings. */
+/** The command LCS, which finds the longest common subsequence of two strings. */
 final class LcsCommand {
 
   /** The highest product of the two lengths. The shorter length then fits in a char. */
@@ -16,7 +16,7 @@ final class LcsCommand {
 
   private LcsCommand() {}
 
-  /** Equal bytes at consecutive places of both strings. */
+  /** A substring that both strings contain, with its start in each of them. */
   private record Run(int inFirst, int inSecond, int length) {}
 
   static void define(DataCommands table) {

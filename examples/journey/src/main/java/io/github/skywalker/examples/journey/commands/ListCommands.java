@@ -184,7 +184,10 @@ final class ListCommands {
     call.out.ok();
   }
 
-  /** Finds an element from one end. A count or distance of 0 or less means no limit. */
+  /**
+   * Returns the indexes of up to {@code count} occurrences of an element, among the first {@code
+   * distance} elements from one end. For both limits, 0 or less means no limit.
+   */
   private static List<Integer> find(
       Call call, byte[] element, boolean left, long count, long distance) {
     ListValue list = list(call);

@@ -33,7 +33,7 @@ final class Members {
     }
   }
 
-  /** Returns the members with a range of ranks. */
+  /** Returns the members from rank {@code from} up to rank {@code to}, which is excluded. */
   static List<Item> slice(Call call, MemberTable table, int from, int to) {
     List<Item> items = new ArrayList<>(to - from);
     for (int rank = from; rank < to; rank++) {
@@ -85,7 +85,7 @@ final class Members {
     }
   }
 
-  /** Draws different members. With a negative count, members can repeat. */
+  /** Picks random members. They are distinct, unless the count is negative. */
   static List<Item> draw(Call call, MemberTable table, long count) {
     int size = table.size();
     if (count >= size || size == 0) {
@@ -96,7 +96,7 @@ final class Members {
     call.keys.countWork(wanted);
     Random random = call.runner.random();
     List<Item> items = new ArrayList<>();
-    // The beginning of a Fisher-Yates shuffle, which stores only the exchanged ranks.
+    // A partial Fisher-Yates shuffle, which stores only the exchanged ranks.
     Map<Integer, Integer> exchanged = new HashMap<>();
     for (int i = 0; i < wanted; i++) {
       int rank = count < 0 ? random.nextInt(size) : i + random.nextInt(size - i);

@@ -2,7 +2,10 @@ package io.github.skywalker.examples.journey.commands;
 
 import java.util.List;
 
-/** The commands without keys that scripts and transactions need. */
+/**
+ * The commands PUBLISH, SPUBLISH, PING, ECHO and TIME, in the form that a group executes, so that
+ * scripts can call them.
+ */
 final class MessageCommands {
 
   private MessageCommands() {}

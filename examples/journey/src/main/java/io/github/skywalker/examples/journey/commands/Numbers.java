@@ -22,7 +22,7 @@ final class Numbers {
 
   private Numbers() {}
 
-  /** Parses an integer without a plus sign and leading zeros; null for any other text. */
+  /** Parses an integer that has neither a plus sign nor leading zeros; null for any other text. */
   static @Nullable Long tryInteger(byte[] text) {
     if (text.length == 0 || text.length > 20) {
       return null;

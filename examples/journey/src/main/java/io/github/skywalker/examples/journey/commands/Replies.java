@@ -31,12 +31,12 @@ public final class Replies {
   private @Nullable String refusal;
   private boolean isAborted;
 
-  /** Sets the limit to this many further bytes. */
+  /** Sets the limit so that {@code more} further bytes can be written. */
   public void allow(long more) {
     limit = countedBytes() + more;
   }
 
-  /** Frees the memory of discarded replies, which no limit counts. */
+  /** Shrinks the buffer, because the space of discarded replies counts for no limit. */
   public void trim() {
     if (bytes.length > 2L * size + SMALL_BYTES) {
       bytes = Arrays.copyOf(bytes, size);
@@ -181,7 +181,7 @@ public final class Replies {
     endLine();
   }
 
-  /** Writes a complete reply. */
+  /** Writes a reply that is already encoded. */
   void encoded(byte[] reply) {
     checkLimit(reply.length);
     reserve(reply.length);

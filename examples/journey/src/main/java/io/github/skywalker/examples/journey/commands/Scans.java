@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** KEYS, and the commands that iterate with a cursor. */
+/** The commands KEYS, SCAN, HSCAN, SSCAN and ZSCAN. */
 final class Scans {
 
   /** A container up to this size is returned at once, as in Redis. */

@@ -15,7 +15,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** EVAL and SCRIPT. An instance holds the compiled scripts of a group, all of which are stored. */
+/**
+ * The commands EVAL, EVALSHA and SCRIPT. An object of this class caches the compiled scripts of one
+ * group. The source of every cached script is also in the keyspace.
+ */
 final class ScriptCommands {
 
   private static final int CACHED_SOURCE_BYTES = 2 << 20;
@@ -35,7 +38,8 @@ final class ScriptCommands {
           .build();
 
   /**
-   * The scripts that have reached a limit in this proposal. A pipeline of them would take minutes.
+   * The scripts that have reached a limit in this proposal. They are not run again in it, because a
+   * pipeline of such calls would block the group for minutes.
    */
   private final Set<String> exhausted = new TreeSet<>();
 

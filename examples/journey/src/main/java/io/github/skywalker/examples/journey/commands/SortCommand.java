@@ -12,7 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** SORT and SORT_RO. An instance holds the options. */
+/** The commands SORT and SORT_RO. An object holds the options of one call. */
 final class SortCommand {
 
   private record Weighted(byte[] element, double score, byte @Nullable [] text) {}

@@ -12,7 +12,10 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Unions, intersections and differences of sorted sets. An instance holds the arguments. */
+/**
+ * The commands for unions, intersections and differences of sorted sets. An object holds the
+ * arguments of one call.
+ */
 final class SortedSetAlgebra {
 
   private enum Operator {

@@ -10,7 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** The commands that work on a range of a sorted set. An instance holds the options of a query. */
+/** The commands that work on a range of a sorted set. An object holds the options of one call. */
 final class SortedSetRanges {
 
   private enum By {
@@ -90,7 +90,7 @@ final class SortedSetRanges {
     return items;
   }
 
-  /** Limits an argument of LIMIT, in which a negative number means all members. */
+  /** Caps an argument of LIMIT at {@code available}. A negative argument means all members. */
   private static int atMost(long wanted, int available) {
     return wanted < 0 ? available : (int) Math.min(wanted, available);
   }

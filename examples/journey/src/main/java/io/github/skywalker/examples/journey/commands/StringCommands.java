@@ -44,7 +44,7 @@ final class StringCommands {
     return value == null ? Bytes.EMPTY : value;
   }
 
-  /** Returns the string itself if it is long enough, otherwise a copy that ends with zeros. */
+  /** Returns the string itself if it is long enough, otherwise a copy padded with zeros. */
   static byte[] padded(Call call, byte[] value, long length) {
     call.require(
         length <= DataLimits.VALUE_BYTES,

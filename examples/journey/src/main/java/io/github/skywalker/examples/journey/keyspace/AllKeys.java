@@ -26,7 +26,7 @@ public final class AllKeys {
   }
 
   /**
-   * Visits about {@code count} keys from a {@link ScanCursor} on.
+   * Visits about {@code count} keys, starting at a {@link ScanCursor}.
    *
    * @return the next cursor; 0 after the last key of the last group
    */
@@ -76,7 +76,7 @@ public final class AllKeys {
     return found.isEmpty() ? null : found.get(random.nextInt(found.size()));
   }
 
-  /** Returns some of the keys that have expired at a time, and are not removed yet. */
+  /** Returns a batch of the keys that expired before {@code time} and are not removed yet. */
   public List<byte[]> expired(long time) {
     List<byte[]> due = new ArrayList<>();
     if (keys.state.expiringKeys == 0 || keys.earliestExpiry >= time) {

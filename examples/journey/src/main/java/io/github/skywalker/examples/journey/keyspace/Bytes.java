@@ -5,7 +5,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A byte string as the key of a map. Its order keeps a map fast when hash codes collide. */
+/**
+ * A byte string as the key of a map. It is comparable, so that a HashMap stays fast when hash codes
+ * collide.
+ */
 public record Bytes(byte[] array) implements Comparable<Bytes> {
 
   /** The empty byte string. */

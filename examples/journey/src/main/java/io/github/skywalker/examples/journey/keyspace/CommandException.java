@@ -2,7 +2,7 @@ package io.github.skywalker.examples.journey.keyspace;
 
 import static java.util.Objects.requireNonNull;
 
-/** The error reply of a command. The message begins with the class of the error, such as ERR. */
+/** The error reply of a command. The message begins with an error prefix, such as ERR. */
 public final class CommandException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;

@@ -21,7 +21,10 @@ public abstract sealed class Container permits ListValue, MemberTable {
   private long changedBytes;
   private long bytes;
 
-  /** The local number of the last command that has counted this container for its limit. */
+  /**
+   * The last command that has counted this container toward {@link DataLimits#COMMAND_BYTES}. The
+   * number is local to this replica.
+   */
   long countedBy = -1;
 
   public abstract ValueType type();
@@ -54,7 +57,10 @@ public abstract sealed class Container permits ListValue, MemberTable {
     DataLimits.check("collection", bytes, DataLimits.CONTAINER_BYTES);
   }
 
-  /** Like {@link #requireRoom()}, before up to this many elements are added under a key. */
+  /**
+   * Like {@link #requireRoom()}, and also checks that the key is short enough for {@code added}
+   * more elements.
+   */
   public final void requireRoom(byte[] key, int added) {
     requireRoom();
     DataLimits.checkElements(key, (long) size() + added);

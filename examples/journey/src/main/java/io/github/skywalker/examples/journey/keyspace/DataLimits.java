@@ -1,6 +1,9 @@
 package io.github.skywalker.examples.journey.keyspace;
 
-/** The limits of keys, values and replies. They decide results, so all replicas need the same. */
+/**
+ * The limits of keys, values and replies. They affect the results of commands, so they must be the
+ * same on all replicas.
+ */
 public final class DataLimits {
 
   /** The longest key. */
@@ -12,13 +15,16 @@ public final class DataLimits {
   /** The longest field with its value. Resharding sends both and the key in one proposal. */
   public static final int FIELD_BYTES = VALUE_BYTES + (128 << 10);
 
-  /** The size in memory from which a hash, list, set or sorted set takes no more elements. */
+  /** The size in memory above which a hash, list, set or sorted set accepts no more elements. */
   public static final long CONTAINER_BYTES = 256L << 20;
 
-  /** The size in memory of all containers that one command uses. */
+  /** The limit for the total size in memory of the containers that one command uses. */
   public static final long COMMAND_BYTES = 2 * CONTAINER_BYTES;
 
-  /** The size of all copies of a key. The record of each element has one. */
+  /**
+   * The limit for the length of a key times its number of elements. The record of each element
+   * contains a copy of the key.
+   */
   public static final long REPEATED_KEY_BYTES = 256L << 20;
 
   /** The longest reply. */

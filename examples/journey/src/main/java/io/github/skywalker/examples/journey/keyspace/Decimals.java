@@ -7,7 +7,9 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses and prints floating-point numbers as C does, equally in all versions of Java. */
+/**
+ * Parses and prints floating-point numbers as C does, with the same result in all versions of Java.
+ */
 public final class Decimals {
 
   private static final int MAX_FLOAT_CHARACTERS = 5 * 1024;

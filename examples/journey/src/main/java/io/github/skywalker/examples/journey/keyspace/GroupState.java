@@ -21,14 +21,14 @@ final class GroupState {
   /** The number of executed proposals in format 2. */
   long version;
 
-  /** The time of the last execution. */
+  /** The time of the group at the last executed proposal, in milliseconds since 1970. */
   long time;
 
   long keys;
   long expiringKeys;
   long movedKeys;
 
-  /** Texts that servers tell each other. Immutable. */
+  /** Named texts that servers share through the log, such as their client ports. Immutable. */
   Map<String, String> notes = Map.of();
 
   static GroupState read(Records records) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** The keys that are in memory. Changed keys stay until they are written back to the records. */
 final class KeyCache {
 
-  /** The size of the keys that are loaded at the start, so that a small database is complete. */
+  /** The most bytes that are loaded at the start, so that a small database is cached entirely. */
   private static final long PRELOAD_BYTES = 32L << 20;
 
   private final Records records;
@@ -23,13 +23,18 @@ final class KeyCache {
   private long bytes;
   private long dirtyBytes;
 
-  /** The size from which keys are evicted. Above the capacity if the keys in use do not fit. */
+  /**
+   * The size above which keys are evicted. It exceeds the capacity if the keys in use do not fit.
+   */
   private long evictionBytes;
 
   /** Whether an eviction had to skip the containers, because a command was running. */
   private boolean isEvictionDue;
 
-  /** The number of existing keys in the cache. If these are all keys, a miss needs no disk. */
+  /**
+   * The number of existing keys in the cache. If the cache has all keys of the group, a miss needs
+   * no disk read.
+   */
   private long keys;
 
   KeyCache(Records records, GroupState state, long capacity) {
@@ -147,7 +152,7 @@ final class KeyCache {
     }
   }
 
-  /** Removes all keys from the cache, with their unwritten changes. */
+  /** Removes all keys from the cache, and discards their unwritten changes. */
   void clear(Consumer<KeyEntry> removed) {
     entries.values().forEach(removed);
     entries.clear();

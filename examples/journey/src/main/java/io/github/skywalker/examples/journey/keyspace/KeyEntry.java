@@ -101,7 +101,7 @@ final class KeyEntry {
     return ENTRY_OVERHEAD + key.length + payload.length + elements;
   }
 
-  /** Makes the records of this key equal to the entry. */
+  /** Writes the changes of this entry to the records: the key, its elements and its expiry. */
   void writeTo(Records records) {
     if (isReplaced && storedType.isContainer()) {
       forEachElement(records, row -> records.delete(row.key()));

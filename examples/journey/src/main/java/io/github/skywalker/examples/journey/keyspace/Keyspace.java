@@ -45,7 +45,7 @@ public final class Keyspace {
     this.removals = new Removals(records);
   }
 
-  /** The figures of a group at one moment. Keys count until they are removed after their expiry. */
+  /** The state and key counts of a group. Expired keys are counted until they are removed. */
   public record Summary(
       Distribution distribution,
       boolean isConverting,
@@ -107,7 +107,10 @@ public final class Keyspace {
     cache.trim();
   }
 
-  /** Counts the work of a long command, for the limit of scripts. Equal on all replicas. */
+  /**
+   * Counts the work of a long command toward the step limit of scripts. The number must be the same
+   * on all replicas.
+   */
   public void countWork(long steps) {
     work += steps;
   }
@@ -188,7 +191,10 @@ public final class Keyspace {
     return entry == null ? new MemberTable(type) : (MemberTable) use(entry);
   }
 
-  /** Loads a container. It counts once for each command, whether it was cached or not. */
+  /**
+   * Loads a container, and counts its size toward {@link DataLimits#COMMAND_BYTES}. The size is
+   * counted once for each command, whether the container was cached or not.
+   */
   private Container use(KeyEntry entry) {
     Container container = cache.containerOf(entry);
     if (container.countedBy != command) {
@@ -324,7 +330,10 @@ public final class Keyspace {
     return (state.version << 2) | watchFlags(key);
   }
 
-  /** Returns whether a key has neither changed nor expired since {@link #watch} on any replica. */
+  /**
+   * Returns whether a key has neither changed nor expired since {@link #watch} returned the token.
+   * The token may come from any replica.
+   */
   public boolean isUnchanged(byte[] key, long token) {
     KeyEntry entry = cache.find(key);
     boolean isRemoved = entry == null || entry.type == ValueType.NONE;
@@ -336,7 +345,7 @@ public final class Keyspace {
     return (state.distribution == Distribution.SLOTS ? 2 : 0) | (exists(key) ? 1 : 0);
   }
 
-  /** Stores a text for other servers, outside of the keys. */
+  /** Stores a named text that all servers can read. It is not a key, and clients do not see it. */
   public void note(String name, String value) {
     Map<String, String> notes = new HashMap<>(state.notes);
     notes.put(name, value);

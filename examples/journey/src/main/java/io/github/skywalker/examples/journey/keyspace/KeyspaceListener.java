@@ -12,7 +12,8 @@ public interface KeyspaceListener {
   /**
    * A message was published.
    *
-   * @param timeMillis the time of the group; old if the log is executed again after a start
+   * @param timeMillis the time of the group; it is in the past while the log is replayed after a
+   *     start
    * @return the number of receivers on this node
    */
   default int published(byte[] channel, byte[] message, boolean sharded, long timeMillis) {

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
-/** The keys of the records. The first byte is a letter for the type of the record. */
+/** The format of the keys of the records. The first byte is a letter for the type of the record. */
 final class Layout {
 
   /** A string in format 1. The key of the client follows. */
@@ -52,7 +52,7 @@ final class Layout {
     return new byte[] {(byte) (type + 1)};
   }
 
-  /** Returns the lowest key above a key. */
+  /** Returns the record key that immediately follows {@code record} in sort order. */
   static byte[] after(byte[] record) {
     return Arrays.copyOf(record, record.length + 1);
   }

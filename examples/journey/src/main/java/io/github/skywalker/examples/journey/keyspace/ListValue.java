@@ -9,7 +9,10 @@ public final class ListValue extends Container {
 
   private byte[][] ring = new byte[4][];
 
-  /** The position of the first element. It starts in the middle, since both ends can grow. */
+  /**
+   * The position of the first element. It starts in the middle of the positive numbers, because the
+   * list can grow at both ends.
+   */
   private long head = 1L << 62;
 
   private int size;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A hash, set or sorted set. Its members are in the order of their insertion, which is the same on
- * all replicas. Those of a sorted set also have a rank.
+ * all replicas. The members of a sorted set are also ranked by score.
  */
 public final class MemberTable extends Container {
 
@@ -107,10 +107,11 @@ public final class MemberTable extends Container {
     return ranked.indexOf(item);
   }
 
-  /** Counts the members that match a condition, which must hold for the lowest ranks only. */
+  /** Counts the members that match a condition, which must hold for a prefix of the ranks. */
   public int countWhile(Predicate<Item> condition) {
-    // A client can break that rule. The result must then still be the same on all replicas, so this
-    // search goes by rank, and not by the blocks of the list.
+    // A lexical range over members with different scores violates that requirement. The result must
+    // still be the same on all replicas, so the search uses ranks: the blocks of the list can
+    // differ between replicas.
     return RankedList.prefix(size(), rank -> condition.test(at(rank)));
   }
 

@@ -48,7 +48,10 @@ public final class Migration {
     state.isConverting = !records.page(state.cursor, end, 1).isEmpty();
   }
 
-  /** Stops all commands, so that the keys can move. The conversion must be complete. */
+  /**
+   * Makes the group refuse all commands, so that the keys can move. Does nothing until the
+   * conversion is complete.
+   */
   public void beginMove() {
     if (state.distribution == Distribution.CHECKSUM && !state.isConverting) {
       keys.cache.writeBack();
@@ -104,7 +107,7 @@ public final class Migration {
     }
   }
 
-  /** Deletes the exported records before a key, which their new groups have received. */
+  /** Deletes the exported records before {@code end}. Their new groups must have received them. */
   public void release(byte[] end) {
     if (state.distribution != Distribution.MOVING
         || Arrays.compareUnsigned(end, state.cursor) <= 0) {

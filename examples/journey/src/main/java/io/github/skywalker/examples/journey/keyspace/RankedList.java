@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
-/** A sorted list with access by index. It is divided into blocks, so an insertion moves little. */
+/**
+ * A sorted list with access by index. It is divided into blocks, so that an insertion moves few
+ * elements.
+ */
 final class RankedList<T> {
 
   private static final int BLOCK_SIZE = 1024;

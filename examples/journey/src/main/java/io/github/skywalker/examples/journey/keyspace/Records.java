@@ -6,9 +6,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records that are sorted by their keys. Reads see all earlier changes. Nobody modifies an array
- * after passing or receiving it. All methods throw {@link java.io.UncheckedIOException} if the disk
- * fails.
+ * A store of records that are sorted by their keys. Reads see all earlier changes. An array must
+ * not be modified after it has been passed or returned. All methods throw {@link
+ * java.io.UncheckedIOException} if the disk fails.
  */
 public interface Records {
 
@@ -27,7 +27,10 @@ public interface Records {
    */
   List<Row> page(byte[] from, byte[] to, int limit);
 
-  /** Passes the records of a range to a visitor, until it returns false. It may delete them. */
+  /**
+   * Passes the records of a range to a visitor, until the visitor returns false. The visitor may
+   * delete the records.
+   */
   default void visit(byte[] from, byte[] to, Predicate<Row> visitor) {
     int limit = 16;
     List<Row> page = page(from, to, limit);
@@ -42,7 +45,7 @@ public interface Records {
     }
   }
 
-  /** Passes all records of a range to an action. It may delete them. */
+  /** Passes all records of a range to an action. The action may delete the records. */
   default void forEach(byte[] from, byte[] to, Consumer<Row> action) {
     visit(
         from,

@@ -5,7 +5,7 @@ import java.util.BitSet;
 
 /**
  * The newest versions of removed keys, so that WATCH notices a key that was created and removed
- * again. Keys share a fixed number of buckets. A collision can abort a transaction without need.
+ * again. Keys share a fixed number of buckets. A collision can abort a transaction unnecessarily.
  */
 final class Removals {
 

@@ -23,7 +23,7 @@ public final class Slots {
     return crc & (COUNT - 1);
   }
 
-  /** Returns the group that has a slot. */
+  /** Returns the group that owns a slot. */
   public static int groupOf(int slot, int groups) {
     return slot * groups / COUNT;
   }

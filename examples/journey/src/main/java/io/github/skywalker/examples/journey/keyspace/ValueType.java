@@ -11,7 +11,7 @@ public enum ValueType {
   SET(4),
   ZSET(5);
 
-  /** The number that is stored. */
+  /** The code of the type in the record of a key. */
   final byte code;
 
   ValueType(int code) {

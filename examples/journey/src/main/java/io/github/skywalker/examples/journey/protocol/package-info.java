@@ -1,6 +1,6 @@
 /**
- * The conventions that servers and clients share: addresses, text formats, and the group of each
- * key.
+ * The conventions that servers and clients share: the name of the cluster, the format of JOURNEY
+ * replies, and the certificates of servers.
  */
 @NullMarked
 package io.github.skywalker.examples.journey.protocol;

@@ -18,7 +18,8 @@ import org.luaj.vm2.lib.MathLib;
 record Bytecode(Prototype prototype, Object[] constants, List<Bytecode> functions) {
 
   static {
-    // The compiler computes powers of constants with this object, and estimates them without it.
+    // The compiler folds powers of constants through this object. Without it, the compiler would
+    // only approximate them.
     MathLib.MATHLIB =
         new MathLib() {
           @Override
@@ -39,7 +40,8 @@ record Bytecode(Prototype prototype, Object[] constants, List<Bytecode> function
     } catch (LuaError invalid) {
       throw new IllegalArgumentException(invalid.getMessage(), invalid);
     } catch (IOException | RuntimeException | StackOverflowError invalid) {
-      // Only an assignment to thousands of variables overflows the stack, and it is invalid anyway.
+      // Only an assignment to thousands of variables overflows the stack, and such a script is
+      // invalid anyway.
       throw new IllegalArgumentException(
           Script.NAME + ": the script is malformed or too complex", invalid);
     }

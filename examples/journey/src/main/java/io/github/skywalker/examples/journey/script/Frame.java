@@ -20,13 +20,16 @@ final class Frame {
   /** The registers that closures have captured. */
   private final Closure.@Nullable Variable[] shared;
 
-  /** The results of the last call or "...", if the next instruction takes all of them. */
+  /**
+   * The open results: the values of the last call or "...", for an instruction that takes a
+   * variable number of values.
+   */
   private Object[] open = Values.NONE;
 
   private int openRegister;
   private int next;
 
-  /** The function that replaces this one. The result of this frame is then its arguments. */
+  /** The target of a tail call. If it is set, this frame returns the arguments for that call. */
   private @Nullable Closure tailCall;
 
   private Frame(Run run, Closure closure, Object[] arguments) {
@@ -142,7 +145,10 @@ final class Frame {
         arguments, Math.min(prototype.numparams, arguments.length), arguments.length);
   }
 
-  /** Returns some registers. With the count -1, the open results follow them. */
+  /**
+   * Returns {@code count} registers, starting at {@code first}. With the count -1, returns the
+   * registers up to the open results, followed by these results.
+   */
   private Object[] load(int first, int count) {
     if (count >= 0) {
       return Arrays.copyOfRange(registers, first, first + count);
@@ -155,7 +161,10 @@ final class Frame {
     return values;
   }
 
-  /** Fills some registers. With the count -1, the values become the open results. */
+  /**
+   * Stores values in {@code count} registers, starting at {@code first}. With the count -1, the
+   * values are only kept as the open results.
+   */
   private void store(int first, int count, Object[] values) {
     open = values;
     openRegister = first;

@@ -8,7 +8,8 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * The library {@code cjson}. Strings are bytes, and need not be UTF-8. An instance reads a text.
+ * The library {@code cjson}. Strings are bytes, and need not be UTF-8. An object of this class
+ * parses one JSON text.
  */
 final class JsonLibrary {
 

@@ -7,7 +7,10 @@ import java.util.function.DoubleBinaryOperator;
 import java.util.function.DoubleUnaryOperator;
 import java.util.function.IntBinaryOperator;
 
-/** The libraries {@code math} and {@code bit}. {@link StrictMath} is equal on all processors. */
+/**
+ * The libraries {@code math} and {@code bit}. They use {@link StrictMath}, whose results are the
+ * same on all processors.
+ */
 final class MathLibrary {
 
   private MathLibrary() {}

@@ -6,10 +6,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** The library {@code cmsgpack}. An instance serves one call. */
+/** The library {@code cmsgpack}. An object of this class serves one call. */
 final class MessagePackLibrary {
 
-  /** Tables below this depth are packed as nil, which ends cycles. */
+  /** Tables that are nested this deeply are packed as nil, so that a cyclic table terminates. */
   private static final int PACKED_DEPTH = 16;
 
   private final Run run;

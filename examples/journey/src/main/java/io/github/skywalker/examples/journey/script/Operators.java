@@ -10,7 +10,7 @@ final class Operators {
 
   private static final int MAX_CHAIN = 100;
 
-  /** The metamethods of the instructions from {@code OP_ADD} on. */
+  /** The metamethods of the arithmetic instructions, in opcode order from {@code OP_ADD}. */
   private static final List<String> ARITHMETIC =
       List.of("__add", "__sub", "__mul", "__div", "__mod", "__pow", "__unm");
 

@@ -8,7 +8,7 @@ final class PatternSearch {
   private static final int MAX_CAPTURES = 32;
   private static final int FAILED = -1;
 
-  /** The ends of a capture that is not closed yet, and of one that returns a position. */
+  /** Markers in {@link #ends}: the capture is not closed yet, or it is a position capture. */
   private static final int OPEN = -1;
 
   private static final int POSITION = -2;

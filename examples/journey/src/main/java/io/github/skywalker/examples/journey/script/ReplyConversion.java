@@ -7,7 +7,10 @@ import io.github.skywalker.examples.journey.keyspace.Decimals;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Converts between replies and the values of Lua, by the rules of Redis. Writes one reply. */
+/**
+ * Converts between replies and the values of Lua, by the rules of Redis. An object of this class
+ * writes one reply.
+ */
 final class ReplyConversion {
 
   private final Run run;

@@ -13,7 +13,10 @@ final class Run {
   static final long MAX_STEPS = 20_000_000;
   static final long MAX_BYTES = 64L << 20;
 
-  /** Low enough for any Java stack. Its overflow would come at different places on the replicas. */
+  /**
+   * The limit for nested calls. It is low enough that the Java stack never overflows, which would
+   * happen at a different depth on each replica.
+   */
   static final int MAX_DEPTH = 200;
 
   /** The highest number of values that a function can return or pass on. */
@@ -29,10 +32,10 @@ final class Run {
   /** Whether {@code redis.call} returns the types of RESP3. */
   boolean resp3;
 
-  /** Whether a command is being executed, or has thrown an exception. */
+  /** Whether a Redis command is running. Stays true if the command throws an exception. */
   boolean isInCommand;
 
-  /** The generator of the script after {@code math.randomseed}. */
+  /** The random generator of the script; null until the script calls {@code math.randomseed}. */
   @Nullable Random seeded;
 
   private final Map<Object, Integer> identities = new HashMap<>();
@@ -64,13 +67,16 @@ final class Run {
     }
   }
 
-  /** Counts a new string. */
+  /** Counts the memory of a new string, and returns the string. */
   String string(CharSequence text) {
     allocate((long) STRING_BYTES + text.length());
     return text.toString();
   }
 
-  /** Counts and appends a part of a string. A builder needs spare room while it grows. */
+  /**
+   * Appends a part of a string. Counts twice its length, because a builder needs spare room while
+   * it grows.
+   */
   void append(StringBuilder to, String part) {
     step(1);
     allocate(2L * part.length());

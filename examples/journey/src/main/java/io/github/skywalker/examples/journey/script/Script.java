@@ -13,7 +13,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A compiled script. Immutable: an execution leaves nothing behind for the next one. */
+/** A compiled script. Immutable: executions share no state. */
 public final class Script {
 
   /** The name of the script in error messages. */
@@ -30,7 +30,7 @@ public final class Script {
     /** Executes a command, and returns its encoded reply, which is valid until the next call. */
     ByteBuffer execute(byte[][] words, boolean resp3);
 
-    /** Returns a counter that long commands raise by their number of steps. */
+    /** Returns the total number of steps that commands have counted so far. */
     long work();
 
     Random random();
@@ -83,13 +83,13 @@ public final class Script {
     return flags;
   }
 
-  /** Returns the name of a script for EVALSHA. */
+  /** Returns the SHA-1 of a script in hexadecimal, by which EVALSHA names it. */
   @SuppressWarnings("deprecation") // The protocol prescribes SHA-1.
   public static String sha(byte[] source) {
     return Hashing.sha1().hashBytes(source).toString();
   }
 
-  /** Returns whether a script has failed because of its steps or bytes. */
+  /** Returns whether a script has failed because it exceeded its step or memory limit. */
   public static boolean isLimit(CommandException error) {
     return error.text().startsWith("ERR " + Run.EXCEEDED);
   }

@@ -35,7 +35,10 @@ final class StringLibrary {
     return table;
   }
 
-  /** Converts a position from 1, or a negative one from the end, to an index within a text. */
+  /**
+   * Converts a Lua position to an index within a text. Positions count from 1, and negative ones
+   * from the end.
+   */
   private static int indexOf(int position, String text) {
     return Math.max(
         0, Math.min(text.length(), position < 0 ? text.length() + position : position - 1));

@@ -4,7 +4,10 @@ import com.google.common.primitives.UnsignedLong;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The library {@code struct}, with the sizes and the byte order of x86-64. Reads one format. */
+/**
+ * The library {@code struct}, with the sizes and the byte order of x86-64. An object of this class
+ * interprets one format string.
+ */
 final class StructLibrary {
 
   private final Arguments in;
@@ -13,7 +16,7 @@ final class StructLibrary {
   private boolean isBigEndian;
   private int alignment = 1;
 
-  /** The present field. */
+  /** The format letter and the size of the current field. */
   private char kind;
 
   private int size;

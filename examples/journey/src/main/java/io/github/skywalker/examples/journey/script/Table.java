@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A table of Lua. Its order is 1, 2, 3, …, and then the other keys in the order of insertion. */
+/**
+ * A table of Lua. Iteration visits the keys 1, 2, 3, … first, and then the other keys in the order
+ * of insertion.
+ */
 final class Table {
 
   private static final int TABLE_BYTES = 128;
@@ -119,7 +122,10 @@ final class Table {
     }
   }
 
-  /** Stores the values of a constructor after an index. As in Lua, a nil does not end the array. */
+  /**
+   * Stores the values of a table constructor, starting at key {@code after + 1}. As in Lua, a nil
+   * does not end the array.
+   */
   void setAll(Run run, int after, Object[] values) {
     while (array.size() < after + values.length || at(array.size() + 1) != NIL) {
       append(run, at(array.size() + 1));
@@ -130,7 +136,7 @@ final class Table {
     trim();
   }
 
-  /** Returns the key and the value after a key; a single nil at the end. */
+  /** Returns the key and the value that follow {@code key}; a single nil after the last key. */
   Object[] next(Run run, Object key) {
     run.touch(key);
     Field field = fields.get(key);

@@ -76,7 +76,10 @@ final class TableLibrary {
     return in.run().string(all);
   }
 
-  /** A merge sort. The script sees each comparison, so these must not depend on the JDK. */
+  /**
+   * Sorts with a merge sort. The sort of the JDK is not used, because the script can observe the
+   * order of the comparisons, which must be the same in all versions of Java.
+   */
   private static Object sort(Arguments in) {
     Table table = in.table(0);
     table.requireWritable();

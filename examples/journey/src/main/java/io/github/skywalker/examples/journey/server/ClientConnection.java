@@ -28,12 +28,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves the bytes of one client, and limits its memory.
+ * The netty handler of one client connection. Reads requests, writes replies, and limits the memory
+ * of the client.
  *
  * <p>While the client does not read its replies, no further command begins, so unsent replies stay
  * small. The input is still read, because many clients send a whole pipeline before they read the
- * first reply. While commands wait for the groups instead, reading pauses. Thread: the event loop
- * of the connection.
+ * first reply. Reading pauses only when the input accumulates because commands wait for their
+ * groups. Thread: the event loop of the connection.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // netty closes the channel when a write fails
 final class ClientConnection extends ChannelInboundHandlerAdapter implements Subscriber.Output {
@@ -49,7 +50,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Sub
   /** The memory of a connection is counted in multiples of this size. */
   private static final int COUNTED_BYTES = 4 << 10;
 
-  /** After this time, other connections get their turn. */
+  /** The longest time for which one connection is served before the loop serves others. */
   private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   private final Channel channel;
@@ -100,7 +101,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Sub
     }
   }
 
-  /** Serves in a later task, so that replies that are complete at the same time share a flush. */
+  /** Calls {@link #serve} in a later task, so that replies that complete together share a flush. */
   private void serveSoon() {
     if (!isTurnDue) {
       isTurnDue = true;
@@ -132,7 +133,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Sub
     }
   }
 
-  /** Begins commands and writes replies; returns true if the time was over before the work. */
+  /** Begins commands and writes replies. Returns true if it stopped at {@link #TURN_NANOS}. */
   private boolean takeTurn() {
     long end = System.nanoTime() + TURN_NANOS;
     int begun = startCommands();
@@ -229,7 +230,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Sub
       countedHeldBytes = held;
       clients.holds(client, held);
     }
-    // The input of a blocked client is read to notice its end, after which it must take no element.
+    // Keep reading from a blocked client, to notice when it disconnects. Its blocking command must
+    // not take an element after that.
     boolean reads =
         parser.unreadBytes() < READ_AHEAD_BYTES || !channel.isWritable() || pipeline.isBlocked();
     if (reads != channel.config().isAutoRead()) {
@@ -238,8 +240,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Sub
   }
 
   /**
-   * A client that has only closed its output still gets its replies. Its commands after a blocking
-   * one are dropped, because they may rely on the waiting.
+   * Closes the connection once no request is left and all replies are written. A client that has
+   * closed only its output still gets its replies. If such a client is blocked, its later commands
+   * are dropped, because they may depend on the result of the blocking command.
    */
   private void endIfDone() {
     if (hasInputEnded && pipeline.isBlocked()) {

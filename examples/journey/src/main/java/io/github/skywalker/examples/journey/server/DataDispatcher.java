@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/** Sends the data commands of one connection to their groups. Thread: its event loop. */
+/**
+ * Sends the data commands of one connection to their groups. Thread: the event loop of the
+ * connection.
+ */
 final class DataDispatcher {
 
   /** The longest expected reply of a read that is proposed together with earlier writes. */
@@ -47,7 +50,8 @@ final class DataDispatcher {
         return pipeline.runAlone(
             () -> fanOut(spec, call).broadcast(services.router.listedGroups()));
       }
-      // PUBLISH waits, so that the receiver of a message finds the writes that were sent before it.
+      // Commands without keys run in group 0. They wait for earlier writes to other groups, so that
+      // the receiver of a PUBLISH sees the writes that were sent before the message.
       return !pipeline.writesOutsideGroup0() && startIn(0, spec, call);
     }
     if (!services.router.areTogether(keys)) {
@@ -97,7 +101,8 @@ final class DataDispatcher {
 
   /**
    * Proposes a read behind undecided writes, so that a pipeline which alternates between both needs
-   * few round trips. Its reply is then kept in memory, so a read with a long reply waits instead.
+   * few round trips. The reply of a proposed read is kept in memory, so this method returns false
+   * for a read with a long reply, which then waits.
    */
   private boolean proposeRead(int group, CommandSpec spec, Request.Call call) {
     EncodedReply present = access.read(group, spec, call, client.usesResp3(), false);

@@ -60,7 +60,7 @@ final class Dispatcher {
     this.data = new DataDispatcher(services, access, client, pipeline);
   }
 
-  /** Whether the last request has begun. */
+  /** Whether no further request may begin: after QUIT, a protocol error or {@link #close}. */
   boolean hasEnded() {
     return hasEnded;
   }
@@ -77,7 +77,7 @@ final class Dispatcher {
     pipeline.unblock();
   }
 
-  /** Begins a request; returns false if it must be passed again after earlier ones. */
+  /** Begins a request; returns false if it must wait, and the caller must pass it again later. */
   boolean start(Request request) {
     if (request instanceof Request.Refused refused) {
       hasEnded = refused.last();
@@ -136,7 +136,10 @@ final class Dispatcher {
     return null;
   }
 
-  /** RESP2 cannot distinguish messages from replies. */
+  /**
+   * Whether the client is subscribed in RESP2. Most commands are then refused, because RESP2 cannot
+   * distinguish messages from replies.
+   */
   private boolean onlyReceives() {
     return subscriber.isSubscribed() && !client.usesResp3();
   }
@@ -229,7 +232,8 @@ final class Dispatcher {
     for (int group : services.hasReplayed ? List.of(own) : services.groups.all()) {
       passed = passed.thenCombine(access.barrier(group), (one, other) -> one.or(() -> other));
     }
-    // A failed barrier is no error: clients that subscribe again after a failure do not retry.
+    // Subscribe even if a barrier has failed: a client that resubscribes after a failure does not
+    // retry if it gets an error.
     return passed.thenApply(
         error -> {
           if (error.isEmpty()) {

@@ -25,14 +25,17 @@ import org.jspecify.annotations.Nullable;
  * they were sent, and all replies are written in that order.
  *
  * <p>Writes run at the same time, because a group executes them in the order of their proposals. A
- * read passes its barrier at once, but is executed only when its reply can be sent, so a slow
- * client holds no values in memory. A write must wait for such reads. A command that runs alone
- * begins in an empty pipeline, and later commands wait for it. Thread: the event loop of the
- * connection.
+ * read requests its barrier at once, but is executed only when its reply can be sent, so a slow
+ * client holds no values in memory. A write must wait for the earlier reads in its group. Some
+ * commands run alone: they begin only when the pipeline is empty, and later commands wait for them.
+ * Thread: the event loop of the connection.
  */
 final class Pipeline {
 
-  /** Groups share this number of counters. Sharing only makes a command wait without need. */
+  /**
+   * The number of counters for reads and writes, indexed by the group modulo this number. If two
+   * groups share a counter, a command may wait unnecessarily, which is harmless.
+   */
   private static final int COUNTERS = 32;
 
   /** A command whose reply has not been written. */
@@ -57,7 +60,7 @@ final class Pipeline {
       return reply != null;
     }
 
-    /** Returns the reply for writing; null if the command has turned out to need more time. */
+    /** Returns the reply for writing; null if a read had to be proposed and is not ready yet. */
     @Nullable Reply take() {
       return reply;
     }
@@ -185,7 +188,10 @@ final class Pipeline {
     return writesOutsideGroup0 > 0;
   }
 
-  /** The groups to which the connection has ever written. Commands that run alone add theirs. */
+  /**
+   * The groups to which the connection has ever written. For a command that runs alone, the caller
+   * adds the groups to the returned set.
+   */
   BitSet written() {
     return written;
   }
@@ -267,7 +273,7 @@ final class Pipeline {
     return true;
   }
 
-  /** Notes that the command that runs alone can wait without limit, and how to end that. */
+  /** Marks the command that runs alone as blocked. Running {@code end} ends its wait. */
   void blocksUntil(Runnable end) {
     unblock = end;
   }

@@ -115,7 +115,7 @@ public final class Server implements AutoCloseable {
             .dataDirectory(options.data().resolve("paxos"))
             .clusterName(options.clusterName())
 
-            // Callbacks only hand a result to another thread, so they need none of their own.
+            // Callbacks only hand a result to another thread, so they need no thread of their own.
             .callbackExecutor(Runnable::run)
             .lease(options.lease());
     if (options.listen() != null) {

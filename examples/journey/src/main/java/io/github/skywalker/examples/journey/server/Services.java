@@ -40,7 +40,9 @@ final class Services implements KeyspaceListener, AutoCloseable {
   final ServerCommands serverCommands;
   final JourneyCommands journeyCommands;
 
-  /** Whether all groups have executed the messages from before the start of this server. */
+  /**
+   * Whether all groups have replayed the messages that were published before this server started.
+   */
   volatile boolean hasReplayed;
 
   private final Topology topology;

@@ -45,7 +45,7 @@ final class Transaction {
   private final List<Queued> queued = new ArrayList<>();
   private final List<byte[]> keys = new ArrayList<>();
 
-  /** The version of each watched key. */
+  /** The token of each watched key, for {@link Proposal#watch}. */
   private final Map<ByteBuffer, Long> watched = new HashMap<>();
 
   private int bytes;
@@ -116,7 +116,10 @@ final class Transaction {
     return together.isEmpty() ? 0 : services.groups.store().groupOf(together.get(0));
   }
 
-  /** Executes WATCH. If it fails, the next EXEC fails too: the client may have sent it already. */
+  /**
+   * Executes WATCH. If it fails, the next EXEC fails too, because the client may have sent EXEC
+   * without waiting for the reply to WATCH.
+   */
   CompletableFuture<Reply> watch(Request.Call call) {
     if (isOpen) {
       return CompletableFuture.completedFuture(
@@ -172,7 +175,7 @@ final class Transaction {
   /**
    * Begins EXEC; returns false if it must wait for earlier commands.
    *
-   * @param local executes a command that does not concern the databases, given with its name
+   * @param local executes a queued command that needs no database; takes the name and the call
    */
   boolean exec(boolean resp3, BiFunction<String, Request.Call, Reply> local) {
     if (!isOpen) {

@@ -12,10 +12,10 @@ import org.iq80.leveldb.WriteBatch;
  *
  * <p>The log of LevelDB is not synced. After a crash LevelDB silently skips the parts of its log
  * that it cannot read, even if complete batches follow. Therefore each batch writes a marker, which
- * is an empty record under the next number, and the {@link AppliedRecord} names the markers that
- * must exist. If the last batches are lost, the database holds an older {@link AppliedRecord},
- * which is correct. If a batch in the middle is lost, its marker is missing, and the database is
- * damaged.
+ * is an empty record with the next sequence number as its key, and the {@link AppliedRecord} names
+ * the markers that must exist. If the last batches are lost, the database holds an older {@link
+ * AppliedRecord}, which is correct. If a batch in the middle is lost, its marker is missing, and
+ * the database is damaged.
  *
  * <p>A batch can be lost only while it is in the log of LevelDB and in no table. The markers of
  * older batches are removed.

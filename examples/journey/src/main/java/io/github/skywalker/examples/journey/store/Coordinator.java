@@ -9,8 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /**
- * Takes all groups to the next {@link Distribution}. The state of group 0 is that of the cluster:
- * it is the last to reach format 2, the first to begin a move, and the last to end it.
+ * Takes all groups to the next {@link Distribution}. Servers take the distribution of group 0 as
+ * that of the cluster. So group 0 is the last to reach format 2, the first to begin a move, and the
+ * last to end it.
  *
  * <p>All progress is in the replicated states. A method that has failed can be called again on any
  * server, also on several at once.

@@ -33,8 +33,9 @@ import org.jspecify.annotations.Nullable;
  * library executes the log from there.
  *
  * <p>{@link #usesTime} is false, because the library would otherwise refuse GET, SET and DEL until
- * an upgrade is finalized. Executions have a time from then on anyway, and {@link Store} proposes
- * the removal of expired keys.
+ * an upgrade is finalized. After the finalization, executions carry a time regardless of this
+ * method. No wake-ups are needed either, because {@link Store} proposes the removal of expired
+ * keys.
  *
  * <p>Thread: any. Reads and executions take the same lock.
  */
@@ -48,7 +49,7 @@ public final class Database implements StateMachine, AutoCloseable {
   private final int groups;
   private final long cacheBytes;
 
-  /** The size of the changes from which they are written. */
+  /** The size of the unwritten changes above which they are written to LevelDB. */
   private final long commitBytes;
 
   private Keyspace keys;
@@ -134,7 +135,8 @@ public final class Database implements StateMachine, AutoCloseable {
             outputs[i] = interpreter.execute(executions.get(i));
           }
           executedUpTo = instance;
-          // A server that starts must find the present rule. Format 1 has no cache.
+          // Write a new distribution at once, because a restarted server routes keys by the stored
+          // one. Format 1 uses no cache, and writes every instance.
           boolean isUrgent = isFormat1() || keys.distribution() != summary.distribution();
           if (isUrgent
               || records.isIncomplete()
@@ -151,7 +153,7 @@ public final class Database implements StateMachine, AutoCloseable {
   }
 
   /**
-   * Executes a command that changes nothing on the state of this node, and appends its reply.
+   * Executes a read-only command on the local state, and appends its reply.
    *
    * @param linearizable whether only the time of the group may decide that a key has expired
    * @return false if the command has no reply and must be proposed, because a key is expired by the
@@ -239,7 +241,7 @@ public final class Database implements StateMachine, AutoCloseable {
     return records.isUsable();
   }
 
-  /** Returns some keys that are expired by the local clock. */
+  /** Returns a batch of the keys that are expired by the local clock. */
   List<byte[]> expiredKeys() throws IOException {
     return query(() -> new AllKeys(keys).expired(keys.now()));
   }
@@ -316,7 +318,10 @@ public final class Database implements StateMachine, AutoCloseable {
     void run() throws IOException;
   }
 
-  /** Changes the state. After a failure, a part of the change must be neither read nor stored. */
+  /**
+   * Changes the state. A failure makes the database unusable, so that a partial change is neither
+   * read nor stored.
+   */
   private synchronized void change(Modification modification) throws IOException {
     try {
       records.requireUsable();

@@ -39,7 +39,10 @@ final class Interpreter implements Command.Handler<Object> {
     this.runner = new CommandRunner(keys);
   }
 
-  /** Returns the failure for a value of a later version. Ignoring it would split the replicas. */
+  /**
+   * Returns the exception for a value that a later version has written. If the value were ignored,
+   * the replicas would diverge.
+   */
   static IllegalArgumentException unknown(String part) {
     return new IllegalArgumentException(
         "The command has "
@@ -148,7 +151,10 @@ final class Interpreter implements Command.Handler<Object> {
     return isFormat1() ? records.get(RecordKeys.data(key)) : keys.string(key);
   }
 
-  /** Refuses a command that a server has sent here by an outdated rule. */
+  /**
+   * Returns the error for a command while the keys are moving, or if a server has routed it here by
+   * an outdated distribution; otherwise null.
+   */
   private @Nullable String refusal(List<byte[]> names) {
     if (keys.distribution() == Distribution.MOVING) {
       return MOVING;

@@ -28,10 +28,11 @@ import org.jspecify.annotations.Nullable;
  * The records of one group in LevelDB. Changes stay in memory until {@link #commit} writes them in
  * one batch, together with the number of their last instance.
  *
- * <p>The records can be rebuilt from the log of the group, so writes are not synced. They must
- * never name an instance that they do not hold: {@link BatchMarkers} detects missing batches, and
- * {@link ChecksummedRecord} detects damaged values. Changes that are too large for memory are
- * written early with instance 0. After a crash at that moment, the database is rebuilt.
+ * <p>The records can be rebuilt from the log of the group, so writes are not synced. The stored
+ * instance must never be ahead of the stored changes: {@link BatchMarkers} detects missing batches,
+ * and {@link ChecksummedRecord} detects damaged values. Changes that are too large for memory are
+ * written early, marked with instance 0. If the server crashes before the next commit, the database
+ * is rebuilt.
  *
  * <p>Guarded by the lock of the database, except for a {@link View}.
  */
@@ -55,7 +56,9 @@ final class LevelRecords implements Records {
   private final BatchMarkers markers;
   private final long maxPendingBytes;
 
-  /** Views hold the read lock. Closing the native LevelDB during its use would end the process. */
+  /**
+   * Views hold the read lock. Closing the native LevelDB during its use would crash the process.
+   */
   private final ReadWriteLock open = new ReentrantReadWriteLock();
 
   /** The uncommitted changes. They are sorted only when a read needs them. */
@@ -109,7 +112,9 @@ final class LevelRecords implements Records {
       try {
         commit(0, true);
       } catch (OutOfMemoryError failure) {
-        // The changes are gone. A read can get here too, and its failure halts nothing.
+        // The pending changes are lost, so the records must not be used again. The failure alone
+        // does not ensure that: this code can run during a read, whose failure does not halt the
+        // group.
         abandon(failure);
         throw failure;
       }
@@ -314,7 +319,10 @@ final class LevelRecords implements Records {
     }
   }
 
-  /** Ends all reads and writes, because a failure has left the state in memory incomplete. */
+  /**
+   * Makes all later reads and writes fail, because a failure has left the state in memory
+   * incomplete.
+   */
   void abandon(Throwable cause) {
     if (broken == null) {
       broken = files + ": " + cause + "; correct this, and start the node again";

@@ -9,8 +9,8 @@ import io.github.skywalker.examples.journey.keyspace.Records;
 import java.util.Arrays;
 
 /**
- * The proposals that servers make on their own. All have format 2. Their output is the {@link
- * Keyspace.Summary} after the execution.
+ * The proposals for background work: upgrade, resharding, expiry and notes. All have format 2.
+ * Their output is the {@link Keyspace.Summary} after the execution.
  */
 public final class Maintenance {
 

@@ -15,7 +15,7 @@ import java.util.List;
  */
 public final class Proposal {
 
-  /** Replaces the id of a connection that has no other undecided commands in the group. */
+  /** The id to use for a connection that has no other undecided commands in the group. */
   public static final long ANONYMOUS = 0;
 
   static final byte FORMAT = 2;
@@ -46,7 +46,10 @@ public final class Proposal {
     return step(resp3 ? RESP3_COMMAND : RESP2_COMMAND, words);
   }
 
-  /** Lets no command run if a key has changed since {@link Database#watch} returned the token. */
+  /**
+   * Adds a watched key. If the key has changed since {@link Database#watch} returned the token, no
+   * command of the proposal is executed.
+   */
   public Proposal watch(byte[] key, long token) {
     return step(WATCH, key, Longs.toByteArray(token));
   }

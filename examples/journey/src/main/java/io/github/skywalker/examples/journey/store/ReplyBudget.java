@@ -5,8 +5,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Divides the memory for the replies of one instance, which are all in memory together. A
- * connection may use half of the memory that the others have left, so it cannot take all of it.
+ * Divides the memory for the replies of one Paxos instance among the connections. These replies are
+ * all in memory at the same time. A connection may use half of the memory that the others have
+ * left, so one connection cannot take all the memory.
  */
 final class ReplyBudget {
 

@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The databases of one server, and the thread that does their background work. The master of each
- * group proposes the removal of expired keys and the conversion of old ones. The master of group 0
- * runs the {@link Coordinator}. Thread: any.
+ * group proposes the removal of expired keys and the conversion of keys in format 1. The master of
+ * group 0 runs the {@link Coordinator}. Thread: any.
  */
 public final class Store implements AutoCloseable {
 
@@ -43,7 +43,7 @@ public final class Store implements AutoCloseable {
   private static final long FLUSH_NANOS = TimeUnit.SECONDS.toNanos(30);
   private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** The number of expired keys in one proposal from which the next follows without a pause. */
+  /** If a proposal removes at least this many expired keys, the next follows without a pause. */
   private static final int MANY_KEYS = 100;
 
   private final Node node;
@@ -55,7 +55,10 @@ public final class Store implements AutoCloseable {
   private volatile boolean closed;
   private volatile CompletableFuture<Void> started = new CompletableFuture<>();
 
-  /** The steps of the start so far: 1 with a master, 2 after finalization. Guarded by this. */
+  /**
+   * The progress of the start: 0 at first, 1 once group 0 has a master, 2 once the upgrade is
+   * finalized. Guarded by {@code this}.
+   */
   private int stage = -1;
 
   private Store(Node node, List<Database> databases) {
@@ -74,7 +77,7 @@ public final class Store implements AutoCloseable {
     return store;
   }
 
-  /** Returns the rule of the cluster, as far as this server has executed the log. */
+  /** Returns the distribution of the cluster, as far as this server has executed the log. */
   public Distribution distribution() {
     return databases.get(0).summary().distribution();
   }
@@ -93,9 +96,9 @@ public final class Store implements AutoCloseable {
   }
 
   /**
-   * Completes when the rule of the cluster is known, or after a few seconds. Commands wait for it,
-   * because a new cluster switches to slots only if it has no key. The wait begins again with the
-   * first master, and with the finalization of an upgrade.
+   * Completes when the distribution of the cluster is known, or after a few seconds. Commands wait
+   * for it, because a new cluster switches to slots only if it has no key. The timeout restarts
+   * when group 0 gets its first master, and when an upgrade is finalized.
    */
   public CompletableFuture<Void> started() {
     return started;
@@ -266,7 +269,8 @@ public final class Store implements AutoCloseable {
   /** Ends the background work. The databases stay open. */
   @Override
   public void close() {
-    // An interrupt would close the files of the LevelDB in Java.
+    // Do not interrupt the thread: that would close the files of the Java implementation of
+    // LevelDB.
     closed = true;
     waiting.forEach(answer -> answer.cancel(false));
     LockSupport.unpark(thread);

@@ -153,7 +153,7 @@ public final class ClusterCommands {
               Topology.name(server),
               topology.address(server) + "@" + server.port(),
               (topology.isSelf(server) ? "myself," : "") + (answers ? "master" : "master,fail"),
-              "- 0 0", // Its master, and the times of the last ping and pong.
+              "- 0 0", // The id of its master, and the last ping and pong times.
               Long.toString(topology.epoch()),
               answers ? "connected" : "disconnected"));
       for (int group : owned.getOrDefault(server, List.of())) {

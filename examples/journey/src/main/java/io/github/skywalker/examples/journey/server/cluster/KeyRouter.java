@@ -28,8 +28,9 @@ public final class KeyRouter {
   }
 
   /**
-   * Whether one step may use all these keys. Different slots are refused even if they are in the
-   * same group, so that a program does not work for some keys and fail for others.
+   * Whether one command, transaction or script may use all these keys. Different slots are refused
+   * even if they are in the same group, so that a program does not work for some keys and fail for
+   * others.
    */
   public boolean areTogether(List<byte[]> keys) {
     if (keys.size() < 2 || (groups.count() == 1 && !redirects())) {
@@ -68,7 +69,10 @@ public final class KeyRouter {
         .orElse(null);
   }
 
-  /** Returns the groups for DBSIZE, KEYS and SCAN. Cluster clients add up all masters. */
+  /**
+   * Returns the groups for DBSIZE, KEYS and SCAN. With redirection, these are only the groups that
+   * this server leads, because cluster clients combine the replies of all masters.
+   */
   public List<Integer> listedGroups() {
     return redirects()
         ? topology.groupsByOwner().getOrDefault(groups.node().self(), List.of())

@@ -40,7 +40,10 @@ public final class Topology {
     this.ownPort = ownPort;
   }
 
-  /** Proposes the port of this server if the others assume another one. Call it periodically. */
+  /**
+   * Proposes the port of this server if the other servers assume a different port. Call it
+   * periodically.
+   */
   public void announce() {
     if (groups.hasSlots()
         && announcedPort(node.self()) != ownPort
@@ -83,8 +86,8 @@ public final class Topology {
   }
 
   /**
-   * Returns the master of a group. During an election it returns the first member that answers, so
-   * that all slots stay covered. That member forwards the commands.
+   * Returns the owner of a group, which is normally its master. During an election the owner is the
+   * first member that answers, so that all slots stay covered. That member forwards the commands.
    */
   Member owner(int group) {
     Availability availability = groups.availability();

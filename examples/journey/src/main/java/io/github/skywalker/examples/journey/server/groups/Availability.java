@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** Tracks which nodes answer, and which groups this server cannot serve. Thread: any. */
 public final class Availability {
 
-  /** Commands wait for a group that has been without a majority for less than this time. */
+  /** How long a group can be without a majority before its commands are refused. */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private record Outage(long sinceNanos, String reason) {}

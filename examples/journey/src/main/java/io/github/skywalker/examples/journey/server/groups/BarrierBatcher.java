@@ -13,13 +13,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BarrierBatcher {
 
-  /** Waits for a barrier. */
+  /** A read that waits for a barrier. */
   public interface Reader {
 
     /**
      * Called once, in a later task.
      *
-     * @param error null if the database now contains all writes that were acknowledged before
+     * @param error null if the database now contains all writes that were acknowledged before the
+     *     read arrived; otherwise the error for the client
      */
     void passed(@Nullable String error);
   }

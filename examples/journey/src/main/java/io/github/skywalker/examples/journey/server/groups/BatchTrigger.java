@@ -5,8 +5,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Decides when a batch is sent. A round trip between the nodes costs as much as dozens of commands,
- * so the batch stays open while each pass of the event loop over its sockets adds to it. There is
- * no timer, and the command of a single client is sent at once. Thread: the event loop.
+ * so the batch stays open for a few passes of the event loop over its sockets, as long as each pass
+ * adds a command. There is no timer, and the command of a single client is sent at once. Thread:
+ * the event loop.
  */
 final class BatchTrigger {
 

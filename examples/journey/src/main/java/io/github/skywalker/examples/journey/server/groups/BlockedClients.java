@@ -9,7 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The blocking commands that wait on this server, in the order of their arrival. When a key is
- * created, its first command tries again. When that command ends, the next one tries. Thread: any.
+ * created, the first command that waits for the key tries again. When that command ends, the next
+ * one tries. Thread: any.
  */
 public final class BlockedClients {
 

@@ -14,9 +14,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command such as BLPOP. The database never waits: it takes an element, or reports that there is
- * none. This class proposes the command again when one of its keys has been created. Thread: the
- * event loop of the connection, except {@link #wake}.
+ * A running blocking command, such as BLPOP. The database never waits: it takes an element, or
+ * reports that there is none. This class proposes the command again when one of its keys has been
+ * created. Thread: the event loop of the connection, except {@link #wake}.
  */
 public final class BlockedCommand {
 

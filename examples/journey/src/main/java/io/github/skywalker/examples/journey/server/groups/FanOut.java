@@ -21,8 +21,9 @@ import java.util.function.Function;
 import java.util.function.IntPredicate;
 
 /**
- * A command that is executed in several groups, and whose replies are merged. The steps of the
- * groups are independent of each other. Thread: the event loop of the connection.
+ * A command that is executed in several groups, and whose replies are merged. The groups execute
+ * their parts independently, so the command is not atomic. Thread: the event loop of the
+ * connection.
  */
 public final class FanOut {
 
@@ -106,7 +107,10 @@ public final class FanOut {
     };
   }
 
-  /** A cursor contains its group, and the last cursor of a group leads to the next group. */
+  /**
+   * Executes SCAN in one group. The cursor names the group, and after the last key of a group it
+   * points to the next group.
+   */
   private CompletableFuture<Reply> scan(List<Integer> listed) {
     int reached = ScanCursor.groupOf(call.words()[1], access.groups().count());
     for (int group : listed) {
@@ -156,7 +160,10 @@ public final class FanOut {
             });
   }
 
-  /** An error may only say that a write had no effect if that is true in every group. */
+  /**
+   * Merges the errors of the groups. The result says that a write had no effect only if that is
+   * true in every group.
+   */
   private Reply failure(List<EncodedReply> errors, int parts) {
     EncodedReply worst =
         errors.stream()
@@ -203,7 +210,7 @@ public final class FanOut {
         : keys.get(ThreadLocalRandom.current().nextInt(keys.size()));
   }
 
-  /** A script exists if any group has it. */
+  /** Merges the replies to SCRIPT EXISTS. A script exists if any group has it. */
   private static Reply existing(List<EncodedReply> replies) {
     List<EncodedReply> merged = replies.get(0).elements();
     for (EncodedReply reply : replies) {

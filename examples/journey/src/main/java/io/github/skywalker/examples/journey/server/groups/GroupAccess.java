@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way to the groups for all connections of one event loop. Thread: that event loop, which also
- * completes the futures.
+ * Executes reads and proposals in the groups, for all connections of one event loop. Thread: that
+ * event loop, which also completes the futures.
  */
 public final class GroupAccess {
 
@@ -37,7 +37,8 @@ public final class GroupAccess {
       proposals.add(new ProposalBatcher(groups, group, loop));
       barriers.add(new BarrierBatcher(groups, group, loop));
     }
-    // Commands that wait for their batch are refused soon after their group has lost its majority.
+    // Flush periodically, so that waiting commands are refused soon after their group has lost its
+    // majority.
     var unused =
         loop.scheduleWithFixedDelay(
             () -> {

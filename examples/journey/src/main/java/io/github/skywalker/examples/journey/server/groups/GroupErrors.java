@@ -6,15 +6,15 @@ import io.github.skywalker.api.Status;
 import java.util.concurrent.CompletionException;
 
 /**
- * Describes the failures of groups to clients. The first word is the class of the error. {@code
- * ERR}: the command is wrong. {@code TRYAGAIN}: the command had no effect, and may be repeated.
- * {@code UNKNOWN}: the command may have taken effect, or may still take effect.
+ * Describes the failures of groups to clients. The first word of an error tells the client what it
+ * may do next. {@code ERR}: the command is wrong. {@code TRYAGAIN}: the command had no effect, and
+ * may be repeated. {@code UNKNOWN}: the command may have taken effect, or may still take effect.
  */
 final class GroupErrors {
 
   private GroupErrors() {}
 
-  /** Returns the exception that has failed a future. */
+  /** Returns the cause of a {@link CompletionException}, and any other exception unchanged. */
   static Throwable cause(Throwable thrown) {
     return thrown instanceof CompletionException && thrown.getCause() != null
         ? thrown.getCause()

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
  * @param node hosts the groups 0, 1, 2, …
  * @param databases the state machines of these groups, in the same order
  * @param store assigns keys to the groups
- * @param availability the nodes and groups that work at present
+ * @param availability tracks which nodes answer and which groups have a majority
  */
 public record Groups(Node node, List<Database> databases, Store store, Availability availability) {
 

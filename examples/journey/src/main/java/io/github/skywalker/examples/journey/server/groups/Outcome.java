@@ -36,7 +36,7 @@ public sealed interface Outcome {
     }
   }
 
-  /** One reply stands for the whole proposal: an error, or the result of a command in format 1. */
+  /** A single reply for the whole proposal: an error, or the result of a command in format 1. */
   record Single(EncodedReply only) implements Outcome {
     @Override
     public int bytes() {

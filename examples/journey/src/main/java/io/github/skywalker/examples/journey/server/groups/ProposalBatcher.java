@@ -49,7 +49,7 @@ public final class ProposalBatcher {
     this.trigger = new BatchTrigger(loop, this::flush);
   }
 
-  /** Adds a command whose connection has no other undecided ones in the group. */
+  /** Adds a command whose connection has no other undecided commands in the group. */
   void add(Request.Call call, boolean resp3, Consumer<Outcome> receiver) {
     add(Proposal.ANONYMOUS, call, resp3, receiver);
   }
@@ -64,7 +64,7 @@ public final class ProposalBatcher {
     open.add(call.words(), resp3);
   }
 
-  /** Adds commands that are executed in one step. */
+  /** Adds commands that are executed atomically, in the same proposal. */
   public void addAll(
       long connection, List<Request.Call> calls, boolean resp3, Consumer<Outcome> receiver) {
     begin(connection, calls.size(), calls.stream().mapToInt(Request.Call::bytes).sum(), receiver);

@@ -49,7 +49,7 @@ public final class ReplicaWait {
     }
   }
 
-  /** Starts to wait, and returns the number of replicas besides the first. */
+  /** Starts to wait. The reply is the number of nodes that have the writes, minus one. */
   public CompletableFuture<Reply> start(Request.Call call) {
     OptionalLong replicas = call.integer(1);
     OptionalLong millis = call.integer(2);
@@ -75,7 +75,7 @@ public final class ReplicaWait {
     return reply;
   }
 
-  /** Answers with the number that is known now. */
+  /** Ends the wait, and replies with the number of replicas that are confirmed so far. */
   public void expire() {
     reply.complete(Reply.number(Math.max(guaranteed, confirmed.size())));
   }

@@ -12,7 +12,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** The subscriptions of one connection. Thread: its event loop, unless a method says otherwise. */
+/**
+ * The subscriptions of one connection. Thread: the event loop of the connection, unless a method
+ * says otherwise.
+ */
 public final class Subscriber {
 
   /** The memory of a subscription besides its name. */
@@ -21,7 +24,7 @@ public final class Subscriber {
   /** The connection of a subscriber. */
   public interface Output {
 
-    /** Sends a message now, before the replies that are not complete. */
+    /** Sends a message at once, ahead of the replies to unfinished commands. */
     void push(Reply message);
 
     /** Closes the connection, and logs the reason. Thread: any. */
@@ -80,7 +83,10 @@ public final class Subscriber {
     }
   }
 
-  /** Ends subscriptions, like {@link #subscribe}. Without names, it ends all of the kind. */
+  /**
+   * Executes UNSUBSCRIBE, PUNSUBSCRIBE or SUNSUBSCRIBE, and sends a confirmation for each name.
+   * Without names, it ends all subscriptions of that kind.
+   */
   public void unsubscribe(String command, List<byte[]> names) {
     SubscriptionKind kind = SubscriptionKind.ofCommand(command);
     List<byte[]> ended =
@@ -146,8 +152,8 @@ public final class Subscriber {
     to.bulk(message);
   }
 
-  /** Closes the connection. Thread: any. */
+  /** Closes the connection, because messages may have been skipped. Thread: any. */
   void messagesLost() {
-    output.disconnect("this node has loaded a checkpoint, and may have skipped messages");
+    output.disconnect("messages may be missing: this node loaded a checkpoint or resharded");
   }
 }

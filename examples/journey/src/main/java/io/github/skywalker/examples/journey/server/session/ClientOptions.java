@@ -13,7 +13,7 @@ import java.security.MessageDigest;
  * @param maxClients the highest number of connections
  * @param maxMemory the most bytes in the buffers of all connections together
  * @param certificates whether clients must present a certificate, if the server uses TLS
- * @param announcedPort the port that cluster clients are told; 0 for the port that is opened
+ * @param announcedPort the port that is announced to cluster clients; 0 for the client port itself
  */
 public record ClientOptions(
     String password,
@@ -38,7 +38,7 @@ public record ClientOptions(
     }
   }
 
-  /** Compares a password in a time that does not depend on the right one. */
+  /** Checks a password. The time taken does not depend on the correct password. */
   boolean accepts(byte[] given) {
     return password.isEmpty() || MessageDigest.isEqual(given, password.getBytes(UTF_8));
   }

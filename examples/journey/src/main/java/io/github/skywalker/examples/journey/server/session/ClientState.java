@@ -168,7 +168,7 @@ public final class ClientState {
     return text.chars().allMatch(character -> character > ' ' && character <= '~');
   }
 
-  /** Forgets all that the client has set. */
+  /** Executes RESET on this state. The name and version of the client library are kept. */
   void reset(boolean needsNoPassword) {
     isAuthenticated = needsNoPassword;
     isReadOnly = false;

@@ -33,7 +33,7 @@ public final class Clients {
     return options;
   }
 
-  /** Adds a new connection, until it is closed. */
+  /** Registers a new connection. It is removed when its channel closes. */
   public ClientState add(Channel channel) {
     ClientState client =
         new ClientState(lastId.incrementAndGet(), channel, options.password().isEmpty());
@@ -54,14 +54,19 @@ public final class Clients {
     unansweredBytes.addAndGet(moreUnansweredBytes);
   }
 
-  /** Returns the size of the unanswered commands at which a connection begins no further one. */
+  /**
+   * Returns the size of the unanswered commands of a connection at which its next command waits.
+   */
   public int maxUnansweredBytes() {
     return unansweredBytes.get() < Limits.ALL_PIPELINED_BYTES
         ? Limits.PIPELINED_BYTES
         : Limits.LEAST_PIPELINED_BYTES;
   }
 
-  /** Notes the size of the buffers of a client. Above the limit, the largest clients are closed. */
+  /**
+   * Notes the size of the buffers of a client. While the total exceeds the limit, the clients with
+   * the largest buffers are disconnected.
+   */
   public synchronized void holds(ClientState client, long bytes) {
     release(client);
     if (bytes > 0 && client.isOpen()) {

@@ -23,10 +23,10 @@ public final class CommandTable {
   /**
    * A command.
    *
-   * @param name the name in small letters
+   * @param name the name in lower case
    * @param arity the number of words, with the name; negative if it is the least number
    * @param flags the flags of the command in Redis
-   * @param data the command of the databases; null if the server executes it
+   * @param data the definition of a data command; null if the server answers without a database
    */
   public record Entry(String name, int arity, List<String> flags, @Nullable CommandSpec data)
       implements Reply {

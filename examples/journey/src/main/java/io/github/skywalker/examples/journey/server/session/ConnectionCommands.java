@@ -33,7 +33,7 @@ public final class ConnectionCommands {
   /**
    * Answers a command.
    *
-   * @param name the name in small letters
+   * @param name the name in lower case
    * @param call the command, with a number of words that {@link CommandTable} allows
    */
   public Reply answer(String name, Request.Call call, ClientState client) {

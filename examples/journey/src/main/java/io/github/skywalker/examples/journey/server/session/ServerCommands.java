@@ -124,7 +124,7 @@ public final class ServerCommands {
     return sections;
   }
 
-  /** Returns the settings of Redis that clients ask for, as far as this server has them. */
+  /** Returns the settings for CONFIG GET: those that clients ask for and that apply here. */
   private Map<String, Object> settings() {
     Map<String, Object> settings = new TreeMap<>();
     settings.put("appendfsync", "always");

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A reply in its final bytes, as a database returns it.
+ * A reply that is already encoded in RESP, as a database returns it.
  *
  * @param array contains the reply; must not be changed
  * @param start the index of the first byte

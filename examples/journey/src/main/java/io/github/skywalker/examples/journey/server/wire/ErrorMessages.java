@@ -9,7 +9,9 @@ public final class ErrorMessages {
   public static final String NO_INTEGER = "ERR value is not an integer or out of range";
   public static final String CROSS_SLOT = "CROSSSLOT Keys in request don't hash to the same slot";
 
-  /** The most characters of an unknown command that an error contains, and of its arguments. */
+  /**
+   * The most characters that an error repeats of an unknown command's name, and of its arguments.
+   */
   private static final int NAME_CHARACTERS = 128;
 
   private ErrorMessages() {}

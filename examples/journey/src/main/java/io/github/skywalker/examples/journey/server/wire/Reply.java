@@ -51,7 +51,7 @@ public interface Reply {
     };
   }
 
-  /** An error: its class in capitals, then a sentence. */
+  /** An error: a prefix in capitals, such as ERR, and then the message. */
   static Reply error(String text) {
     return to -> to.error(text);
   }

@@ -34,8 +34,9 @@ public final class ReplyWriter {
   }
 
   /**
-   * Writes an error: its class in capitals, then a sentence. It must be a single line, but the text
-   * may contain input of a client, so control characters are replaced.
+   * Writes an error: a prefix in capitals, such as ERR, and then the message. Control characters
+   * are replaced, because an error must be a single line and the text may contain input of a
+   * client.
    */
   public void error(String text) {
     line('-', CONTROL.matcher(text).replaceAll(" "));
@@ -54,7 +55,7 @@ public final class ReplyWriter {
     bulk(value.getBytes(UTF_8));
   }
 
-  /** Writes a text for people. */
+  /** Writes a text for display: a verbatim string in RESP3, a bulk string in RESP2. */
   public void text(String value) {
     if (!isResp3) {
       bulk(value);
@@ -65,17 +66,17 @@ public final class ReplyWriter {
     to.writeBytes(bytes).writeShort(LINE_END);
   }
 
-  /** Writes that there is no value. */
+  /** Writes a null in place of a string. */
   public void nothing() {
     line(isResp3 ? '_' : '$', isResp3 ? "" : "-1");
   }
 
-  /** Writes that there is no array. */
+  /** Writes a null in place of an array. */
   public void noArray() {
     line(isResp3 ? '_' : '*', isResp3 ? "" : "-1");
   }
 
-  /** Writes a part of an array that is in the protocol of the connection already. */
+  /** Copies bytes that are already encoded in the protocol of the connection. */
   public void encoded(byte[] array, int start, int end) {
     to.writeBytes(array, start, end - start);
   }

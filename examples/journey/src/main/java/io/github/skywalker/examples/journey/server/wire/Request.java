@@ -51,7 +51,7 @@ public sealed interface Request {
       return Request.text(words[index]);
     }
 
-    /** Decodes a word as text in small letters. */
+    /** Decodes a word as text in lower case. */
     public String keyword(int index) {
       return Ascii.toLowerCase(text(index));
     }

@@ -28,7 +28,7 @@ public final class RequestParser {
   private static final byte[][] NO_WORDS = {};
   private static final long INVALID = Long.MIN_VALUE;
 
-  /** The limits above which Redis reports a protocol error. */
+  /** The limits of Redis. A request that exceeds one gets a protocol error. */
   private static final int BULK_BYTES = 512 << 20;
 
   private static final int UNAUTHENTICATED_WORDS = 10;

@@ -1,4 +1,4 @@
-/** The bytes of the client port: requests, replies and their limits. */
+/** The wire protocol of the client port: parsing requests, encoding replies, and their limits. */
 @NullMarked
 package io.github.skywalker.examples.journey.server.wire;
 
