@@ -40,6 +40,13 @@ final class DiskSpaceTest {
   private static final long SMALL_DISK_BYTES = 32 << 20;
   private static final int VALUE_BYTES = 4 << 10;
   private static final int IN_FLIGHT = 1_024;
+
+  /**
+   * Limits a batch to an eighth of a segment. A segment ends with a hole if the next batch does not
+   * fit, so the space that the log needs would otherwise depend on the timing of the batches.
+   */
+  private static final int FEW_IN_FLIGHT = SEGMENT_BYTES / 8 / VALUE_BYTES;
+
   private static final int COUNTER = StateMachine.FIRST_USER_MACHINE_ID + 1;
 
   /** A machine whose state is the number of executed proposals. */
@@ -103,9 +110,9 @@ final class DiskSpaceTest {
     cluster.close();
   }
 
-  /** Proposes values of this total size, with many proposals in flight. */
-  private void load(int node, long bytes) throws Exception {
-    Semaphore places = new Semaphore(IN_FLIGHT);
+  /** Proposes values of this total size, and waits for all answers. */
+  private void load(int node, long bytes, int inFlight) throws Exception {
+    Semaphore places = new Semaphore(inFlight);
     ProposeOptions options = ProposeOptions.DEFAULT.withMachine(COUNTER);
     for (long sent = 0; sent < bytes; sent += VALUE_BYTES) {
       assertTrue(places.tryAcquire(60, TimeUnit.SECONDS), "no answers");
@@ -120,7 +127,7 @@ final class DiskSpaceTest {
                 places.release();
               });
     }
-    assertTrue(places.tryAcquire(IN_FLIGHT, 60, TimeUnit.SECONDS), "no answers");
+    assertTrue(places.tryAcquire(inFlight, 60, TimeUnit.SECONDS), "no answers");
   }
 
   /**
@@ -134,8 +141,9 @@ final class DiskSpaceTest {
     try (LogLines log = new LogLines(LogWatch.class)) {
       cluster.startFounders();
       for (int i = 0; i < 50; i++) {
-        load(cluster.master(), 2 << 20);
-        await(() -> cluster.node(1).statistics().log().sizeBytes() <= cleanedAbove);
+        load(cluster.master(), 2 << 20, FEW_IN_FLIGHT);
+        // Free space depends on the written pages, not on the lengths of the sparse files.
+        await(() -> cluster.world(1).usedPages.bytes() <= cleanedAbove + SEGMENT_BYTES / 2);
       }
       assertEquals(0, log.count("ERROR", "all groups pause"));
       assertTrue(log.count("WARN", "take checkpoints early") > 0);
@@ -155,7 +163,7 @@ final class DiskSpaceTest {
       assertTrue(i < 5, statuses::toString);
       int master = cluster.master();
       await(() -> proposeAt(master).status() == Status.OK);
-      load(master, 100 << 20);
+      load(master, 100 << 20, IN_FLIGHT);
     }
     for (int node = 1; node <= 3; node++) {
       assertTrue(cluster.node(node).report(0).haltReason().isEmpty());
@@ -179,7 +187,7 @@ final class DiskSpaceTest {
     int master = cluster.master();
     long most = 0;
     for (int i = 0; i < 25; i++) {
-      load(master, 4 << 20);
+      load(master, 4 << 20, FEW_IN_FLIGHT);
       UsedPages pages = cluster.world(master).usedPages;
       most = Math.max(most, pages.bytes());
       await(() -> pages.bytes() <= maxLogBytes * 3 / 4 + SEGMENT_BYTES);
@@ -232,7 +240,7 @@ final class DiskSpaceTest {
     for (int node = 1; node <= 3; node++) {
       cluster.world(node).full = true;
     }
-    load(master, 64 << 20);
+    load(master, 64 << 20, IN_FLIGHT);
     assertTrue(statuses.containsKey(Status.UNAVAILABLE), statuses.toString());
     for (int node = 1; node <= 3; node++) {
       cluster.world(node).full = false;
