@@ -3,10 +3,11 @@ package io.github.skywalker.paxos.core;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The memory for the votes of all groups in which a node lags: Rule Q2. Such a node votes for new
- * instances while it learns the missed ones, and holds the votes until the gap is closed.
+ * Bounds the memory for the votes of all groups in which a node lags: Rule Q2. Such a node votes
+ * for new instances while it learns the missed ones, and holds the votes until the gap is closed.
  *
- * <p>Thread: any. Each group loop can exceed the budget by one value.
+ * <p>The budget can be exceeded: own votes, votes from the log and votes that fill a gap are
+ * counted, but not refused. Thread: any.
  */
 public final class LagBudget {
 

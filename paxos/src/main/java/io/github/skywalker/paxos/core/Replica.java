@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * A replica: one group on one node, as a pure function of events and time.
  *
  * <p>{@link #step} takes an {@link Event} and the time, and returns a {@link Ready}. The replica
- * has no other input or output, except that it shares {@link Grants}, {@link WallClocks} and {@link
- * ElectionLimit} with the other groups of its node.
+ * has no other input or output, except that it shares {@link Grants}, {@link WallClocks}, {@link
+ * ElectionLimit} and {@link LagBudget} with the other groups of its node.
  *
  * <p>{@link Proposer}, {@link Acceptor} and {@link Learner} are the roles of Paxos. {@link
  * MessageDispatcher} checks each message and hands it to the roles that it concerns.
@@ -235,7 +235,7 @@ public final class Replica {
    * Makes this node only learn in the group, because the log may lack promises or votes. It writes
    * no promise either, since a higher one may still be in the log. Rule X1.
    *
-   * @param why what is wrong with the log
+   * @param why describes the damage to the log
    */
   public void learnOnly(String why) {
     damage = why;
@@ -280,7 +280,7 @@ public final class Replica {
    * Handles an event.
    *
    * @param nowNanos the time by the node's clock; never less than in the step before
-   * @return what the caller has to do; it belongs to the caller
+   * @return the output of the step, which the caller owns and must carry out
    * @throws RuntimeException for a fault in the code; the caller must then halt the group with
    *     {@link Event.Halt}
    */
@@ -421,6 +421,7 @@ public final class Replica {
   }
 
   private void stop() {
+    instances.setLagBudget(null); // Not at a halt: a halted group keeps its votes in memory.
     if (haltReason == null) {
       end(Status.STOPPED, "the group was closed");
     }
@@ -429,7 +430,6 @@ public final class Replica {
   private void end(Status status, String reason) {
     haltReason = reason;
     lastStatus = status;
-    instances.setLagBudget(null);
     proposer.stop(status == Status.HALTED, now);
     ownEntries.end(status, reason);
     reads.stop(status, reason);

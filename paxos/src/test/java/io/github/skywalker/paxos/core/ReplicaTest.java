@@ -3,8 +3,10 @@ package io.github.skywalker.paxos.core;
 import static io.github.skywalker.paxos.core.TestValues.RETRY;
 import static io.github.skywalker.paxos.core.TestValues.members;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Value;
@@ -26,14 +28,7 @@ class ReplicaTest {
   /** The output of a failed step may be incomplete. */
   @Test
   void aFailedStepSendsAndWritesNothing() {
-    Replica replica =
-        new Replica(
-            new Replica.Options(1, 1, true, 8, 1_000, RETRY, 1_000, 10_000, this::share, 1),
-            Ballot.ZERO,
-            members(3),
-            new Grants(1, 1, Long.MIN_VALUE),
-            WallClocks.unused(),
-            new ElectionLimit(1));
+    Replica replica = replica();
     replica.step(received(new Message.Accept(BALLOT, 1, Value.NOOP, 0)), 1);
     broken = true;
     Event next = received(new Message.Accept(BALLOT, 2, Value.NOOP, 1));
@@ -42,6 +37,31 @@ class ReplicaTest {
     assertEquals(0, last.writes.size());
     assertEquals(0, last.released.size());
     assertInstanceOf(Outcome.Halted.class, last.outcomes.get(last.outcomes.size() - 1));
+  }
+
+  /** Rule Q2. The votes of a halted group stay in memory until the group is closed or removed. */
+  @Test
+  void aHaltedGroupKeepsItsPartOfTheLagBudget() {
+    Value value = TestValues.value("a vote behind a gap");
+    LagBudget budget = new LagBudget(value.bytes().length);
+    Replica replica = replica();
+    replica.setLagBudget(budget);
+    replica.step(received(new Message.Accept(BALLOT, 5, value, 0)), 1);
+    assertFalse(budget.hasRoomFor(1));
+    replica.step(new Event.Halt("a machine failed"), 2);
+    assertFalse(budget.hasRoomFor(1));
+    replica.step(new Event.Drop(), 3);
+    assertTrue(budget.hasRoomFor(value.bytes().length));
+  }
+
+  private Replica replica() {
+    return new Replica(
+        new Replica.Options(1, 1, true, 8, 1_000, RETRY, 1_000, 10_000, this::share, 1),
+        Ballot.ZERO,
+        members(3),
+        new Grants(1, 1, Long.MIN_VALUE),
+        WallClocks.unused(),
+        new ElectionLimit(1));
   }
 
   private static Event received(Message message) {
