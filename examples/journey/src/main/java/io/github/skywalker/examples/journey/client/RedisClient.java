@@ -29,10 +29,9 @@ public final class RedisClient implements Servers.Connection {
   /** The length that marks a null string or a null array. */
   private static final int NIL = -1;
 
-  /** The highest number of nested arrays that is accepted. Only a script can return more. */
-  private static final int MAX_LEVELS = 8;
+  /** The highest number of nested arrays. A script can return about 200. */
+  private static final int MAX_LEVELS = 256;
 
-  private static final int MAX_ITEMS = 1 << 20;
   private static final int MAX_BYTES = 512 << 20;
   private static final int MAX_LINE_CHARACTERS = 64 << 10;
 
@@ -157,7 +156,7 @@ public final class RedisClient implements Servers.Connection {
       case '-' -> new Answer.Failure(line);
       case ':' -> new Answer.Count(number(line, Long.MIN_VALUE, Long.MAX_VALUE));
       case '$' -> readBulk((int) number(line, NIL, MAX_BYTES));
-      case '*' -> readMany((int) number(line, NIL, MAX_ITEMS), depth);
+      case '*' -> readMany((int) number(line, NIL, Integer.MAX_VALUE), depth);
       default -> throw new IOException("this is not a journey server");
     };
   }
