@@ -136,6 +136,8 @@ final class Torture {
     FinalChecks checks = new FinalChecks(settings, cluster, membership, recovery, results);
     out.printf("seed %d, in %s%n", settings.seed(), settings.directory());
     cluster.createFoundingMembers();
+    FaultInjector injector =
+        new FaultInjector(settings, cluster, workload, membership, recovery, results);
     for (int node = 1; node <= settings.nodes(); node++) {
       recovery.start(node);
     }
@@ -145,8 +147,6 @@ final class Torture {
     FinalChecks.Measure before = checks.measure();
     workload.start();
 
-    FaultInjector injector =
-        new FaultInjector(settings, cluster, workload, membership, recovery, results);
     Thread progressThread = startProgress(workload, injector);
     injector.run(System.nanoTime() + TimeUnit.SECONDS.toNanos(settings.seconds()));
     recovery.heal();

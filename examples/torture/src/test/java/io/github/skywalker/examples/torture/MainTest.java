@@ -99,6 +99,15 @@ class MainTest {
     assertEquals("dear", Files.readString(file));
   }
 
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void aRunWithoutAnySupportedFaultIsRefused() {
+    assertEquals(
+        ExitCodes.REFUSED,
+        execute("run", "--faults=sync_error", "--no-lose-unsynced", "--directory=" + directory));
+    assertTrue(said.toString().contains("None of the selected faults"), said::toString);
+  }
+
   private static Set<String> entries(Path where) throws IOException {
     try (Stream<Path> entries = Files.list(where)) {
       return entries.map(each -> each.getFileName().toString()).collect(Collectors.toSet());

@@ -54,6 +54,11 @@ public final class FaultInjector {
         results.note("not supported on this machine: " + fault.words());
       }
     }
+    if (weightedFaults.isEmpty()) {
+      throw new IllegalArgumentException(
+          "None of the selected faults can be caused here. Faults of disks need gcc and"
+              + " --lose-unsynced. Select other faults with --faults.");
+    }
   }
 
   /** Returns the name of the current fault. */
