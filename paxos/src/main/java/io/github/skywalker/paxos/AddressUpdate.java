@@ -38,7 +38,8 @@ final class AddressUpdate {
     if (member.nodeId() != self.nodeId()) {
       return network.presentAddress(member.nodeId()).orElse(member);
     }
-    // A node without other members updates its own address, unless that certainly does not work.
+    // A node without other members updates its own address, unless the new one is known to be
+    // unreachable for other nodes.
     boolean isAlone = now.members().size() == 1;
     return isAlone && AddressWarnings.of(self, now.members()).isEmpty() ? self : member;
   }

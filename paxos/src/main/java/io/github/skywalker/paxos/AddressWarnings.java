@@ -22,7 +22,7 @@ final class AddressWarnings {
     try {
       address = InetAddress.getByName(self.host());
     } catch (UnknownHostException unknown) {
-      return Optional.empty(); // The node cannot listen there, and reports that.
+      return Optional.empty(); // Binding the address fails too, and reports the error.
     }
     if (address.isAnyLocalAddress()) {
       return Optional.of(
@@ -30,7 +30,7 @@ final class AddressWarnings {
               + self
               + ": "
               + self.host()
-              + " only says that a node listens on all addresses. Name an address of this computer"
+              + " is a wildcard address. Name an address of this computer"
               + " in NodeOptions.self, and set NodeOptions.listen to "
               + self.host()
               + ".");

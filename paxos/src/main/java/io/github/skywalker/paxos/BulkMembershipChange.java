@@ -107,7 +107,7 @@ final class BulkMembershipChange {
     /** Returns the changes that a membership still lacks; none if it lacks nothing. */
     private final Function<Membership, List<MembershipChange>> missing;
 
-    /** Explains why a membership lacks nothing. */
+    /** Explains why a membership needs no change. */
     private final Function<Membership, String> whyNothing;
 
     /** The member that the change adds; null if it adds none. */
@@ -159,9 +159,7 @@ final class BulkMembershipChange {
       }
     }
 
-    /**
-     * The change in one group. It is requested again as long as other changes take effect first.
-     */
+    /** The change in one group. It is requested again if another change takes effect first. */
     private final class Attempt {
       private final ReconfigurableGroup group;
 
@@ -261,8 +259,8 @@ final class BulkMembershipChange {
   }
 
   /**
-   * Explains why a group lacks nothing of the change. With a wrong id, a change looks as if it was
-   * made before; the text lets the user notice that.
+   * Explains why a group needs no change. A change with a wrong node id looks like one that was
+   * already made, and the text lets the user notice the mistake.
    */
   private static String whyNothing(MembershipChange change, Membership now) {
     Member added = addedBy(change);

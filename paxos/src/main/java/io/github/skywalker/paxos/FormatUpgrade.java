@@ -100,7 +100,7 @@ final class FormatUpgrade {
     this.known = known;
   }
 
-  /** Sets the network. Nothing can be sent before. */
+  /** Sets the network. Must be called before any message is sent. */
   void open(Network opened) {
     network = opened;
   }
@@ -110,7 +110,7 @@ final class FormatUpgrade {
     return new Formats(directory.format(), NodeDirectory.NEWEST_FORMAT, directory.isFinalized());
   }
 
-  /** Finalizes the upgrade, or joins the call that does so already. Thread: any. */
+  /** Finalizes the upgrade, or joins the finalization that is in progress. Thread: any. */
   CompletableFuture<Formats> begin() {
     CompletableFuture<Formats> answer = new CompletableFuture<>();
     loop.execute(

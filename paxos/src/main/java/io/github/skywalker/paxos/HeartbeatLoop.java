@@ -42,7 +42,7 @@ final class HeartbeatLoop {
   private final LongSupplier syncedBatch;
   private final Runnable onBeat;
 
-  /** The groups whose progress the next heartbeat tells. */
+  /** The groups whose progress the next heartbeat reports. */
   private final ConcurrentLinkedQueue<Group> changed = new ConcurrentLinkedQueue<>();
 
   /** The groups whose machines or callbacks may be running. Only these are watched. */
@@ -53,7 +53,7 @@ final class HeartbeatLoop {
 
   private long lapseAt;
 
-  /** Whether the groups know that values may have a time. */
+  /** Whether the leaders were woken because new values now get a time (Rule T1). */
   private boolean timeTold;
 
   private boolean stopped;
@@ -158,8 +158,8 @@ final class HeartbeatLoop {
 
   /**
    * Sends extra heartbeats to a newly connected node until it has granted a lease. Its answers are
-   * lost until it has a connection to this node, too. The pause doubles each time. When it reaches
-   * the heartbeat period, the regular heartbeats are enough.
+   * lost until its own connection to this node is open. The pause doubles each time. When it
+   * reaches the heartbeat period, the regular heartbeats are enough.
    */
   private void askForGrant(int node, long pause) {
     if (stopped) {

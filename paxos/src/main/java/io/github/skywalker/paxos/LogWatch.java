@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Detects a disk that is nearly full or does not answer. If the log needs space, it asks groups for
  * checkpoints. While the log takes no writes, the groups neither vote nor lead on this node, so
- * that other nodes can lead (Rule L14). They continue when the log does.
+ * that other nodes can lead (Rule L14). They continue when the log takes writes again.
  *
  * <p>Thread: heartbeat loop.
  */
@@ -57,7 +57,7 @@ final class LogWatch {
   /** When the last pause of the process has ended; at first, when the watch was started. */
   private long awakeSince;
 
-  /** When the present write was first seen to be slow; only valid if it is logged. */
+  /** When the present write was first seen to be slow; only valid once the delay was logged. */
   private long slowSince;
 
   private boolean slowLogged;
@@ -127,7 +127,7 @@ final class LogWatch {
     }
   }
 
-  /** Asks the groups that hold back the most space to clean their logs. */
+  /** Asks the groups that keep the most log space in use to clean their logs. */
   private void freeSpace() {
     Set<Integer> holders = store.groupsToClean();
     if (holders.isEmpty()) {

@@ -91,7 +91,7 @@ final class MessageRouter implements Network.Receiver {
     formatUpgrade = upgrade;
   }
 
-  /** Sets the receiver of an operator's requests. They are dropped before. */
+  /** Sets the receiver of an operator's requests. Until then, such requests are dropped. */
   void setControl(RemoteControl receiver) {
     control = receiver;
   }

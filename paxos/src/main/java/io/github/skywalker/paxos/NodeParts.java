@@ -113,7 +113,7 @@ final class NodeParts {
     LogWriter writing = null;
     Network listening = null;
     try {
-      bound = world.bind(loops.ofNetwork(), options); // Before anything is written.
+      bound = world.bind(loops.ofNetwork(), options); // Binds before any file is written.
       this.address = bound;
       opened = NodeStorage.open(options, world, loops.background());
       this.storage = opened;
@@ -297,7 +297,7 @@ final class NodeParts {
 
   /* Exclusion by other nodes. */
 
-  /** Receives what other nodes know about the starts of this one. */
+  /** Handles exclusions and format requests from other nodes. */
   private final class OwnStart implements PeerAdmission.Listener {
 
     @Override

@@ -25,9 +25,10 @@ import org.slf4j.LoggerFactory;
  * Closes a node. {@link #begin} stops its parts, one after the other. {@link #await} waits for the
  * end of that, ends the threads, and unlocks the data directory.
  *
- * <p>Code of the application may never return: a callback that calls {@code System.exit} waits for
- * the shutdown hook that closes the node. After a timeout, the node closes without waiting for such
- * code. Other threads then call the remaining callbacks, and no machine is called any more.
+ * <p>Code of the application can block for ever. For example, a callback that calls {@code
+ * System.exit} waits for the shutdown hook that closes the node. After a timeout, the node closes
+ * without waiting for such code. Other threads then call the remaining callbacks, and no machine is
+ * called any more.
  */
 final class NodeShutdown {
 

@@ -52,8 +52,8 @@ import org.slf4j.LoggerFactory;
  * A node, which hosts the groups of one process. This class implements the {@link Node} interface:
  * it passes each call to a {@link Group} or to another part of the node.
  *
- * <p>{@link #start} opens the data directory and the groups. {@link NodeParts} contains what the
- * groups share, and {@link GroupRegistry} contains the groups.
+ * <p>{@link #start} opens the data directory and the groups. {@link NodeParts} contains the parts
+ * that the groups share, and {@link GroupRegistry} contains the groups.
  */
 public final class PaxosNode implements Node {
 
@@ -62,7 +62,7 @@ public final class PaxosNode implements Node {
   /** The time for which {@link #close()} waits for code of the application. */
   private static final Duration DEFAULT_CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
-  /** The same time after an {@code OutOfMemoryError}. */
+  /** The time to wait for code of the application after an {@code OutOfMemoryError}. */
   private static final Duration OUT_OF_MEMORY_TIMEOUT = Duration.ofSeconds(2);
 
   private final NodeOptions options;
@@ -73,7 +73,7 @@ public final class PaxosNode implements Node {
   /** Stops the node when the JVM has run out of memory; null in simulations. */
   private volatile @Nullable MemoryAlarm memoryAlarm;
 
-  /** Whether the lack of memory was logged. Thread: the one of the alarm. */
+  /** Whether the lack of memory was logged. Thread: memory alarm. */
   private boolean outOfMemoryLogged;
 
   /** The version of the library, for example {@code 0.2.0}. */
@@ -414,7 +414,7 @@ public final class PaxosNode implements Node {
   /**
    * Halts all groups and closes the node after an {@code OutOfMemoryError}. The task that has
    * failed may have left a group in a wrong state, and other nodes can only take over if this one
-   * is gone. The alarm calls this method again if it throws.
+   * is gone. If this method throws, the alarm calls it again.
    */
   private void stopOutOfMemory() {
     if (!outOfMemoryLogged) {

@@ -43,8 +43,8 @@ final class PeerAdmission implements Admission {
 
   /**
    * The period after which the reported batches of the peers are stored. If this node crashes, it
-   * forgets the reports since then, and may admit a peer whose log was rolled back by less than
-   * that.
+   * loses the reports of up to one period. It may then admit a peer whose log was rolled back by
+   * less than one period.
    */
   private static final long STORE_PERIOD_NANOS = 10_000_000_000L;
 
@@ -56,7 +56,7 @@ final class PeerAdmission implements Admission {
 
   private static final Logger log = LoggerFactory.getLogger(PeerAdmission.class);
 
-  /** Receives what other nodes know about this one. Thread: network loop. */
+  /** Receives exclusions and format requests from other nodes. Thread: network loop. */
   interface Listener {
 
     /**
@@ -135,7 +135,7 @@ final class PeerAdmission implements Admission {
     this.listener = listener;
   }
 
-  /** Sets the network. Nothing can be sent before. */
+  /** Sets the network. Must be called before any message is sent. */
   void open(Network opened) {
     network = opened;
     loop.at(clock.nanos() + STORE_PERIOD_NANOS, this::storePeriodically);
@@ -212,8 +212,8 @@ final class PeerAdmission implements Admission {
       int node = hello.getNodeId();
       Running before = running.get(node);
       boolean mayRun = before != null && !before.is(hello) && connected.contains(node);
-      // While another process of the node runs, every copy of its log is too short. The second
-      // process is then the reason to report, so the length is not checked.
+      // Skips the check of the log length while another process of the node may run. Every copy of
+      // its log is too short then, and the refusal must name the second process instead.
       Verdict flaw = flaw(hello, mayRun ? 0 : reportedBy(node));
       if (flaw != null) {
         verdict.complete(flaw);
@@ -268,7 +268,8 @@ final class PeerAdmission implements Admission {
         return start.getMore()
             ? new Verdict(
                 RefusalKind.EARLIER_START_WANTED,
-                "it must say whether its data directory contains an earlier start",
+                "it must connect again, and show that its data directory contains the last known"
+                    + " start",
                 known.start(),
                 0)
             : Verdict.refused(
@@ -296,7 +297,7 @@ final class PeerAdmission implements Admission {
               + " is finalized: it must use this format, and connect again");
     }
     if (start.getFinalized() && !directory.isFinalized()) {
-      directory.useNewestFormat(true); // Before messages of that format arrive.
+      directory.useNewestFormat(true); // Switches before messages of that format arrive.
       log.info(
           "Node {} reports that the upgrade to format {} is finalized. This node now uses this"
               + " format, too.",

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * connected nodes, which may be seeds, followers or former members, for the newest membership, and
  * learns from those members (Rule M7). It votes only by memberships that it has executed itself.
  *
- * <p>A group with a connected member asks nothing, so idle groups cost nothing.
+ * <p>No questions are sent for a group with a connected member, so idle groups cause no traffic.
  *
  * <p>Thread: any, unless a method says otherwise.
  */
@@ -41,10 +41,10 @@ final class PeerDirectory {
 
   private static final Logger log = LoggerFactory.getLogger(PeerDirectory.class);
 
-  /** The number of groups for which one call of {@link #askForLost} asks. */
+  /** The most groups about which one call of {@link #askForLost} asks other nodes. */
   private static final int MAX_ASKED = 100;
 
-  /** The number of followers that are sent, or taken, in one message. */
+  /** The most followers that this node writes to one message, or reads from one. */
   private static final int MAX_FOLLOWERS = 64;
 
   /** The time of the next question about a group, and the pause before it. */

@@ -35,9 +35,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * Sends the questions and orders of an operator to the nodes that they are for, and carries out
- * those that are for this node. All of this runs on one thread, which ends when there is nothing to
- * do. So an operator gets answers even if a callback or the disk blocks.
+ * Sends the questions and orders of an operator to their target nodes, and carries out those for
+ * this node. All of this runs on one thread, which ends when there is nothing to do. So an operator
+ * gets answers even if a callback or the disk blocks.
  *
  * <p>Thread: any.
  */
@@ -145,7 +145,10 @@ final class RemoteControl implements ClusterControl {
     return transferAt(node.groups().contains(group) ? self : nodeId, group, nodeId, MAX_HOPS);
   }
 
-  /** Asks a node to hand a group over. If it is not master, asks the master that it names. */
+  /**
+   * Asks a node to hand a group over. If that node is not master, asks the master named in its
+   * answer.
+   */
   private CompletableFuture<ProposeResult> transferAt(int at, int group, int to, int hops) {
     CompletableFuture<ProposeResult> answer =
         at == self
@@ -217,7 +220,10 @@ final class RemoteControl implements ClusterControl {
     return String.valueOf((cause == null ? failure : cause).getMessage());
   }
 
-  /** Sends an order, and returns its result. A missing answer is a result too. */
+  /**
+   * Sends an order, and returns its result. A missing answer is reported as a result, not as an
+   * exception.
+   */
   private CompletableFuture<ProposeResult> order(
       int to, ControlRequest.Builder request, long seconds) {
     return ask(to, request, seconds)

@@ -51,7 +51,7 @@ public final class SimulatedNode {
   }
 
   /**
-   * The amounts that wait in one group.
+   * The sizes of the queues of one group.
    *
    * @param heldBytes the approximate memory of the decided values that are not applied
    * @param unappliedBytes the size of all decided values that are not applied, in memory or not
@@ -76,7 +76,7 @@ public final class SimulatedNode {
     return node;
   }
 
-  /** Returns the amounts that wait in a group; null if the group is not open. */
+  /** Returns the sizes of the queues of a group; null if the group is not open. */
   public @Nullable Waiting waiting(int group) {
     Group open = node.group(group);
     if (open == null) {
@@ -134,7 +134,7 @@ public final class SimulatedNode {
         return under.segmentBytes();
       }
 
-      /** Independent of the heap, and so small that simulated nodes reach it. */
+      /** Returns a fixed budget that is small enough for simulated nodes to use it up. */
       @Override
       public long lagBytes() {
         return 1_000;

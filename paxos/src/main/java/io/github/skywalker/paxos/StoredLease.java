@@ -28,8 +28,8 @@ final class StoredLease {
   }
 
   /**
-   * Creates the grants of this boot. They wait for the longest lease that an earlier boot may have
-   * granted. The longest lease that this boot can grant is stored first.
+   * Creates the grants of this boot. They forbid promises until the longest lease of an earlier
+   * boot has run out. The longest lease that this boot can grant is stored first.
    */
   Grants grants() throws IOException {
     long former = storage.formerLeaseNanos();
@@ -40,7 +40,7 @@ final class StoredLease {
     return new Grants(options.self().nodeId(), storage.boot(), waitUntil, clock::awakeSince);
   }
 
-  /** Stores the lease of this boot alone, as soon as no lease of an earlier boot can run. */
+  /** Lowers the stored lease to that of this boot, once all earlier leases have run out. */
   void shortenLater(Grants grants, RunLoop background) {
     long wait = grants.waitEnd(clock.nanos());
     if (wait != Grants.NEVER) {

@@ -25,8 +25,7 @@ import java.util.function.Consumer;
 /**
  * A backup of all groups of a running node. It takes a checkpoint of one group after the other, and
  * copies its files. The state of each group is that of one instance, and contains everything that
- * was acknowledged before the backup began. The states of different groups are of different
- * moments.
+ * was acknowledged before the backup began. Different groups are captured at different times.
  *
  * <p>All state machines must support checkpoints. The node may be a master, another member or a
  * follower; a follower disturbs the cluster least.
@@ -45,8 +44,8 @@ public final class ClusterBackup {
   private static final int PIECE_BYTES = 256 << 10;
 
   /**
-   * How often a group is copied if its checkpoint cannot be read to the end. A checkpoint can be
-   * deleted while it is copied if a piece takes longer than the node keeps it.
+   * The most attempts to copy a group. An attempt can fail because the node deletes the checkpoint:
+   * the node keeps it only for a limited time after each request for a piece.
    */
   private static final int ATTEMPTS = 3;
 
@@ -71,7 +70,7 @@ public final class ClusterBackup {
   }
 
   /**
-   * Limits the rate at which checkpoints are copied, so that enough of the disk remains for the
+   * Limits the rate at which checkpoints are copied, so that enough disk bandwidth remains for the
    * cluster. Default: {@link #DEFAULT_BYTES_PER_SECOND}.
    *
    * @throws IllegalArgumentException if the number is less than 1

@@ -38,8 +38,8 @@ import java.util.function.Consumer;
  * promised, and the membership is the founding one.
  *
  * <p><b>Data ids.</b> The data ids of all founding members are computed from the saved content, the
- * name and the members of the cluster. Each directory contains those of the others. So a founding
- * member with an empty directory, or with one from another backup, is refused.
+ * name and the members of the cluster. Each directory contains the data ids of the other members.
+ * So a founding member with an empty directory, or with one from another backup, is refused.
  *
  * <p>{@code node.meta} is written last, because a directory without it cannot be used.
  */

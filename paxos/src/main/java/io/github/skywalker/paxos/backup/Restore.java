@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a new cluster from a backup, or from the data directories of nodes that are left. It writes
+ * Makes a new cluster from a backup, or from the data directories of the surviving nodes. It writes
  * the data directory of each founding member, before that node is started for the first time.
  *
  * <pre>{@code
@@ -70,8 +70,8 @@ public final class Restore implements Closeable {
   }
 
   /**
-   * Reads the data directories of all nodes that are left of a cluster, if it has lost its majority
-   * for good. Changes nothing in them. The nodes must be stopped, and cannot be started until this
+   * Reads the data directories of all surviving nodes of a cluster that has lost its majority for
+   * good. Changes nothing in them. The nodes must be stopped, and cannot be started until this
    * object is closed.
    *
    * <p><b>Acknowledged proposals may be lost.</b> The lost nodes may have chosen values that these

@@ -20,12 +20,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes that are left of a cluster that has lost its majority. For each group it finds the
+ * The surviving nodes of a cluster that has lost its majority. For each group, this class finds the
  * newest intact checkpoint, and the values after it, up to the first instance for which no node has
  * a value.
  *
  * <p>Like a proposer in Phase 1 (Rule P9), it takes for each instance the value that is known to be
- * chosen, else that of the highest ballot. The lost nodes may have chosen and acknowledged it.
+ * chosen, else that of the highest ballot. The lost nodes may have chosen and acknowledged that
+ * value.
  */
 final class Survivors implements Closeable {
 
@@ -89,7 +90,7 @@ final class Survivors implements Closeable {
     return reports;
   }
 
-  /** Returns text that differs as soon as one of the nodes has been started again. */
+  /** Returns an id of the content. The id changes when one of the nodes is started again. */
   private String id() {
     StringBuilder text = new StringBuilder();
     for (SurvivingNode node : nodes) {

@@ -115,7 +115,8 @@ final class TargetDirectory implements Closeable {
       if (!complete) {
         deleteContent(path);
       }
-      disk.delete(path.resolve(LOCK)); // While it is locked, so that it is no other process's lock.
+      // Deletes the file while holding its lock, so that no lock of another process is deleted.
+      disk.delete(path.resolve(LOCK));
       if (!complete && isNew) {
         disk.delete(path);
       }

@@ -38,7 +38,7 @@ public final class CheckpointFetcher {
   /** The number of pieces that may be requested and not received. */
   private static final int WINDOW_PIECES = 4;
 
-  /** The number of periods without a piece after which the offer of another node is accepted. */
+  /** After this many periods without a piece, the fetcher accepts an offer of another node. */
   private static final int MAX_SILENCE_OF_SENDER = 4;
 
   /** The number of periods without a piece after which the transfer ends. Its files are kept. */
@@ -189,7 +189,7 @@ public final class CheckpointFetcher {
         group.founding().members().isEmpty()
             || GroupState.haveSameNodes(group.founding(), image.founding());
     if (!ours) {
-      throw new DamagedException("its group has another founding membership than this one");
+      throw new DamagedException("its founding membership differs from this node's");
     }
     if (!hasRoomFor.test(manifest.totalBytes())) {
       throw new DamagedException(

@@ -16,13 +16,13 @@ public interface CheckpointReceiver {
   Membership founding();
 
   /**
-   * Takes note that a peer has deleted the instances that this node asked for, and offers a
-   * checkpoint instead.
+   * Called when a peer has deleted the instances that this node asked for, and offers a checkpoint
+   * instead.
    *
    * @return whether the group may load a checkpoint now
    */
   boolean offered(int peer);
 
-  /** Puts a checkpoint that was received completely in the place of the executed state. */
+  /** Replaces the executed state by a checkpoint that was received completely. */
   void install(GroupImage image);
 }

@@ -303,7 +303,7 @@ public final class CheckpointScheduler {
     if (manifest.totalBytes() >= LARGE_BYTES || time.compareTo(LONG_TIME) >= 0) {
       log.info(text);
     } else {
-      log.debug(text); // A backup of thousands of groups takes one of each.
+      log.debug(text); // Not INFO: a backup takes a checkpoint of each of thousands of groups.
     }
     succeeded(waiting, manifest.instance());
   }
@@ -395,8 +395,8 @@ public final class CheckpointScheduler {
   }
 
   /**
-   * Takes no more checkpoints. Runs a task when the one that is being written has ended. Can be
-   * called again, for example if the node is closed while the group is being removed.
+   * Stops taking checkpoints. Runs a task when the checkpoint in progress has ended. Can be called
+   * again, for example if the node is closed while the group is being removed.
    */
   public void end(Runnable then) {
     closed = true;

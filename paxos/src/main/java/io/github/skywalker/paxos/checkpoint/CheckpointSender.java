@@ -31,7 +31,10 @@ public final class CheckpointSender {
 
   private static final Logger log = LoggerFactory.getLogger(CheckpointSender.class);
 
-  /** The manifest of the checkpoint that was sent last. It need not be read for each piece. */
+  /**
+   * The manifest of the checkpoint that was sent last. Cached, so that it is not read for each
+   * piece.
+   */
   private record Sent(CheckpointManifest manifest, byte[] bytes, int crc) {}
 
   private final GroupCheckpoints checkpoints;

@@ -22,7 +22,8 @@ public final class IntactCheckpoint {
    * Reads the built-in state of the newest intact checkpoint.
    *
    * @param isToBeLoaded returns whether a machine will load the files of the checkpoint of an
-   *     instance; only then are all files verified. The requests are always loaded
+   *     instance; only then are all files verified. The file with the executed requests is always
+   *     loaded
    * @return the state; null if there is no intact checkpoint
    */
   public static @Nullable GroupImage find(

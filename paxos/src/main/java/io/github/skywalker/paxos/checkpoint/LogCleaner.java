@@ -91,7 +91,7 @@ public final class LogCleaner {
     }
   }
 
-  /** Returns whether a new checkpoint would allow to delete more than the present ones. */
+  /** Returns whether more of the log could be deleted after a new checkpoint. */
   synchronized boolean needsCheckpoint() {
     List<Long> kept = checkpoints.instances();
     return !paused && (kept.isEmpty() || log.cleanedUpTo(options.id()) >= kept.get(0));

@@ -63,7 +63,7 @@ final class FieldReader {
   private long read(int tag) {
     if (at < end && bytes[at++] == tag) {
       long number = 0;
-      // Negative numbers have a tenth byte, and count as another layout.
+      // Reads at most nine bytes. A negative number has ten, so isComplete() returns false.
       for (int shift = 0; shift < Long.SIZE - 1 && at < end; shift += 7) {
         byte next = bytes[at++];
         number |= (long) (next & 0x7F) << shift;

@@ -35,7 +35,10 @@ final class FieldWriter {
     prepend(field << 3 | WireFormat.WIRETYPE_VARINT, number);
   }
 
-  /** Makes one field of all bytes that were added since {@link #size} returned {@code before}. */
+  /**
+   * Prepends a tag and a length. The field contains all bytes that were added since {@link #size}
+   * returned {@code before}.
+   */
   void enclose(int field, int before) {
     prepend(field << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED, size() - before);
   }

@@ -44,7 +44,7 @@ public final class LogRecordCodec implements Write.Handler {
 
   private static final byte FORMAT = 2;
 
-  /** The heads of this format end with the ballot. */
+  /** The earlier record format, whose heads end with the ballot. */
   private static final byte FORMAT_WITHOUT_STAMP = 1;
 
   private static final int HEAD_BYTES = 1 + 1 + 8 + 8 + 8 + 4 + 4 + 8 + 8;

@@ -19,8 +19,8 @@ import io.github.skywalker.proto.Stamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and decodes the three messages that each instance needs, without the objects and builders
- * of the generated classes.
+ * Encodes and decodes Accept, Accepted and Chosen, the messages of Phase 2, without the objects and
+ * builders of the generated classes.
  *
  * <p>The bytes are an ordinary {@link Envelope}, which every version can parse. They have a fixed
  * layout: all fields are present, and the value is the last one. Messages with any other layout are
@@ -30,7 +30,10 @@ public final class Phase2Codec {
   /** A message to the replica of a group. */
   public record Decoded(int group, Message message) {}
 
-  /** The longest head is that of Accepted: eight numbers and three lengths, each with a tag. */
+  /**
+   * The most bytes of a message, without its value. Accepted is the longest: eight numbers and
+   * three lengths, each with a tag.
+   */
   private static final int MAX_HEAD_BYTES = 8 * 11 + 3 * 2;
 
   private static final byte[] NO_VALUE = new byte[0];
@@ -120,7 +123,7 @@ public final class Phase2Codec {
           ? new Message.Accept(ballot, instance, Value.decode(value), upTo)
           : null;
     } catch (MalformedValueException malformed) {
-      return null; // MessageCodec finds the same fault, and reports it.
+      return null; // The caller falls back to MessageCodec, which reports the fault.
     }
   }
 

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 final class ChosenTail {
   private @Nullable Value[] values = new @Nullable Value[2];
 
-  /** The size of each value, so that removing the oldest one causes no cache miss. */
+  /** The size of each value, so that a removal need not read the value from memory. */
   private int[] sizes = new int[2];
 
   private int first;

@@ -24,8 +24,8 @@ final class Instances {
   static final long MAX_OPEN_BYTES = 256L << 20;
 
   /**
-   * The most bytes of chosen values. Values that survive a young collection are copied by the
-   * garbage collector, so this costs more than its size.
+   * The most bytes of chosen values in memory. The bound is low because the garbage collector
+   * copies values that survive a young collection.
    */
   static final long MAX_TAIL_BYTES = 4L << 20;
 
@@ -80,8 +80,8 @@ final class Instances {
   }
 
   /**
-   * Whether the node lags if it holds a number of votes up to an instance: they have a gap, or
-   * reach further than the two windows of the tail.
+   * Whether {@code voteCount} votes, the highest at {@code upTo}, show that this node lags. It lags
+   * if the votes have a gap, or if {@code upTo} is more than two windows above {@code chosenUpTo}.
    */
   private boolean lags(int voteCount, long upTo) {
     return upTo - chosenUpTo > Math.min(voteCount, tailInstances);
@@ -143,7 +143,7 @@ final class Instances {
   }
 
   /**
-   * Whether a vote fits into memory. Rule Q2. One for the next instance always does: until that
+   * Whether a vote fits into memory. Rule Q2. A vote for the next instance always fits: until that
    * instance is chosen, no other vote can leave the memory.
    */
   boolean hasRoomFor(long instance, Value value) {
@@ -187,7 +187,7 @@ final class Instances {
     updateCharge();
   }
 
-  /** The value of the next instance is chosen. */
+  /** Stores the chosen value of the next instance, and removes the vote for that instance. */
   void choose(long instance, Value value) {
     Invariant.check(
         instance == chosenUpTo + 1, "Instance %d is chosen after %d", instance, chosenUpTo);
@@ -200,7 +200,7 @@ final class Instances {
     trim();
   }
 
-  /** A checkpoint covers all instances up to one. Their values leave the memory. */
+  /** Removes all values up to an instance from memory, because a checkpoint covers them. */
   void cover(long upTo) {
     Invariant.check(
         upTo > chosenUpTo,

@@ -67,7 +67,7 @@ final class Learner {
   /** The node that has named {@link #wanted}. */
   private int wantedBy;
 
-  /** When the last of these reads gives up. */
+  /** The latest deadline of the reads that wait for {@link #wanted}. */
   private long wantedUntil;
 
   Learner(
@@ -149,7 +149,7 @@ final class Learner {
     }
   }
 
-  /** A peer knows the values of all instances up to one. */
+  /** Notes the {@code chosenUpTo} that a peer has reported, and asks for missing values. */
   void heard(int from, long chosenUpTo, long now) {
     if (disagreement.isOutvoted(from)) {
       return;
@@ -159,7 +159,7 @@ final class Learner {
     askIfLacking(now);
   }
 
-  /** A peer tells whether it votes. */
+  /** Notes whether a peer votes. */
   void votes(int peer, boolean votes) {
     if (notVoting.contains(peer) == votes) {
       Set<Integer> changed = new TreeSet<>(notVoting);
@@ -185,9 +185,9 @@ final class Learner {
   }
 
   /**
-   * A read of this node waits for an instance, and no proposer sends this node chosen values, since
-   * it is no voting member. So it asks for the instance at once, and repeats the request until it
-   * knows the value or the read gives up, because the node that is asked may lack the instance too.
+   * Asks for an instance that a read waits for. Called on a node that is not a voting member, to
+   * which no proposer sends chosen values. The request is repeated until the value is known or the
+   * read times out, because the node that is asked may lack the instance too.
    *
    * @param from the node that has named the instance
    * @param until when the read gives up
@@ -211,7 +211,7 @@ final class Learner {
     if (isNext(instance)) {
       choose(instance, value);
       if (asking.at() != Grants.NEVER && lack() == 0) {
-        asking.stop(); // The count of a new leader has answered the request.
+        asking.stop(); // As a new leader, this node has counted the instances that it asked for.
       }
     } else {
       disagreement.compare(self, instance, value);

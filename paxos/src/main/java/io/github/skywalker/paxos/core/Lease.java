@@ -46,7 +46,7 @@ public final class Lease {
   private final Grants grants;
   private volatile View view;
 
-  /** The confirmations from which {@link #liveUntil} was computed. */
+  /** The view from which {@link #liveUntil} was computed; null if the result is invalid. */
   private @Nullable View checked;
 
   /** When the last result of {@link #wasLiveRecently} expires. */

@@ -33,7 +33,7 @@ final class LeaseMonitor {
     asking.stop();
   }
 
-  /** Asks each member for a confirmation if its newest grant has a stamp without one. */
+  /** Asks each member for a confirmation if none has the stamp of its newest grant. */
   void confirm(Ballot ballot, Voters voters, long now) {
     for (int node : voters.nodes()) {
       if (lease.lacksConfirmation(node)) {
@@ -55,9 +55,9 @@ final class LeaseMonitor {
   }
 
   /**
-   * Notes whether the lease is live; at the end of each step of a prepared node. A live lease needs
-   * no timer: it ends in a step, or when a grant runs out, which {@link Event.GrantsChanged} tells.
-   * Rule Q6.
+   * Notes whether the lease is live. Called at the end of each step of a prepared node. A live
+   * lease needs no timer: it ends in a step, or when a grant runs out, which causes {@link
+   * Event.GrantsChanged}. Rule Q6.
    */
   void watch(long now) {
     if (lease.wasLiveRecently(now)) {

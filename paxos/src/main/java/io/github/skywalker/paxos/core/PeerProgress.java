@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The {@code chosenUpTo} of each peer, in the order of the node ids. Immutable, so that other
- * threads can read it. Each Accept changes one number, and the changed copy costs only one small
- * array.
+ * threads can read it. Most Accept messages change one number, so a changed copy allocates only one
+ * small array.
  */
 final class PeerProgress extends AbstractMap<Integer, Long> {
   static final PeerProgress NONE = of(Map.of());
@@ -32,7 +32,7 @@ final class PeerProgress extends AbstractMap<Integer, Long> {
         sorted.values().stream().mapToLong(Long::longValue).toArray());
   }
 
-  /** Returns the progress after a peer has reported an instance. A number never decreases. */
+  /** Returns the progress with a peer's {@code chosenUpTo} raised. Ignores a lower instance. */
   PeerProgress with(int node, long instance) {
     int at = Arrays.binarySearch(nodes, node);
     if (instance <= (at < 0 ? -1 : chosenUpTo[at])) {

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * node, those of other nodes.
  *
  * <p>A refusal says that a change never takes effect, so it has to be true of every copy of the
- * request: Rule M5. The value that a ballot chooses before its first refusal takes the only
- * instance at which an earlier ballot may have left the change accepted by a minority.
+ * request: Rule M5. An earlier ballot may have left the change accepted by a minority, at one
+ * instance. So a ballot chooses a value of its own at that instance before it refuses any change.
  */
 final class PendingChanges {
 
@@ -165,8 +165,8 @@ final class PendingChanges {
   }
 
   /**
-   * Returns the next change that a prepared node may propose, or null. Refuses the changes before
-   * it that it may not propose.
+   * Returns the next change that a prepared node may propose, or null. Refuses the earlier changes
+   * in the queue that must not be proposed.
    *
    * @param chosenAt the {@code chosenUpTo} of the nodes that vote, are connected and were heard
    *     from within the lease
@@ -257,7 +257,7 @@ final class PendingChanges {
     }
   }
 
-  /** A checkpoint was loaded. It does not say which changes have taken effect before it. */
+  /** Called when a checkpoint was loaded. A checkpoint does not show which changes took effect. */
   void covered() {
     for (Map.Entry<Long, Own> each : List.copyOf(own.entrySet())) {
       if (each.getValue().value.change().expected() < state.membership().version()) {

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Phase 2 of one ballot: proposes the recovered values, the master entry and then new values, each
- * at the next instance, and counts the votes. Each ballot has its own object, so that nothing of an
- * earlier ballot counts for it.
+ * at the next instance, and counts the votes. Each ballot has its own object, so that no vote of an
+ * earlier ballot is counted.
  */
 final class Phase2 {
 
@@ -247,7 +247,7 @@ final class Phase2 {
   /** Finds out when a machine wants to be called. Rule T3. */
   void planWakeUp(boolean mayTakeNew, long now) {
     long due = mayTakeNew ? time.wakeUpDeadline(voters, now) : Grants.NEVER;
-    // If it is due already, the window is full.
+    // If the call is due already, the window is full, so the timer waits for a short pause.
     wakeUpAt = due == Grants.NEVER ? due : Math.max(due, now + GroupTime.MIN_PAUSE_NANOS);
   }
 

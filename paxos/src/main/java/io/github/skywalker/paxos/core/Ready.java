@@ -7,14 +7,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The output of one step. The caller of {@link Replica#step} carries it out in the order of the
- * fields, and does not change them.
+ * fields, and must not change the fields.
  */
 public final class Ready {
 
   /** A message to another node. */
   public record Send(int to, Message message) {}
 
-  /** Messages that do not wait for the writes of this step. Only a Chosen may be delayed. */
+  /** Messages to send without waiting for {@link #writes}. The caller may delay a Chosen. */
   public List<Send> sends = Collections.emptyList();
 
   /** Records to append to the log, in this order, after those of all earlier steps. */

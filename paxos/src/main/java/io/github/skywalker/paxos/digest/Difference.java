@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param isDecided whether the first set contains a majority of the members, so that the other
  *     nodes can be named as the ones that differ
  * @param versions the versions of the code on the nodes; empty if all have the same
- * @param loaded of the nodes that may have a wrong state, those that have loaded a checkpoint since
- *     their start
+ * @param loaded the nodes that may have a wrong state and have loaded a checkpoint since their
+ *     start
  */
 record Difference(
     int machine,

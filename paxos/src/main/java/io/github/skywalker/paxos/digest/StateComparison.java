@@ -39,7 +39,7 @@ public final class StateComparison {
   /** The number of bytes of a digest that are sent. */
   private static final int DIGEST_BYTES = 16;
 
-  /** The largest message that is taken. It has room for the digests of a thousand machines. */
+  /** The largest message that is accepted. It has room for the digests of a thousand machines. */
   private static final int MAX_MESSAGE_BYTES = 64 << 10;
 
   /** The number of groups that one line of the log names. */

@@ -101,7 +101,7 @@ final class ApplicationWatch {
       if (isBlockLogged) {
         log.warn("Group {}: {}.", options.id(), blocked.get());
       } else {
-        log.info("Group {}: the machine or callback has returned.", options.id());
+        log.info("Group {}: the blocked machine or callback has returned.", options.id());
       }
     }
   }

@@ -68,7 +68,7 @@ public final class Group
   private final ReadRequests reads;
   private final GroupShutdown shutdown;
 
-  /** Whether the next heartbeat is to tell the peers about the group. */
+  /** Whether the next heartbeat must report this group. */
   private final AtomicBoolean changed = new AtomicBoolean();
 
   /**

@@ -55,7 +55,7 @@ public final class GroupLoop {
   /** The reason for which the group halts as soon as it starts; null if it can start. */
   private @Nullable String fault;
 
-  /** The events that arrived before the group took part; null since then. */
+  /** The events that wait for the start of the group; null once it has started or ended. */
   private @Nullable List<Event> early = new ArrayList<>();
 
   private @Nullable LostValueReader lostValueReader;
@@ -229,8 +229,8 @@ public final class GroupLoop {
   }
 
   /**
-   * Tells the replica that grants have changed. Further calls have no effect until it has been
-   * told. Thread: any.
+   * Tells the replica that grants have changed. Calls are merged into one event until the replica
+   * has received it. Thread: any.
    */
   public void grantsChanged() {
     if (grantsChanged.compareAndSet(false, true)) {
@@ -290,8 +290,9 @@ public final class GroupLoop {
   }
 
   /**
-   * Halts the group after a fault: the replica may be in any state, a promise may be unwritten, or
-   * a value may not have reached the machines. Values that the step decided stay decided.
+   * Halts the group after a fault in a step. The replica may then be in any state, a promise may be
+   * unwritten, or a value may not have reached the machines. Values that the step decided stay
+   * decided.
    */
   private void breakOff(@Nullable Ready halfDone, Throwable fault) {
     try {
@@ -387,7 +388,7 @@ public final class GroupLoop {
     post(
         new Event.Halt(
             "the log failed: " + why.getMessage() + "; repair the cause, then restart the node"));
-    removal.completeExceptionally(why); // It can no longer be written.
+    removal.completeExceptionally(why); // The removal can no longer be written.
   }
 
   /**

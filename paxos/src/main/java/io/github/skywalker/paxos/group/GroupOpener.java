@@ -131,7 +131,7 @@ public final class GroupOpener {
     return opened;
   }
 
-  /** Returns what a damaged group has lost; null if it may have lost votes for good. */
+  /** Returns the lost records of a damaged group; null if it may have lost votes for good. */
   private @Nullable LostRecords losses(LogStore store) throws IOException {
     try {
       LostRecords losses = LostRecords.of(store, group.id());
@@ -246,7 +246,7 @@ public final class GroupOpener {
   /**
    * Starts the replica from the newest intact checkpoint, if there is one.
    *
-   * @param hint the instance up to which all instances are known to be chosen, by the log
+   * @param hint the instance up to which the log shows all instances to be chosen
    * @param losses what a damaged log has lost, if it can be learned again; else null
    * @return the reason for which the group must halt; null if it can take part
    */

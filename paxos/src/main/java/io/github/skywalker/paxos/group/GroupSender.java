@@ -110,7 +110,8 @@ final class GroupSender {
   }
 
   /**
-   * The count of a ballot never decreases, so a later message of the ballot says at least as much.
+   * Returns whether a later message makes an announcement unnecessary. A later message of the same
+   * ballot carries at least the same count.
    */
   private static boolean replaces(Ready.Send later, Ready.Send earlier) {
     var ballot = ((Message.Chosen) earlier.message()).ballot();

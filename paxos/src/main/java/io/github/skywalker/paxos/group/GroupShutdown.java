@@ -43,7 +43,10 @@ public final class GroupShutdown {
     this.loop = services.loops().ofGroup(group);
   }
 
-  /** Halts the group because its node must not take part any more, and has logged the reason. */
+  /**
+   * Halts the group because its node must not take part any more. The node has already logged the
+   * reason.
+   */
   public void leave(String why) {
     loop.execute(
         () -> {
@@ -67,14 +70,14 @@ public final class GroupShutdown {
         });
   }
 
-  /** Like {@link #leave}, but also calls no machine any more. */
+  /** Like {@link #leave}, but also stops calling the machines at once. */
   public void leaveAtOnce(String why) {
     outcomeHandler.nodeLeaves();
     outcomeHandler.applier().close();
     leave(why);
   }
 
-  /** Calls no machine any more, and waits for none. */
+  /** Stops calling the machines, and does not wait for a call in progress. */
   public void abandonMachines() {
     outcomeHandler.stop();
     outcomeHandler.applier().close();

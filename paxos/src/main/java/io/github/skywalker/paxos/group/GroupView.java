@@ -84,7 +84,7 @@ public record GroupView(
     return newest;
   }
 
-  /** Returns whether this node is master by the log, whatever the state of its lease. */
+  /** Returns whether this node is master according to the log, with or without a live lease. */
   public boolean leads() {
     return !prepared.isZero() && prepared.equals(masterBallot);
   }
@@ -120,8 +120,8 @@ public record GroupView(
   }
 
   /**
-   * Returns whether a heartbeat tells something new about the group. The replica is only stepped
-   * for news, since one heartbeat can name thousands of groups.
+   * Returns whether a heartbeat contains new information about the group. The replica is stepped
+   * only in that case, since one heartbeat can name thousands of groups.
    *
    * @param boot the boot count of the peer
    * @param mark the progress of the peer in this group

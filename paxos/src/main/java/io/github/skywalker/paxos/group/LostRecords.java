@@ -12,8 +12,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Determines what a group may have lost in a damaged log, from the records that can still be read.
- * The group may vote again if all lost votes were for values that are known to be chosen (Rule X2).
+ * Determines which votes and values a group may have lost in a damaged log, from the records that
+ * can still be read. The group may vote again if all lost votes were for values that are known to
+ * be chosen (Rule X2).
  *
  * <p><b>Votes.</b> Each record contains the highest instance for which the group had voted when the
  * record was made. A record that was made after the lost batches were appended therefore bounds the
@@ -31,7 +32,7 @@ import java.util.TreeSet;
  */
 final class LostRecords implements LogStore.DamagedGroupVisitor {
 
-  /** The instances whose value in the log need not be the chosen one. */
+  /** The instances whose value in the log may differ from the chosen one. */
   private final Set<Long> doubtful = new HashSet<>();
 
   /** The instances of values that are not known to be chosen by the records read so far. */
@@ -50,8 +51,8 @@ final class LostRecords implements LogStore.DamagedGroupVisitor {
 
   /**
    * The highest hint in records that were made while the group could vote. {@link #canBeLearned}
-   * ignores all other hints: a group that may only learn must not vote again because of what it has
-   * learned.
+   * ignores all other hints: values that a group has learned after it lost votes for good must not
+   * make it vote again.
    */
   private long votersHint;
 

@@ -46,10 +46,12 @@ final class OutcomeHandler implements Outcome.Handler, ApplyListener {
     /** Steps the replica of the group with an event. */
     void post(Event event);
 
-    /** Tells the peers, with the next heartbeat, what is chosen and whether this node votes. */
+    /**
+     * Tells the peers, with the next heartbeat, the {@code chosenUpTo} and whether this node votes.
+     */
     void announce();
 
-    /** Sends chosen values from the log to a node that lacks them. */
+    /** Sends chosen values from the log to a node that lacks them. Thread: group loop. */
     void serve(int peer, long from, long upTo);
   }
 
@@ -129,8 +131,8 @@ final class OutcomeHandler implements Outcome.Handler, ApplyListener {
   }
 
   /**
-   * Sets whether the state of the machines is intact. It is not if the node crashed while they were
-   * loading a checkpoint (Rule C6).
+   * Sets whether the state of the machines is intact. It may be damaged if the node crashed while
+   * they were loading a checkpoint (Rule C6).
    */
   void trustMachines(boolean trust) {
     machinesTrusted = trust;
@@ -251,7 +253,9 @@ final class OutcomeHandler implements Outcome.Handler, ApplyListener {
             + " linearizable reads in the group.",
         options.id(),
         outcome.instance(),
-        outcome.node() == node ? "its own log or count has" : "node " + outcome.node() + " holds",
+        outcome.node() == node
+            ? "the local log or vote count shows"
+            : "node " + outcome.node() + " holds",
         node,
         node);
     group.announce(); // Tells the peers that this node does not vote.
@@ -288,7 +292,7 @@ final class OutcomeHandler implements Outcome.Handler, ApplyListener {
   @Override
   public void halted(Outcome.Halted outcome) {
     if (nodeLeaves) {
-      log.debug("Group {} halts with its node {}.", options.id(), node);
+      log.debug("Group {} halts because node {} halts.", options.id(), node);
     } else {
       log.error("Group {} halts on node {}: {}.", options.id(), node, outcome.reason());
     }
@@ -371,8 +375,10 @@ final class OutcomeHandler implements Outcome.Handler, ApplyListener {
               : new ProposeResult(Status.OK, instance, output, Optional.empty(), "");
       case CANCEL ->
           ProposeResult.of(Status.CANCELLED, "not executed before its deadline, and never will be");
-      case FENCED -> ProposeResult.of(Status.CONFLICT, "the mastership has another version");
-      case SKIP -> throw new IllegalStateException("A skipped entry has no waiting caller");
+      case FENCED ->
+          ProposeResult.of(Status.CONFLICT, "the expected master version is not the current one");
+      case SKIP ->
+          throw new IllegalStateException("A skipped entry must not have a waiting caller");
     };
   }
 
@@ -422,8 +428,7 @@ final class OutcomeHandler implements Outcome.Handler, ApplyListener {
   /** Passes the results of one value to the callbacks, in one task. */
   private void passOnAnswers() {
     if (!answers.isEmpty()) {
-      // With a backlog, this call is not the last action of the task, which then applies more
-      // values.
+      // With a backlog, the present task applies more values after this call.
       proposals.answerAll(answers, !applier.hasBacklog());
       answers = new ArrayList<>(answers.size());
     }

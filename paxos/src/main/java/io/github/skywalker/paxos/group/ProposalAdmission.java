@@ -45,8 +45,8 @@ public final class ProposalAdmission {
   /** The reason for which proposals that need the time are refused. */
   public static final String NO_TIME =
       "the proposal or its machine needs the time of the group, which has none yet. In a new"
-          + " cluster, it begins when all founding nodes have been started. After an upgrade, call"
-          + " Node.finalizeUpgrade() when all nodes run the new version";
+          + " cluster, the group gets a time when all founding nodes have been started. After an"
+          + " upgrade, call Node.finalizeUpgrade() when all nodes run the new version";
 
   private final int node;
   private final GroupOptions options;
@@ -64,7 +64,7 @@ public final class ProposalAdmission {
 
   private final WaitLimit waitLimit;
 
-  /** The last membership in which this node was found. */
+  /** The last membership that contained this node. Saves a search for each proposal. */
   private volatile @Nullable Membership containsNode;
 
   /**
@@ -161,7 +161,7 @@ public final class ProposalAdmission {
     OptionalLong fence = how.masterVersion();
     Optional<Master> master = now.master();
     if (fence.isPresent() && (master.isEmpty() || master.get().version() != fence.getAsLong())) {
-      return refused(Status.CONFLICT, master, "the mastership has another version");
+      return refused(Status.CONFLICT, master, "the expected master version is not the current one");
     }
     if (!options.forwardToMaster() && options.useMaster() && !isMaster.getAsBoolean()) {
       return refused(Status.NOT_MASTER, master, "this node is not master");
@@ -178,7 +178,7 @@ public final class ProposalAdmission {
         : ProposeResult.of(Status.OVERLOADED, pending.refusal());
   }
 
-  @SuppressWarnings("ReferenceEquality") // Comparing the members takes longer than searching them.
+  @SuppressWarnings("ReferenceEquality") // equals() would be slower than contains().
   private boolean isMember(Membership membership) {
     if (membership != containsNode) {
       if (!membership.contains(node)) {

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wakes the group loop when proposals are queued, once for all that wait.
+ * Wakes the group loop when proposals are queued. All waiting proposals share one wake-up.
  *
  * <p>Many callbacks propose again. Their proposals do not wake the loop at once, but after several
  * callbacks have run, so that they share one value and one sync. Otherwise the first proposal would
@@ -18,8 +18,8 @@ final class ProposalWakeup {
 
   /**
    * The time after which a proposal of a callback no longer waits for others, about as long as a
-   * sync. It is only checked between callbacks and when one proposes, so a slow callback can exceed
-   * it.
+   * sync. It is only checked between callbacks and when a callback proposes, so a slow callback can
+   * exceed it.
    */
   static final long MAX_WAIT_NANOS = 200_000;
 

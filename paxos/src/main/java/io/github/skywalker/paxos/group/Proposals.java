@@ -63,7 +63,7 @@ public final class Proposals {
     private final Thread thread;
     private final long since;
 
-    /** The calls of an earlier value that a callback blocks; null if there are none. */
+    /** The unfinished calls of an earlier value, whose callback has not returned; or null. */
     private final @Nullable Calls blocked;
 
     /** The index of the next callback. */
@@ -242,7 +242,7 @@ public final class Proposals {
     return admission.pending() > 0 || running.get() != null;
   }
 
-  /** Calls the callbacks that wait for one that does not return, on another thread. */
+  /** Runs the callbacks that are queued behind a blocked callback, on another thread. */
   public void answerRest() {
     for (Calls calls = running.get(); calls != null; calls = calls.blocked) {
       Calls begun = calls;

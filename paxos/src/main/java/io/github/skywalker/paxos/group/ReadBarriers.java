@@ -244,7 +244,10 @@ public final class ReadBarriers {
     boolean unused = Thread.interrupted(); // Set by the function; it would disturb the machines.
   }
 
-  /** Fails the reads of a barrier, except those whose function has run. Thread: any. */
+  /**
+   * Fails the reads of a barrier. A read whose function has already run gets the outcome of that
+   * function instead. Thread: any.
+   */
   void fail(Barrier barrier, Status status, String detail) {
     boolean held = barrier.awaitsMachines;
     answerAll(
@@ -277,8 +280,8 @@ public final class ReadBarriers {
         };
     callbacks.execute(task);
     if (barrier.reads.size() > 1) {
-      // The same task again. If the code of one user never returns, a closing node replaces the
-      // thread. The new thread then answers the remaining reads.
+      // Queues the task a second time. If the code of one user never returns, a closing node
+      // replaces the thread, and the second task answers the remaining reads.
       callbacks.execute(task);
     }
   }
@@ -318,8 +321,8 @@ public final class ReadBarriers {
             first,
             Status.TIMEOUT,
             first.awaitsMachines
-                ? "the machines have not applied its instance in time"
-                : "its instance was not determined in time. The group does not take part yet on"
+                ? "the machines have not applied the read index in time"
+                : "the read index was not found in time. The group does not take part yet on"
                     + " this node, or no majority has answered");
       }
     }

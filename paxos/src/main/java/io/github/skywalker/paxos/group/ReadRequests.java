@@ -56,7 +56,7 @@ public final class ReadRequests {
     return barriers.begin(consistency, function);
   }
 
-  /** Passes a new barrier to the group loop. The timeout counts from its first read. */
+  /** Passes a new barrier to the group loop. All its reads share the deadline of the first one. */
   void post(ReadBarriers.Barrier barrier) {
     long deadline = clock.nanos() + timeoutNanos;
     loop.execute(() -> take(barrier, deadline));

@@ -69,7 +69,7 @@ final class ReplicaLog {
         writer, records.of(ready.writes, stamp), new Completion(replica.chosenUpTo(), synced));
   }
 
-  /** Takes the result of one append from the log writer to the group loop. */
+  /** Passes the result of one append from the log writer to the group loop. */
   private final class Completion implements LogWriter.Completion, Runnable {
     private final long chosenUpTo;
     private final Runnable then;
@@ -93,7 +93,7 @@ final class ReplicaLog {
     public void run() {
       readableUpTo = Math.max(readableUpTo, chosenUpTo);
       syncedSteps++;
-      then.run(); // Last, since its messages may make others read the log.
+      then.run(); // Runs last, since the messages that it sends may cause reads of the log.
     }
   }
 
@@ -121,7 +121,7 @@ final class ReplicaLog {
     return readableUpTo;
   }
 
-  /** Reads a chosen value, at most at {@link #readableUpTo}. Thread: any. */
+  /** Reads a chosen value. The instance must not exceed {@link #readableUpTo}. Thread: any. */
   Value read(long instance) throws IOException {
     Value value = find(instance);
     if (value == null) {

@@ -11,16 +11,15 @@ import java.util.function.LongSupplier;
  * (Rule Q7). A longer queue has no advantage: its proposals only fill the memory, and the node then
  * answers fewer of them.
  *
- * <p>The limit is the number of proposals that the group answers in the longest time that they may
- * wait. It applies only if the queue stays above the limit for some time, so many proposals may
- * arrive at once. It does not apply while the node has few waiting proposals, or while the group
- * answers none, for example without a master.
+ * <p>The limit is the group's rate of answers multiplied by the longest allowed wait. It applies
+ * only if the queue stays above it for some time, which allows bursts. It does not apply while the
+ * node has few waiting proposals, or while the group answers none, for example without a master.
  *
  * <p>Thread: any.
  */
 final class WaitLimit {
 
-  /** The longest time to wait for nodes on the same network. */
+  /** The longest allowed wait of a proposal, in addition to four round trips to a majority. */
   static final long LONGEST_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** As long as fewer proposals of all groups wait on the node, none is refused. */
@@ -35,10 +34,10 @@ final class WaitLimit {
   /** The time for which the queue may be too long before proposals are refused. */
   private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  /** The time after the last refusal during which the queue may not be too long again. */
+  /** For this long after a refusal, no burst above the limit is allowed. */
   private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** The part of the former rate that still counts after a period with fewer answers. */
+  /** In one period, the estimated rate falls at most to this share of its former value. */
   private static final double KEPT_RATE = 0.9;
 
   private final int group;
@@ -61,7 +60,7 @@ final class WaitLimit {
 
   private volatile long lastRefusal;
 
-  /** The refusal of the present period, because its text would take longer than the decision. */
+  /** The refusal for the present period. Cached, since its text is expensive to build. */
   private volatile ProposeResult refusal = ProposeResult.of(Status.OVERLOADED, "");
 
   /**
@@ -127,6 +126,6 @@ final class WaitLimit {
                 + Math.round(rate * TimeUnit.SECONDS.toNanos(1))
                 + " proposals per second, and more than "
                 + limit
-                + " wait");
+                + " proposals are waiting");
   }
 }

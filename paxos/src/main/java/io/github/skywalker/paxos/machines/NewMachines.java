@@ -26,11 +26,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A node halts the group when it executes a value for a machine that it does not have. So a new
  * machine takes no proposals until all members and all connected followers have it. Members that
- * have been down since the start of this node do not count. The nodes tell each other the ids of
+ * have been down since the start of this node are ignored. The nodes tell each other the ids of
  * their machines with the heartbeat. A machine is no longer new when a value for it was executed,
  * or when all these nodes have reported that they have it.
  *
- * <p>Nodes of earlier versions report no machines. They count as nodes without the new ones.
+ * <p>Nodes of earlier versions report no machines. They are assumed to lack the new machines.
  *
  * <p>Thread: any.
  */
@@ -80,9 +80,9 @@ public final class NewMachines {
   private Map<Integer, Told> others = Map.of();
 
   /**
-   * Whether a node that has told nothing yet counts as a node with all machines. This is so if this
-   * process has founded the group, because all founding members have the same machines. Otherwise
-   * it is so after {@link #ignoreSilent}.
+   * Whether a node that has not reported its machines is assumed to have all of them. True from the
+   * start if this process has founded the group, because all founding members have the same
+   * machines. Otherwise true after {@link #ignoreSilent}.
    */
   private boolean ignoresSilent;
 
@@ -107,7 +107,7 @@ public final class NewMachines {
     ignoresSilent = isFounded;
     if (unused.equals(own)) {
       // Each group is founded with at least one machine, which all nodes have. Until a value is
-      // executed, the machine with the lowest id counts as that one.
+      // executed, the machine with the lowest id is assumed to be that founding machine.
       prove(Set.of(Collections.min(own)));
     }
   }
@@ -118,8 +118,8 @@ public final class NewMachines {
   }
 
   /**
-   * Called when all members that are up have had the time to tell their machines. The others must
-   * not stop the group, and have to be started with all machines.
+   * Stops waiting for members that have not reported their machines. Called when all running
+   * members have had time to report. The other members must later be started with all machines.
    */
   public synchronized void ignoreSilent() {
     ignoresSilent = true;
@@ -198,13 +198,13 @@ public final class NewMachines {
 
   /* Other nodes. */
 
-  /** Returns the ids that this node tells other nodes; empty for the usual machine. */
+  /** Returns the machine ids for the heartbeat; empty if they equal {@link #USUAL}. */
   public Set<Integer> told() {
     return own.equals(USUAL) ? Collections.emptySet() : own;
   }
 
   /**
-   * Notes the machines that another node has told.
+   * Notes the machines that another node has reported.
    *
    * @param boot the boot count of that node
    * @param members the present membership
@@ -275,7 +275,7 @@ public final class NewMachines {
   }
 
   /**
-   * Returns the reason for which a machine takes no proposals yet; null if it does.
+   * Returns why proposals to a machine are refused at present; null if they are admitted.
    *
    * @param members the present membership; empty if it is unknown
    */

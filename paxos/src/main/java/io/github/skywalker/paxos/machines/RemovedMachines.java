@@ -9,8 +9,8 @@ import java.util.Set;
 
 /**
  * Copies the states of machines that this node does not have from its newest checkpoint to the next
- * one. These machines were removed from the options of the group, or are not there yet. So no state
- * is lost when a release of the application is taken back and installed again.
+ * one. These machines were removed from the options of the group, or have not been added to them
+ * yet. So no state is lost when a release of the application is rolled back and installed again.
  */
 final class RemovedMachines {
 

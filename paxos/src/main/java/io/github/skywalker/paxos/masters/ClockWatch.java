@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects that the time of day on this node is wrong. Meanwhile, the node hands over the groups
- * that it leads (Rule T2).
+ * Detects that the time of day on this node is wrong. While it is wrong, the node hands over the
+ * groups that it leads (Rule T2).
  *
  * <p>Thread: heartbeat loop.
  */
@@ -18,7 +18,10 @@ public final class ClockWatch {
 
   private static final Logger log = LoggerFactory.getLogger(ClockWatch.class);
 
-  /** After a suspension of this computer, the first checks may use readings from before. */
+  /**
+   * The number of checks in a row that must agree before the result changes. After a suspension of
+   * this computer, the first checks may use outdated readings.
+   */
   private static final int CHECKS = 3;
 
   private final Member self;

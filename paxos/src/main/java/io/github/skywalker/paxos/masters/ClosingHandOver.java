@@ -32,7 +32,7 @@ public final class ClosingHandOver {
   /** The most groups that move at once. */
   private static final int MAX_MOVING = 512;
 
-  /** The pause between two looks at the groups that move. */
+  /** The pause between two checks of the groups that move. */
   private static final long LOOK_NANOS = 2_000_000;
 
   /**

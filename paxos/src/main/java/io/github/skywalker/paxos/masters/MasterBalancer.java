@@ -38,8 +38,8 @@ public final class MasterBalancer {
   private static final int MAX_MOVING = 32;
 
   /**
-   * One group moves at a time, and one more for every {@code GROUPS_FOR_ONE} groups that have to
-   * move.
+   * The number of concurrent hand-overs is one, plus one for every {@code GROUPS_FOR_ONE} groups
+   * that have to move.
    */
   private static final int GROUPS_FOR_ONE = 32;
 
@@ -89,7 +89,7 @@ public final class MasterBalancer {
   /** Whether a user has asked to balance the masters of all groups now. */
   private volatile boolean isRequested;
 
-  /** Whether the masters of groups that otherwise stay are being balanced. */
+  /** Whether groups without automatic balancing are being balanced, at a user's request. */
   private boolean movesOthers;
 
   /** The id of the group that was handed over last; -1 at first. */
@@ -129,7 +129,7 @@ public final class MasterBalancer {
 
   /**
    * Begins to balance the masters at the next heartbeat, without waiting. This includes the groups
-   * whose masters otherwise stay where they are. Thread: any.
+   * without automatic balancing. Thread: any.
    */
   public void balanceNow() {
     isRequested = true;
@@ -219,7 +219,7 @@ public final class MasterBalancer {
       isDue = true;
     } else if (movesOthers) {
       movesOthers = false;
-      isDue = true; // Now the groups whose masters may always move.
+      isDue = true; // Examines the groups with automatic balancing next.
     } else if (!plan.isComplete()) {
       pauseFrom(now); // The members that lag may catch up.
     } else if (moved > 0) {

@@ -10,7 +10,7 @@ import java.util.Map;
  * which masters should move: see {@link #moves}.
  *
  * <p>Nodes know the masters of such groups from the same logs. So they compute the same moves, and
- * each one makes those of the groups that it leads.
+ * each node carries out the moves of the groups that it leads.
  */
 final class MasterPlacement {
 

@@ -55,7 +55,8 @@ public final class HealthCheck {
    * Creates the check of a node.
    *
    * @param groups a view of the groups that are open on the node
-   * @param timeComes returns whether groups that need a time get one without a call of the user
+   * @param timeComes returns whether groups will get a time (Rule T1) without a call of {@code
+   *     finalizeUpgrade}
    */
   public HealthCheck(
       int self,

@@ -12,9 +12,9 @@ import java.util.Collection;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Observes the log writer of a node. After each sync, it wakes the loops of the groups. When the
- * log fails, it halts all open groups, also those that write nothing at that moment (Rule D7). A
- * group that is being opened notices the failure at its first write.
+ * Observes the log writer of a node. After each sync, it passes the completions to the group loops.
+ * When the log fails, it halts all open groups, also those that write nothing at that moment (Rule
+ * D7). A group that is being opened notices the failure at its first write.
  *
  * <p>Thread: log loop, unless a method says otherwise.
  */

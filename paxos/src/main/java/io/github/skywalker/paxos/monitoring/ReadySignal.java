@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Completes futures when the node can serve all its groups. Checks the groups repeatedly, but only
- * while somebody waits.
+ * while a future is pending.
  *
  * <p>Thread: the loop that is passed to the constructor, unless a method says otherwise.
  */

@@ -10,11 +10,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes the records of all groups of one loop to the log writer, and their completions back. The
- * groups share one wake-up of the writer, and a few tasks of the loop after each sync.
+ * Passes the records of all groups of one loop to the log writer, and their completions back. Many
+ * appends share one wake-up of the writer. After each sync, many completions share one task of the
+ * loop.
  */
 public final class LogHandoff {
-  /** The most completions in one task, so that incoming votes do not wait for thousands. */
+  /** The most completions in one task, so that incoming votes are handled between the tasks. */
   static final int MAX_COMPLETIONS = 64;
 
   /** The number of appends after which the writer is woken, even if the loop has more to do. */
@@ -24,7 +25,7 @@ public final class LogHandoff {
 
   private final TaskLoop loop;
 
-  /** The number of appends since the loop last ran the waking task. Thread: group loop. */
+  /** The number of appends since the last task that woke the writer. Thread: group loop. */
   private int gathered;
 
   /** The completions that the loop has not received yet. Thread: log loop. */
@@ -35,8 +36,9 @@ public final class LogHandoff {
   }
 
   /**
-   * Appends records. An idle writer begins after the tasks that wait in the loop. So messages leave
-   * first, and the records of the other groups join the batch. Thread: group loop.
+   * Appends records. An idle writer is woken only after the loop has run its waiting tasks, or
+   * after {@link #MAX_GATHERED} appends. So messages are sent first, and the records of other
+   * groups join the batch. Thread: group loop.
    */
   public void append(LogWriter writer, List<LogRecord> records, LogWriter.Completion completion) {
     writer.gather(records, completion);
@@ -60,7 +62,9 @@ public final class LogHandoff {
     completions.add(completion);
   }
 
-  /** Called after the last completion of a batch. Thread: log loop. */
+  /**
+   * Passes the remaining completions of a synced batch to the loop, and wakes it. Thread: log loop.
+   */
   void batchSynced() {
     if (!completions.isEmpty()) {
       loop.execute(takeCompletions());

@@ -122,7 +122,7 @@ public final class Loops implements AutoCloseable {
     return groups.get(Math.floorMod(group, groups.size()));
   }
 
-  /** Returns the connection between the loop of a group and the log writer. */
+  /** Returns the handoff between the loop of a group and the log writer. */
   public LogHandoff logHandoffOf(int group) {
     return logHandoffs.get(Math.floorMod(group, logHandoffs.size()));
   }
@@ -190,7 +190,7 @@ public final class Loops implements AutoCloseable {
 
   /**
    * Runs a task that can take long. The result is passed on by the executor of callbacks. If the
-   * task fails, that is a {@link NodeException} with {@link Status#INVALID_NODE}.
+   * task throws, the future fails with a {@link NodeException} with {@link Status#INVALID_NODE}.
    */
   public <T extends @Nullable Object> CompletableFuture<T> callSlowTask(Callable<T> task) {
     CompletableFuture<T> answer = new CompletableFuture<>();

@@ -51,12 +51,12 @@ public final class Mailbox {
     this.observer = observer;
   }
 
-  /** Returns the size for which a message counts. */
+  /** Returns the bytes that a message counts towards the bound. */
   public static long cost(Envelope message) {
     return cost(message.getSerializedSize());
   }
 
-  /** Returns the size for which a message of this length counts. */
+  /** Returns the bytes that a message of this length counts towards the bound. */
   public static long cost(int bytes) {
     return MESSAGE_OVERHEAD_BYTES + (long) bytes;
   }

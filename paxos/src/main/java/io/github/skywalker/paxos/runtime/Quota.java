@@ -59,7 +59,7 @@ public final class Quota {
     }
   }
 
-  /** Reads have no bytes, and so need no atomic update. */
+  /** Adds to the used bytes and returns the total. Skips the atomic update for 0, as for reads. */
   private long addBytes(int bytes) {
     return bytes == 0 ? takenBytes.get() : takenBytes.addAndGet(bytes);
   }

@@ -65,8 +65,8 @@ public final class SystemWorld implements World {
 
   /**
    * Loads the native library of LevelDB from a copy in a directory, for a program that uses LevelDB
-   * itself before it starts a node. By itself, the library leaves a copy in the temporary directory
-   * each time the process is killed.
+   * itself before it starts a node. Without this method, LevelDB leaves a copy in the temporary
+   * directory each time the process is killed.
    *
    * @param directory the directory for the copy; no other process may use it at the same time
    * @throws LinkageError if there is no library for this computer

@@ -4,8 +4,8 @@ import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 
 /**
- * Limits the bytes per second that are sent to nodes that lag, so that enough of the disk and the
- * network remains for other traffic. The tasks that send run in order, on one loop.
+ * Limits the bytes per second that are sent to nodes that lag, so that enough disk and network
+ * bandwidth remains for other traffic. The tasks that send run in order, on one loop.
  *
  * <p>Thread: any.
  */

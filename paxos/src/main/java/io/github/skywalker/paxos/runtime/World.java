@@ -44,9 +44,7 @@ public interface World {
     return options.segmentBytes();
   }
 
-  /**
-   * Returns the bytes for the votes of all groups in which the node lags: an eighth of the heap.
-   */
+  /** Returns the size of the node's {@code LagBudget} in bytes: an eighth of the heap. */
   default long lagBytes() {
     return Runtime.getRuntime().maxMemory() / 8;
   }

@@ -117,7 +117,7 @@ final class ProposalsTest {
     }
     ProposeResult last = answers.get(answers.size() - 2);
     assertEquals(Status.OVERLOADED, last.status());
-    assertTrue(last.detail().endsWith(" and more than 16 wait"), last.detail());
+    assertTrue(last.detail().endsWith(" and more than 16 proposals are waiting"), last.detail());
   }
 
   /** A thread may propose while its node is being closed. */

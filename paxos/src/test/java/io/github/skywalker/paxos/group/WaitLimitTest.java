@@ -48,7 +48,7 @@ class WaitLimitTest {
     assertTrue(
         limit.refusal().detail().contains("group 3 answers 100000 "), limit.refusal()::toString);
     assertTrue(
-        limit.refusal().detail().contains(" more than " + LIMIT + " wait"),
+        limit.refusal().detail().contains(" more than " + LIMIT + " proposals are waiting"),
         limit.refusal()::toString);
     assertEquals(500, answer(500, LIMIT - 1));
     assertEquals(0, answer(500, 2 * LIMIT), "admits no second burst soon after the first");

@@ -34,16 +34,17 @@ final class CapacitySearch {
   static double find(Measurement measurement) throws IOException {
     double best = warmUp(measurement);
     int failed = 0;
-    for (double rate = best / 2; failed < 2; rate *= STEP) { // One can be due to a disturbance.
+    // Ends after two failed rates in a row, since a single failure can be noise.
+    for (double rate = best / 2; failed < 2; rate *= STEP) {
       double answered = measurement.answered("search", rate);
       best = Math.max(best, answered);
       failed = answered < NEARLY_ALL * rate ? failed + 1 : 0;
     }
-    // A disturbance can end the search early.
+    // Measures once more without a rate limit, since noise can end the search early.
     return Math.max(best, measurement.answered("search", UNLIMITED));
   }
 
-  /** Returns a rate above 0. From 0, the rates of the search would never rise. */
+  /** Warms up the JVM, and returns the best rate. It is above 0, as the search multiplies it. */
   private static double warmUp(Measurement measurement) throws IOException {
     double best = 0;
     for (int i = 0; i < WARMING_ROUNDS || best == 0; i++) {

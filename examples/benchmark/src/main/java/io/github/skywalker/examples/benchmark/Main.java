@@ -274,7 +274,7 @@ public final class Main {
       mixinStandardHelpOptions = true,
       description =
           "Offers three nodes in this JVM more proposals than they can carry. Draws the answered"
-              + " proposals by the offered ones.")
+              + " rate against the offered rate.")
   int overload(
       @Option(
               names = "--groups",

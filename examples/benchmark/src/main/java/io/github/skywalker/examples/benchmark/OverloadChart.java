@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** A chart of the answered proposals by the offered ones, with the line on which both are equal. */
+/** A chart of the answered rate against the offered rate, with a line where both are equal. */
 final class OverloadChart {
 
   private static final int WIDTH = 640;
@@ -38,7 +38,7 @@ final class OverloadChart {
   }
 
   private String draw() {
-    svg.text(LEFT, TOP - LINE, "start", "answered proposals per second, by offered ones");
+    svg.text(LEFT, TOP - LINE, "start", "answered proposals per second, against the offered rate");
     double stepX = step(mostX);
     for (double x = 0; x <= mostX; x += stepX) {
       svg.grid(across(x), TOP, across(x), HEIGHT - BOTTOM);
@@ -70,7 +70,7 @@ final class OverloadChart {
     return svg.end();
   }
 
-  /** Returns 1, 2 or 5 times a power of ten. */
+  /** Returns the distance between grid lines: 1, 2 or 5 times a power of ten. */
   private static double step(double most) {
     double power = Math.pow(10, Math.floor(Math.log10(most / GRID_LINES)));
     for (double factor : new double[] {1, 2, 5}) {

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  * Measures several systems in turn for several rounds, so that disturbances of the machine affect
  * all of them. Each system has its own JVM, which stays warm. First all cases are measured once
  * without being counted. Then all rounds of a case follow each other, which reduces the work of the
- * JIT compiler during the measurements: it can occupy a processor for milliseconds.
+ * JIT compiler during the measurements. The compiler can occupy a processor for milliseconds.
  */
 final class Table {
 

@@ -5,11 +5,13 @@ import io.github.skywalker.paxos.core.Ready;
 import io.github.skywalker.proto.Envelope;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Checks that each Accept of a step is passed to the network: Rule A8. No other check would notice
  * a missing one, because the protocol repeats it.
  */
+@NullMarked
 final class SentAccepts {
   private record Expected(int toNode, int group, long instance) {}
 

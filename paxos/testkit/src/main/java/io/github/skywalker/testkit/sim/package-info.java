@@ -7,6 +7,11 @@
  * FaultInjector} causes faults, and the {@code Oracle} checks the invariants after each event. A
  * liveness phase ends the run.
  *
+ * <p>A {@code Host} is a computer with its clock, its disk and a {@code SimProcess}. The {@code
+ * Fabric} connects the hosts, and the {@code Scheduler} orders all events. Checks such as {@code
+ * GroupOracle}, {@code Bounds} and {@code EarlyVotes} report to the {@code Judge}. The hosts call
+ * the checks, and the checks inspect the hosts, so both are in one package.
+ *
  * <p>{@link io.github.skywalker.testkit.sim.ExperimentRunner} runs the machines of a user in the
  * same way. {@code HostedMachine} compares them after each call.
  */

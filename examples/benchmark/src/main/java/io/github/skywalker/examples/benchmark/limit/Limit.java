@@ -15,8 +15,8 @@ import java.util.Locale;
  *       throughput but do not affect a median. It assumes that all operations in flight are synced
  *       together.
  *   <li>For each batch, the processors perform three appends, and two exchanges of a batch and an
- *       answer. For each operation, the load generator creates and counts it. So the throughput is
- *       at most the number of processors / processor time per operation.
+ *       answer. The load generator creates and counts each operation. So the throughput is at most
+ *       the number of processors / processor time per operation.
  * </ul>
  *
  * <p>The lower of the two throughputs is the limit.

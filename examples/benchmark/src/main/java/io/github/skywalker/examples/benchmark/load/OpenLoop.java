@@ -11,9 +11,9 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /**
- * Offers proposals at a fixed rate, however many of them are answered. One thread does this. It
- * uses the same share of a processor at each rate, so that the target always has the same rest:
- * time that the proposals do not need is spent in a loop.
+ * Offers proposals at a fixed rate, however many of them are answered. One thread does this. The
+ * thread spins to use the same share of a processor at each rate. So the same processor time always
+ * remains for the target.
  */
 public final class OpenLoop {
 
@@ -30,7 +30,7 @@ public final class OpenLoop {
     }
   }
 
-  /** The number of proposals between two looks at the clocks. */
+  /** The number of proposals between two readings of the clocks. */
   private static final int BATCH = 32;
 
   /** The pause when the share of the processor is used up. */

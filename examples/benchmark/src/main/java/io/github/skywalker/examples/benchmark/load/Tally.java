@@ -9,7 +9,7 @@ import org.HdrHistogram.Recorder;
 /** Counts the results of a load. Thread: any. */
 final class Tally {
 
-  /** The longest latency that is told apart from longer ones. */
+  /** The longest latency that is recorded. Longer ones count as this value. */
   static final long LONGEST_NANOS = 3_600_000_000_000L;
 
   private final Recorder proposals = new Recorder(LONGEST_NANOS, Sample.DIGITS);

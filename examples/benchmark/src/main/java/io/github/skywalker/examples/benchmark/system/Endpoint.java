@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * A place to which load is applied: usually one node, in this process or in another. A system that
- * distributes requests to its nodes itself has a single endpoint.
+ * A part of a system that receives load: usually one node, in this process or in another. A system
+ * that distributes requests to its nodes itself has a single endpoint.
  */
 public interface Endpoint extends AutoCloseable {
 

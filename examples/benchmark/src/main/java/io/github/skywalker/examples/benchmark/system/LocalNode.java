@@ -34,7 +34,8 @@ public final class LocalNode implements Endpoint, Target {
    */
   public LocalNode(Member self, List<Member> members, Workload work, Path directory)
       throws IOException {
-    // The load stays on the nodes that were elected first. It would be forwarded if masters moved.
+    // Disables balancing if the load is applied at the masters. The load stays on the first
+    // masters, so its proposals would be forwarded after a hand-over.
     this(
         self,
         members,

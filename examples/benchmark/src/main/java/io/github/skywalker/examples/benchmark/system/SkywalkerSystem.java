@@ -12,7 +12,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** The library: three nodes on loopback, in this JVM or in separate processes. */
+/**
+ * Skywalker as the system under test: three nodes on loopback, in this JVM or in separate
+ * processes.
+ */
 public final class SkywalkerSystem implements SystemUnderTest {
 
   private static final int NODES = 3;

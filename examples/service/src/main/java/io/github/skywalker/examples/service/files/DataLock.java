@@ -37,7 +37,7 @@ public final class DataLock implements AutoCloseable {
       throw new IOException(
           "Another process uses the data directory "
               + directory
-              + ". Stop that process, or choose another directory with --data.");
+              + ". Stop that process, or choose another data directory.");
     }
     return new DataLock(channel);
   }
