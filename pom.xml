@@ -70,6 +70,7 @@
     <slf4j.version>2.0.20</slf4j.version>
 
     <!-- Dependencies of examples and tests only. -->
+    <async-profiler.version>4.6</async-profiler.version>
     <gson.version>2.15.0</gson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jcstress.version>0.16</jcstress.version>
@@ -167,6 +168,11 @@
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>
         <version>${hdrhistogram.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>tools.profiler</groupId>
+        <artifactId>async-profiler</artifactId>
+        <version>${async-profiler.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

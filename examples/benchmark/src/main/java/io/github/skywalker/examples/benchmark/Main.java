@@ -59,10 +59,21 @@ public final class Main {
   @Command(mixinStandardHelpOptions = true, description = "Measures one workload.")
   int run(
       @Mixin WorkloadOptions options,
-      @Option(names = "--json", description = "print only one line of JSON") boolean json)
+      @Option(names = "--json", description = "print only one line of JSON") boolean json,
+      @Option(
+              names = "--flame-graph",
+              paramLabel = "FILE",
+              description =
+                  "write a flame graph of the measured time: an HTML page, or collapsed stacks if"
+                      + " the name ends with .txt")
+          @Nullable Path flameGraph)
       throws IOException {
     PrintStream progress = json ? new PrintStream(PrintStream.nullOutputStream()) : System.out;
-    Result result = new Run(new SkywalkerSystem(), options.workload(), LIMIT_TIME, progress).run();
+    Run run = new Run(new SkywalkerSystem(), options.workload(), LIMIT_TIME, progress);
+    if (flameGraph != null) {
+      run.writeFlameGraphTo(flameGraph);
+    }
+    Result result = run.run();
     System.out.print(json ? result.json() + System.lineSeparator() : result.table());
     return CommandLine.ExitCode.OK;
   }

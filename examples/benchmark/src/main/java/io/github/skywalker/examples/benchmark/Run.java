@@ -7,6 +7,7 @@ import io.github.skywalker.examples.benchmark.load.Sample;
 import io.github.skywalker.examples.benchmark.load.Workload;
 import io.github.skywalker.examples.benchmark.meter.Allocation;
 import io.github.skywalker.examples.benchmark.meter.DiskMeter;
+import io.github.skywalker.examples.benchmark.meter.FlameGraph;
 import io.github.skywalker.examples.benchmark.meter.HiccupMeter;
 import io.github.skywalker.examples.benchmark.meter.Pauses;
 import io.github.skywalker.examples.benchmark.meter.ProcessCpu;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 
 /** One run: starts a new cluster, applies and measures the load, and compares the replicas. */
 final class Run {
@@ -39,6 +41,7 @@ final class Run {
   private final Workload work;
   private final Duration limitTime;
   private final PrintStream progress;
+  private @Nullable Path flameGraph;
 
   /**
    * Creates a run.
@@ -52,6 +55,15 @@ final class Run {
     this.work = work;
     this.limitTime = limitTime;
     this.progress = progress;
+  }
+
+  /** Makes the run write a flame graph of the measured time, which excludes the warm-up. */
+  void writeFlameGraphTo(Path file) throws IOException {
+    if (work.mode() != Workload.Mode.ONE_JVM) {
+      throw new IllegalArgumentException("--flame-graph samples only this JVM; use --mode 1jvm");
+    }
+    FlameGraph.check(file);
+    flameGraph = file;
   }
 
   Result run() throws IOException {
@@ -99,7 +111,9 @@ final class Run {
     long begun;
     long ended;
     Pauses pauses;
-    try (HiccupMeter hiccups = new HiccupMeter();
+    FlameGraph samples = flameGraph == null ? null : FlameGraph.start(flameGraph);
+    try (samples;
+        HiccupMeter hiccups = new HiccupMeter();
         DiskMeter disk = work.sync() ? new DiskMeter(directory.resolve("meter")) : null) {
       Endpoints.take(endpoints);
       cpu.takeNanos();

@@ -22,6 +22,19 @@ class MainTest {
   }
 
   @Test
+  void aFlameGraphThatCannotBeRecordedIsRefusedBeforeTheRun() {
+    assertRefused(
+        "--flame-graph samples only this JVM; use --mode 1jvm",
+        "run",
+        "--mode=processes",
+        "--flame-graph=graph.html");
+    assertRefused(
+        "--flame-graph must name a file in a directory that exists; got .",
+        "run",
+        "--flame-graph=.");
+  }
+
+  @Test
   void aSweepOfOneAndSeveralValuesIsRefused() {
     assertRefused(
         "Give either --window or --each-window", "sweep", "--window=1", "--each-window=1,64");

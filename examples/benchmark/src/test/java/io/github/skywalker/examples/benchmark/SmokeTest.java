@@ -20,7 +20,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Performs short runs with real clusters. Each run compares its replicas, and fails if they differ.
@@ -93,6 +97,19 @@ class SmokeTest {
         run(work(Workload.Mode.ONE_JVM, Workload.ProposeAt.MASTER, Workload.Storage.JOURNAL, 0, 0));
     assertTrue(result.json().contains("\"sync\":true"));
     assertTrue(result.limit().sync().p50() > 0);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'a 100%p, b.html', <!DOCTYPE html>", "stacks.TXT, ';io/github/skywalker/paxos/'"})
+  @EnabledOnOs({OS.LINUX, OS.MAC})
+  void aRunWritesAFlameGraph(String name, String content) throws IOException {
+    Workload work =
+        work(Workload.Mode.ONE_JVM, Workload.ProposeAt.MASTER, Workload.Storage.MEMORY, 0, 0);
+    PrintStream silent = new PrintStream(PrintStream.nullOutputStream());
+    Run run = new Run(new SkywalkerSystem(), work, LIMIT_TIME, silent);
+    run.writeFlameGraphTo(data.resolve(name));
+    assertEquals(0, run.run().sample().errors());
+    assertTrue(Files.readString(data.resolve(name)).contains(content));
   }
 
   @Test
