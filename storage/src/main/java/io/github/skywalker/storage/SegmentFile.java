@@ -15,22 +15,29 @@ import org.jspecify.annotations.Nullable;
  * longer needed.
  *
  * <p>The file is created with its full length, but without disk blocks. The file system allocates
- * blocks at the first write. The first batches are followed by zeros, which allocate more blocks
- * than the batch needs, because a sync takes 50% longer if it must record new blocks. Writing the
- * whole file in advance would avoid this for all batches, but would double the amount of data that
- * is written to the disk.
+ * blocks at the first write. A small batch that needs new blocks is followed by zeros, which
+ * allocate blocks for the next batches, because a sync takes 50% longer if it must record new
+ * blocks. Large batches get no zeros, since writing their space twice would cost more.
  */
 final class SegmentFile implements Disk.DiskFile {
 
   static final String SUFFIX = ".segment";
 
-  /** The size of the part that gets blocks at the first write, from the beginning of that batch. */
-  private static final int AHEAD_BYTES = 128 << 10;
+  /** A batch that needs new blocks allocates them for this many batches of the recent size. */
+  private static final int AHEAD_BATCHES = 32;
+
+  /** The limits of that allocation, from the beginning of the batch. */
+  private static final int MIN_AHEAD_BYTES = 128 << 10;
+
+  private static final int MAX_AHEAD_BYTES = 1 << 20;
+
+  /** For batches of this size, writing zeros first takes longer than allocating in each sync. */
+  private static final int LARGE_BATCH_BYTES = 96 << 10;
 
   private static final int BLOCK_BYTES = Disk.PAGE_BYTES;
 
   private static final ByteBuffer ZEROS =
-      ByteBuffer.allocateDirect(AHEAD_BYTES + 2 * BLOCK_BYTES)
+      ByteBuffer.allocateDirect(MAX_AHEAD_BYTES + 2 * BLOCK_BYTES)
           .alignedSlice(BLOCK_BYTES)
           .asReadOnlyBuffer();
 
@@ -40,6 +47,9 @@ final class SegmentFile implements Disk.DiskFile {
 
   /** The end of the part that has blocks, or may have them. Thread: log writer. */
   private volatile int filled;
+
+  /** The moving average of the sizes of the last batches. Thread: log writer. */
+  private int recentBatchBytes;
 
   /** See {@link #isSecured}. Thread: log writer. */
   private int securedUpTo;
@@ -166,16 +176,26 @@ final class SegmentFile implements Disk.DiskFile {
 
   /**
    * Returns whether the disk had enough space for the file up to an offset when {@link #secure} was
-   * called last.
+   * called last. False if a batch with this end needs new blocks, because zeros follow it.
    */
   boolean isSecured(int end) {
-    return end <= securedUpTo;
+    return end <= securedUpTo && end <= filled;
   }
 
   /** Returns the end of the part that gets blocks when a batch is written. */
   int blocksUpTo(int from, int end) {
-    long blocks = (Math.max(end, from + (long) AHEAD_BYTES) + BLOCK_BYTES - 1) / BLOCK_BYTES;
-    return (int) Math.min(capacity, blocks * BLOCK_BYTES);
+    int wanted = recentBatchBytes < LARGE_BATCH_BYTES ? AHEAD_BATCHES * recentBatchBytes : 0;
+    long ahead = Math.max(MIN_AHEAD_BYTES, Math.min(MAX_AHEAD_BYTES, wanted));
+    return endOfBlock(Math.max(end, from + ahead));
+  }
+
+  private int endOfBlock(long offset) {
+    return (int) Math.min(capacity, (offset + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES);
+  }
+
+  /** Makes {@link #fillAhead} write nothing after the batch that ends at this offset. */
+  void omitZeros(int end) {
+    filled = Math.max(filled, endOfBlock(end));
   }
 
   /** Records that the disk has enough space for the file up to an offset. */
@@ -202,14 +222,14 @@ final class SegmentFile implements Disk.DiskFile {
    * @param end the offset after the batch
    */
   void fillAhead(int from, int end) throws IOException {
-    if (end <= filled) {
-      return;
+    if (end > filled) {
+      int to = blocksUpTo(from, end);
+      if (to > end) {
+        write(ZEROS.slice(0, to - end), end);
+      }
+      filled = to;
     }
-    int to = blocksUpTo(from, end);
-    if (to > end) {
-      write(ZEROS.slice(0, to - end), end);
-    }
-    filled = to;
+    recentBatchBytes += (end - from - recentBatchBytes) / 8;
   }
 
   /** Returns the segment files of a log, sorted by name; empty if the directory does not exist. */

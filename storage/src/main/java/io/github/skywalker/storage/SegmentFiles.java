@@ -250,6 +250,8 @@ final class SegmentFiles {
               + " bytes for the rest of its segment, and only "
               + usable
               + " bytes are free");
+    } else if (usable < upTo - from) {
+      file.omitZeros(end);
     }
     return true;
   }

@@ -616,6 +616,21 @@ class JournalTest {
     assertTrue(fixture.disk.usableBytes(JournalFixture.DIRECTORY) >= 10_000);
   }
 
+  /** The last free space suffices for the records, but not for zeros behind them. */
+  @Test
+  void cleaningUsesTheLastFreeSpaceWithoutWritingZeros() throws IOException {
+    fixture.segmentBytes = 1 << 20;
+    fixture.disk.setCapacity(4 << 20);
+    Journal journal = fixture.open();
+    write(journal, value(0, 1, "x".repeat(120 << 10)));
+    long used = (4 << 20) - fixture.disk.usableBytes(JournalFixture.DIRECTORY);
+    fixture.disk.setCapacity(used + 24 * Disk.PAGE_BYTES);
+    for (int instance = 1; instance <= 200; instance++) { // More than the rest of the first zeros.
+      write(journal, clean(0, instance));
+    }
+    assertEquals(200, fixture.crashAndOpen().cleanedUpTo(0));
+  }
+
   /** Other programs have filled the disk, so a file that is deleted cannot be created again. */
   @Test
   void aLogThatIsCleanedInTimeNeedsNoSpaceOnAFullDisk() throws IOException {

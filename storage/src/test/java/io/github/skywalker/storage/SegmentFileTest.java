@@ -10,6 +10,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the zeros that are written behind a batch, so that later batches find allocated blocks. */
 class SegmentFileTest {
@@ -82,6 +84,18 @@ class SegmentFileTest {
     SegmentFile file = SegmentFile.made(PATH, files, CAPACITY);
     file.fillAhead(0, AHEAD + 1);
     assertEquals((AHEAD + 1) + "-" + (AHEAD + BLOCK), zeros());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 128", "16, 512", "64, 1024", "120, 128"})
+  void theZerosDependOnTheSizeOfRecentBatches(int batchKib, int aheadKib) throws IOException {
+    SegmentFile file = SegmentFile.made(PATH, files, 16 << 20);
+    int end = 0;
+    for (int i = 0; i < 100; i++) {
+      file.fillAhead(end, end + (batchKib << 10));
+      end += batchKib << 10;
+    }
+    assertEquals(end + (aheadKib << 10), file.blocksUpTo(end, end + 1));
   }
 
   @Test
