@@ -8,6 +8,7 @@ import io.github.skywalker.testkit.*;
 import java.util.*;
 import org.junit.jupiter.api.Test;
 
+/** Shows that the simulator finds a machine whose replicas differ. */
 class AccountsTest {
 
   /** Returns the id of a user, and creates an account if the user has none. */

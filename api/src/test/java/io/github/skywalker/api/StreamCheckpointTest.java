@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests checkpoints that write the state of a machine to one stream. */
 class StreamCheckpointTest {
 
   @TempDir Path directory;

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
+/** Tests that a node logs and reports the version of the library. */
 class VersionTest {
 
   @TempDir Path directory;

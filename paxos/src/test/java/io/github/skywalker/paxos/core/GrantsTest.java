@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
+/** Tests the grants that a node gives and holds. */
 class GrantsTest {
 
   private static final Ballot OF_TWO = new Ballot(0, 1, 2, 5);

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
+/** Tests the length of a grant at its holder, for clocks that drift. */
 class LeaseTimeTest {
 
   private static final long SECOND = 1_000_000_000;

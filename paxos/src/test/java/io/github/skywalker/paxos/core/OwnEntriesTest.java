@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests the queue of a node's own entries. */
 class OwnEntriesTest {
 
   private final StepOutput out = new StepOutput(1);

@@ -6,6 +6,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Checks the rules of the protocol on clusters of replicas, with random messages and faults. */
 class RandomClusterTest {
 
   private static final long FIRST_SEED = Long.getLong("seed", 1);

@@ -12,6 +12,7 @@ import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Value;
 import org.junit.jupiter.api.Test;
 
+/** Tests a replica whose step fails, or whose group halts. */
 class ReplicaTest {
 
   private static final Ballot BALLOT = new Ballot(0, 1, 2, 1);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
+/** Tests the estimate of the round trip to a majority. */
 class RoundTripsTest {
 
   private static final long MINUTE = TimeUnit.MINUTES.toNanos(1);

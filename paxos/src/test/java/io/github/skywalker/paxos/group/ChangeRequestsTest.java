@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests the numbers of requests for membership changes. */
 class ChangeRequestsTest {
 
   private static long firstNumber(int boot) {

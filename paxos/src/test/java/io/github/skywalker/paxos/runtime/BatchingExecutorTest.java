@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests how many wake-ups the tasks for another loop cause. */
 final class BatchingExecutorTest {
 
   private final StillLoop from = new StillLoop();

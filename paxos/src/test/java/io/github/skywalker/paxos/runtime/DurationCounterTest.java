@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Tests the histogram of durations. */
 class DurationCounterTest {
 
   private final DurationCounter counter = new DurationCounter();

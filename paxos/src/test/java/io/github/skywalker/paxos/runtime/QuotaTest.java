@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
+/** Tests the limits on the waiting requests of a group and its node. */
 final class QuotaTest {
 
   private final Quota ofNode = new Quota("proposals on this node", 3, 50, null);

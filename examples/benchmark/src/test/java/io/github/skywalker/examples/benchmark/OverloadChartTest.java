@@ -7,6 +7,7 @@ import io.github.skywalker.examples.benchmark.OverloadBenchmark.Point;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests the chart of the overload benchmark. */
 class OverloadChartTest {
 
   private static Point point(double offered, double answered) {

@@ -60,7 +60,7 @@ final class SimNetwork implements Network {
   private final Admission admission;
   private final Receiver receiver;
   private final Map<Integer, Peer> peers = new TreeMap<>();
-  private final CheckpointRequests requests;
+  private final PieceRequests requests;
   private final EarlyVotes earlyVotes;
   private final UpgradeAttempts upgradeAttempts;
   private boolean closed;
@@ -82,7 +82,7 @@ final class SimNetwork implements Network {
     this.reconnectNanos = reconnectNanos;
     this.admission = admission;
     this.receiver = receiver;
-    this.requests = new CheckpointRequests(process, fabric);
+    this.requests = new PieceRequests(process, fabric);
     this.earlyVotes = new EarlyVotes(process, fabric.judge());
     this.upgradeAttempts = new UpgradeAttempts(process, fabric.judge());
   }

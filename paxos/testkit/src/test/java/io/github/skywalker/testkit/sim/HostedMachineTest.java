@@ -6,6 +6,7 @@ import io.github.skywalker.api.StateMachine;
 import java.lang.reflect.Method;
 import org.junit.jupiter.api.Test;
 
+/** Tests that the wrapper of a user's machine passes on every call. */
 class HostedMachineTest {
 
   /**

@@ -8,7 +8,7 @@ import java.util.Map;
  * Checks that a node answers requests for pieces of its checkpoints: it must send each piece that
  * another node keeps asking for, or report that the checkpoint is gone.
  */
-final class CheckpointRequests {
+final class PieceRequests {
 
   /** The smallest number of unanswered requests that fails the check. */
   private static final int MIN_ASKED = 8;
@@ -40,7 +40,7 @@ final class CheckpointRequests {
   /** The time from which on the bandwidth limit lets the node send again. */
   private long mayBeSentFrom;
 
-  CheckpointRequests(SimProcess process, Fabric fabric) {
+  PieceRequests(SimProcess process, Fabric fabric) {
     this.process = process;
     this.fabric = fabric;
   }
