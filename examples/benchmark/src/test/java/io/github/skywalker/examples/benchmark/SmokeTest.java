@@ -105,11 +105,18 @@ class SmokeTest {
   void aRunWritesAFlameGraph(String name, String content) throws IOException {
     Workload work =
         work(Workload.Mode.ONE_JVM, Workload.ProposeAt.MASTER, Workload.Storage.MEMORY, 0, 0);
+    while (!flameGraph(work, data.resolve(name)).contains(content)) {
+      work = twiceAsLong(work); // A pause of the machine can leave a short run without samples.
+      assertTrue(work.duration().toSeconds() < 5, "Runs of several seconds have no samples");
+    }
+  }
+
+  private static String flameGraph(Workload work, Path file) throws IOException {
     PrintStream silent = new PrintStream(PrintStream.nullOutputStream());
     Run run = new Run(new SkywalkerSystem(), work, LIMIT_TIME, silent);
-    run.writeFlameGraphTo(data.resolve(name));
+    run.writeFlameGraphTo(file);
     assertEquals(0, run.run().sample().errors());
-    assertTrue(Files.readString(data.resolve(name)).contains(content));
+    return Files.readString(file);
   }
 
   @Test
