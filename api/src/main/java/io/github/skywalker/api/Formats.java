@@ -12,5 +12,16 @@ package io.github.skywalker.api;
  * @param isFinalized whether all nodes of the cluster have switched to the newest format. Then the
  *     features that need it are available, and earlier versions of the library refuse the data
  *     directory.
+ * @param enabled the newest format to which all nodes of the cluster have switched. The features of
+ *     this format and of all older ones are available. The number never falls. It is less than
+ *     {@code used} only during a finalization, or after one that has failed.
  */
-public record Formats(int used, int newest, boolean isFinalized) {}
+public record Formats(int used, int newest, boolean isFinalized, int enabled) {
+
+  /**
+   * Creates formats in which {@code used} is enabled if it is finalized, and otherwise format 1.
+   */
+  public Formats(int used, int newest, boolean isFinalized) {
+    this(used, newest, isFinalized, isFinalized ? used : 1);
+  }
+}

@@ -22,11 +22,28 @@ public interface Admission {
    *     for {@link RefusalKind#EARLIER_START_WANTED}
    * @param reportedBatch the last batch that the refused node had reported as synced, for {@link
    *     RefusalKind#LOG_TOO_SHORT}
+   * @param wantedFormat the format that the refused node must use, for {@link
+   *     RefusalKind#NEWER_FORMAT_WANTED}
    */
-  record Verdict(RefusalKind kind, String reason, long wantedStart, long reportedBatch) {
+  record Verdict(
+      RefusalKind kind, String reason, long wantedStart, long reportedBatch, int wantedFormat) {
 
     /** The process is admitted. */
     public static final Verdict ADMITTED = new Verdict(RefusalKind.OTHER_REASON, "", 0, 0);
+
+    /** Creates a verdict that asks for no format. */
+    public Verdict(RefusalKind kind, String reason, long wantedStart, long reportedBatch) {
+      this(kind, reason, wantedStart, reportedBatch, 0);
+    }
+
+    /** Returns the refusal of a node that does not use the finalized format of the cluster yet. */
+    public static Verdict newerFormatWanted(int format) {
+      String reason =
+          "the upgrade of this cluster to format "
+              + format
+              + " is finalized: it must use this format, and connect again";
+      return new Verdict(RefusalKind.NEWER_FORMAT_WANTED, reason, 0, 0, format);
+    }
 
     /** Returns a refusal. */
     public static Verdict refused(RefusalKind kind, String reason) {

@@ -71,6 +71,7 @@ final class Handshake {
         .setRefusalKind(verdict.kind())
         .setWantedStart(verdict.wantedStart())
         .setReportedBatch(verdict.reportedBatch())
+        .setWantedFormat(verdict.wantedFormat())
         .build();
   }
 

@@ -31,14 +31,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finalizes the upgrade of a cluster to the newest format. One node asks all others in three steps,
+ * Finalizes the upgrade of a cluster to a newer format. One node asks all others in three steps,
  * and begins a step when all nodes have answered the one before:
  *
  * <ol>
  *   <li>ASK finds all members and followers.
- *   <li>PREPARE makes each node write its directory in the newest format. Earlier versions of the
+ *   <li>PREPARE makes each node write its directory in the new format. Earlier versions of the
  *       library cannot start on it any more.
- *   <li>FINISH allows the features that only the newest format has.
+ *   <li>FINISH allows the features that only the new format has.
  * </ol>
  *
  * <p>Thread: background loop, unless a method says otherwise.
@@ -107,26 +107,32 @@ final class FormatUpgrade {
 
   /** Returns the formats that this node uses and can read. Thread: any. */
   Formats formats() {
-    return new Formats(directory.format(), NodeDirectory.NEWEST_FORMAT, directory.isFinalized());
+    int finalized = directory.finalizedFormat();
+    int newest = NodeDirectory.NEWEST_FORMAT;
+    return new Formats(directory.format(), newest, finalized == newest, finalized);
   }
 
   /** Finalizes the upgrade, or joins the finalization that is in progress. Thread: any. */
   CompletableFuture<Formats> begin() {
     CompletableFuture<Formats> answer = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          Call call = present;
-          if (call == null) {
-            call = new Call();
-            present = call;
-            call.begin(UpgradeStep.ASK);
-          }
-          call.futures.add(answer);
-          if (call.ended) {
-            call.answer();
-          }
-        });
+    loop.execute(() -> begin(NodeDirectory.NEWEST_FORMAT, answer));
     return answer;
+  }
+
+  private void begin(int format, CompletableFuture<Formats> answer) {
+    Call running = present;
+    if (running == null) {
+      Call call = new Call(format);
+      present = call;
+      call.futures.add(answer);
+      call.begin(UpgradeStep.ASK);
+    } else if (running.format >= format) {
+      running.futures.add(answer);
+    } else {
+      CompletableFuture<Formats> earlier = new CompletableFuture<>();
+      running.futures.add(earlier);
+      var unused = earlier.whenCompleteAsync((formats, failed) -> begin(format, answer), loop);
+    }
   }
 
   /** Receives a question or an answer of another node. Thread: any. */
@@ -141,18 +147,21 @@ final class FormatUpgrade {
         });
   }
 
-  /**
-   * Uses the newest format, because another node has reported the upgrade as final. Thread: any.
-   */
-  void follow() {
+  /** Uses a format, because another node has reported it as finalized. Thread: any. */
+  void follow(int format) {
+    if (format > NodeDirectory.NEWEST_FORMAT) {
+      log.warn("The cluster has finalized format {}, which this version cannot read.", format);
+      return;
+    }
     loop.execute(
         () -> {
           try {
-            directory.useNewestFormat(true);
+            directory.finalizeFormat(format);
           } catch (IOException failed) {
             log.warn(
                 "The cluster has finalized its upgrade, but this node cannot write its data"
-                    + " directory in the newest format.",
+                    + " directory in format {}.",
+                format,
                 failed);
           }
         });
@@ -161,17 +170,23 @@ final class FormatUpgrade {
   private void answer(int from, Upgrade asked) {
     UpgradeAnswer.Builder answer =
         UpgradeAnswer.newBuilder().setCall(asked.getCall()).setStepValue(asked.getStepValue());
+    int format = PeerFormats.target(asked);
+    if (format > NodeDirectory.NEWEST_FORMAT) {
+      answer.setRefusal("this version does not know format " + format);
+      send(from, Envelope.newBuilder().setUpgradeAnswer(answer).build());
+      return;
+    }
     try {
       switch (asked.getStep()) {
         case ASK -> known.get().forEach(member -> answer.addNodes(MessageCodec.write(member)));
         case PREPARE -> {
-          directory.useNewestFormat(false);
+          directory.useFormat(format);
           answer.setStart(directory.start());
         }
         case FINISH -> {
           Map<Integer, Long> all = new TreeMap<>();
           asked.getStartsList().forEach(each -> all.put(each.getNode(), each.getStart()));
-          finish(all);
+          finish(format, all);
         }
         case NO_STEP, UNRECOGNIZED -> answer.setRefusal("this version does not know the step");
       }
@@ -181,12 +196,12 @@ final class FormatUpgrade {
     send(from, Envelope.newBuilder().setUpgradeAnswer(answer).build());
   }
 
-  private void finish(Map<Integer, Long> all) throws IOException {
-    boolean isNews = !directory.isFinalized();
-    directory.useNewestFormat(true);
+  private void finish(int format, Map<Integer, Long> all) throws IOException {
+    boolean isNews = directory.finalizedFormat() < format;
+    directory.finalizeFormat(format);
     peerAdmission.noteStarts(all);
     if (isNews) {
-      log.info("The upgrade to format {} is finalized.", directory.format());
+      log.info("The upgrade to format {} is finalized.", format);
     }
   }
 
@@ -201,33 +216,39 @@ final class FormatUpgrade {
 
   /**
    * Finalizes a new cluster without a call of the user. It does so when all founding members are
-   * connected and their directories were created by this version or a later one. Only the founding
-   * member with the lowest id does it.
+   * connected, and chooses the newest format that all builds that created their directories know.
+   * Only the founding member with the lowest id does it.
    *
    * @param founders the founding members of all groups that are open on this node
    */
   void finalizeIfNew(Collection<Member> founders) {
     boolean pauses = pausedUntil != Long.MIN_VALUE && pausedUntil - clock.nanos() > 0;
-    if (directory.isFinalized() || present != null || pauses || !hasLowestIdOf(founders)) {
+    if (present != null || pauses || !hasLowestIdOf(founders)) {
       return;
     }
+    int format = NodeDirectory.NEWEST_FORMAT;
     for (Member founder : founders) {
       StartRecord start =
           founder.nodeId() == self.nodeId() ? own() : peerAdmission.startOf(founder.nodeId());
-      if (start == null || !(start.getMadeForNewest() || start.getFormat() > 1)) {
+      if (start == null) {
         return;
       }
+      format = Math.min(format, PeerFormats.madeFor(start));
+    }
+    if (format <= directory.finalizedFormat()) {
+      return;
     }
     pausedUntil = clock.nanos() + STEP_NANOS + pauseNanos;
     pauseNanos = Math.min(2 * pauseNanos, MAX_PAUSE_NANOS);
+    CompletableFuture<Formats> answer = new CompletableFuture<>();
     var unused =
-        begin()
-            .whenComplete(
-                (formats, failed) -> {
-                  if (failed != null) {
-                    log.info("The new cluster is not finalized yet: {}", failed.getMessage());
-                  }
-                });
+        answer.whenComplete(
+            (formats, failed) -> {
+              if (failed != null) {
+                log.info("The new cluster is not finalized yet: {}", failed.getMessage());
+              }
+            });
+    begin(format, answer);
   }
 
   private StartRecord own() {
@@ -243,6 +264,7 @@ final class FormatUpgrade {
     /** Identifies the answers to this call, also after a restart of this node. */
     private final long id = directory.start() + ++calls;
 
+    private final int format;
     private final List<CompletableFuture<Formats>> futures = new ArrayList<>();
     private final Map<Integer, Member> nodes = new TreeMap<>();
     private final Map<Integer, Long> prepared = new TreeMap<>();
@@ -251,6 +273,10 @@ final class FormatUpgrade {
     private long until;
     private boolean ended;
     private @Nullable String refusal;
+
+    Call(int format) {
+      this.format = format;
+    }
 
     void begin(UpgradeStep next) {
       step = next;
@@ -280,12 +306,12 @@ final class FormatUpgrade {
       }
       for (int node : pending) {
         StartRecord start = peerAdmission.startOf(node);
-        if (start != null && start.getNewestFormat() < NodeDirectory.NEWEST_FORMAT) {
+        if (start != null && PeerFormats.newest(start) < format) {
           end(
               "node "
                   + node
                   + " runs a version that reads formats up to "
-                  + Math.max(1, start.getNewestFormat())
+                  + PeerFormats.newest(start)
                   + ": upgrade that node first");
           return;
         }
@@ -311,7 +337,7 @@ final class FormatUpgrade {
     }
 
     private Upgrade question() {
-      Upgrade.Builder question = Upgrade.newBuilder().setCall(id).setStep(step);
+      Upgrade.Builder question = Upgrade.newBuilder().setCall(id).setStep(step).setFormat(format);
       if (step == UpgradeStep.FINISH) {
         prepared.forEach(
             (node, start) ->
@@ -357,9 +383,9 @@ final class FormatUpgrade {
         switch (step) {
           case ASK -> begin(UpgradeStep.PREPARE);
           case PREPARE -> {
-            directory.useNewestFormat(false);
+            directory.useFormat(format);
             prepared.put(self.nodeId(), directory.start());
-            finish(prepared);
+            finish(format, prepared);
             begin(UpgradeStep.FINISH);
           }
           case FINISH, NO_STEP, UNRECOGNIZED -> end(null);

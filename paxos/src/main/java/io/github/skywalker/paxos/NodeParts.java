@@ -43,6 +43,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -161,7 +162,8 @@ final class NodeParts {
               options.heartbeatPeriod().toNanos(),
               options.learnPeriod().toNanos());
       router.setPeerDirectory(peerDirectory);
-      boolean isNew = storage.directory().isMadeForNewestFormat();
+      boolean isNew = storage.directory().format() == 1 && storage.directory().madeForFormat() > 1;
+      BooleanSupplier hasTime = () -> storage.directory().finalizedFormat() >= 2;
       this.healthCheck =
           new HealthCheck(
               options.self().nodeId(),
@@ -169,11 +171,10 @@ final class NodeParts {
               grants,
               network,
               world.clock(),
-              () -> isNew || storage.directory().isFinalized());
+              () -> isNew || hasTime.getAsBoolean());
       this.readySignal =
           new ReadySignal(healthCheck, loops.ofHeartbeats(), world.clock(), loops.callbacks());
-      WallClocks clocks =
-          new WallClocks(world.clock()::wallMillis, storage.directory()::isFinalized);
+      WallClocks clocks = new WallClocks(world.clock()::wallMillis, hasTime);
       this.serviceMonitor = new ServiceMonitor(healthCheck::findings, world.clock());
       Heartbeats heartbeats =
           new Heartbeats(
@@ -316,8 +317,8 @@ final class NodeParts {
     }
 
     @Override
-    public void newerFormatWanted() {
-      formatUpgrade.follow();
+    public void newerFormatWanted(int format) {
+      formatUpgrade.follow(format);
     }
   }
 
@@ -369,7 +370,7 @@ final class NodeParts {
   }
 
   private void finalizeNewCluster() {
-    if (!storage.directory().isFinalized()) {
+    if (storage.directory().madeForFormat() > storage.directory().finalizedFormat()) {
       loops
           .background()
           .execute(

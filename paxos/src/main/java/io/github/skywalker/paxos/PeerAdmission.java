@@ -74,8 +74,8 @@ final class PeerAdmission implements Admission {
      */
     void logTooShort(long lastBatch);
 
-    /** Called when the cluster uses the newest format, and this node does not. */
-    void newerFormatWanted();
+    /** Called when the cluster has finalized a format that this node does not use yet. */
+    void newerFormatWanted(int format);
   }
 
   /** The process that was admitted last with a node id, as it has introduced itself. */
@@ -91,7 +91,6 @@ final class PeerAdmission implements Admission {
 
   private final NodeDirectory directory;
   private final long recoveredBatch;
-  private final boolean madeForNewest;
   private final RunLoop loop;
   private final Clock clock;
   private final long answerNanos;
@@ -124,11 +123,9 @@ final class PeerAdmission implements Admission {
       RunLoop loop,
       Clock clock,
       long leaseNanos,
-      Listener listener)
-      throws IOException {
+      Listener listener) {
     this.directory = directory;
     this.recoveredBatch = recoveredBatch;
-    this.madeForNewest = directory.isMadeForNewestFormat();
     this.loop = loop;
     this.clock = clock;
     this.answerNanos = Math.min(leaseNanos, MAX_ANSWER_NANOS);
@@ -151,13 +148,17 @@ final class PeerAdmission implements Admission {
   /** Returns the starts of this node, for a handshake with a peer. Thread: any. */
   @Override
   public StartRecord introduce(int toNode) {
+    int finalized = directory.finalizedFormat();
+    int format = directory.format();
     List<Long> starts = directory.starts();
     StartRecord.Builder record =
         StartRecord.newBuilder()
             .setNewestFormat(NodeDirectory.NEWEST_FORMAT)
-            .setFormat(directory.format())
-            .setFinalized(directory.isFinalized())
-            .setMadeForNewest(madeForNewest)
+            .setFormat(format)
+            .setFinalized(format > 1 && finalized == format)
+            .setFinalizedFormat(finalized)
+            .setMadeForFormat2(directory.madeForFormat() >= 2)
+            .setMadeForFormat(directory.madeForFormat())
             .setId(directory.start())
             .setRecoveredBatch(recoveredBatch);
     int named = Math.min(starts.size(), MAX_EARLIER);
@@ -188,7 +189,7 @@ final class PeerAdmission implements Admission {
         listener.logTooShort(refusal.getReportedBatch());
       }
       case EARLIER_START_WANTED -> wanted.put(node, refusal.getWantedStart());
-      case NEWER_FORMAT_WANTED -> listener.newerFormatWanted();
+      case NEWER_FORMAT_WANTED -> listener.newerFormatWanted(PeerFormats.wanted(refusal));
       case OTHER_REASON, UNRECOGNIZED -> {
         if (refusal.getRefusal().equals(OTHER_DIRECTORY)) {
           listener.excluded(RefusalKind.OTHER_DIRECTORY, node);
@@ -250,13 +251,14 @@ final class PeerAdmission implements Admission {
    */
   private @Nullable Verdict flaw(Hello hello, long reportedBatch) throws IOException {
     StartRecord start = hello.getStart();
-    if (directory.isFinalized() && start.getNewestFormat() < directory.format()) {
+    int finalized = directory.finalizedFormat();
+    if (PeerFormats.newest(start) < finalized) {
       return Verdict.refused(
           RefusalKind.OTHER_REASON,
           "its version reads formats up to "
-              + Math.max(1, start.getNewestFormat())
+              + PeerFormats.newest(start)
               + ", and the upgrade of this cluster to format "
-              + directory.format()
+              + finalized
               + " is finalized: start it with a version that reads this format");
     }
     PeerRecord known = directory.peer(hello.getNodeId());
@@ -289,20 +291,18 @@ final class PeerAdmission implements Admission {
             reportedBatch);
       }
     }
-    if (directory.isFinalized() && start.getFormat() < directory.format()) {
-      return Verdict.refused(
-          RefusalKind.NEWER_FORMAT_WANTED,
-          "the upgrade of this cluster to format "
-              + directory.format()
-              + " is finalized: it must use this format, and connect again");
+    if (PeerFormats.used(start) < finalized) {
+      return Verdict.newerFormatWanted(finalized);
     }
-    if (start.getFinalized() && !directory.isFinalized()) {
-      directory.useNewestFormat(true); // Switches before messages of that format arrive.
+    int peersFormat = PeerFormats.finalized(start);
+    // A peer with a format that this version cannot read refuses this node.
+    if (peersFormat > finalized && peersFormat <= NodeDirectory.NEWEST_FORMAT) {
+      directory.finalizeFormat(peersFormat); // Switches before messages of that format arrive.
       log.info(
           "Node {} reports that the upgrade to format {} is finalized. This node now uses this"
               + " format, too.",
           hello.getNodeId(),
-          directory.format());
+          peersFormat);
     }
     return null;
   }
@@ -318,8 +318,8 @@ final class PeerAdmission implements Admission {
     int node = hello.getNodeId();
     StartRecord start = hello.getStart();
     PeerRecord known = directory.peer(node);
-    // Older formats do not keep the ids of starts.
-    boolean isKept = start.getFormat() >= NodeDirectory.NEWEST_FORMAT;
+    // Format 1 does not keep the ids of starts.
+    boolean isKept = PeerFormats.used(start) > 1;
     long id = isKept ? start.getId() : known == null ? 0 : known.start();
     long batch =
         known != null && known.start() == start.getId() ? known.batch() : start.getRecoveredBatch();
@@ -335,8 +335,8 @@ final class PeerAdmission implements Admission {
   }
 
   /**
-   * Stores the starts of peers that have just changed to the newest format. Older formats do not
-   * keep the ids of starts.
+   * Stores the starts of peers that have just changed their format. Format 1 does not keep the ids
+   * of starts.
    *
    * @param starts the present start of each peer, by node id
    */

@@ -11,9 +11,11 @@ import io.github.skywalker.api.Formats;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.RequestId;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.proto.UpgradeStep;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,8 +29,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Upgrades of a cluster from one format to the next. */
 final class FormatUpgradeTest {
 
-  private static final Formats OLD = new Formats(1, 2, false);
-  private static final Formats NEW = new Formats(2, 2, true);
+  private static final Formats OLD = new Formats(1, 3, false, 1);
+  private static final Formats SECOND = new Formats(2, 3, false, 2);
+  private static final Formats NEW = new Formats(3, 3, true, 3);
 
   @TempDir Path directory;
 
@@ -41,6 +44,19 @@ final class FormatUpgradeTest {
       Files.delete(cluster.dataDirectory(id).resolve("made-for-format"));
     }
     return cluster.startFounders();
+  }
+
+  /** Starts a cluster on data directories that a version with the newest format 2 has created. */
+  private TestCluster clusterInFormat2(int all) throws IOException {
+    TestCluster cluster = new TestCluster(directory, 3, all);
+    for (int id = 1; id <= 3; id++) {
+      cluster.start(id);
+      cluster.stop(id);
+      Files.writeString(cluster.dataDirectory(id).resolve("made-for-format"), "2");
+    }
+    cluster.startFounders();
+    await(() -> allUse(cluster, SECOND, 1, 2, 3));
+    return cluster;
   }
 
   private static boolean allUse(TestCluster cluster, Formats formats, Integer... ids) {
@@ -117,6 +133,65 @@ final class FormatUpgradeTest {
       assertEquals(NEW, finalizeAt(cluster, 3));
       await(() -> cluster.node(1).propose(0, new byte[1], toTimed).join().status() == Status.OK);
     }
+  }
+
+  @Test
+  void aClusterInFormat2KeepsItsFeaturesUntilItIsFinalized() throws Exception {
+    try (TestCluster cluster = clusterInFormat2(3)) {
+      assertEquals(Status.OK, cluster.propose(1, "gives the group a time").status());
+      cluster.groupOptions = group -> group.machine(new Timed());
+      for (int id = 1; id <= 3; id++) {
+        cluster.stop(id);
+        cluster.start(id);
+        cluster.node(id).ready().get(30, TimeUnit.SECONDS);
+      }
+      ProposeOptions timed =
+          ProposeOptions.DEFAULT.withMachine(1002).withRequestId(RequestId.create());
+      await(() -> cluster.node(1).propose(0, new byte[1], timed).join().status() == Status.OK);
+      assertTrue(allUse(cluster, SECOND, 1, 2, 3));
+
+      assertEquals(NEW, finalizeAt(cluster, 2));
+
+      await(() -> allUse(cluster, NEW, 1, 2, 3));
+    }
+  }
+
+  @Test
+  void aNewNodeThatJoinsAClusterInFormat2UsesFormat2() throws Exception {
+    try (TestCluster cluster = clusterInFormat2(4)) {
+      assertEquals(Status.OK, cluster.propose(1, "before").status());
+
+      cluster.start(4);
+      cluster.catchUp(4);
+
+      assertTrue(allUse(cluster, SECOND, 1, 2, 3, 4));
+    }
+  }
+
+  @Test
+  void aFailedFinalizationLeavesTheFeaturesOfFormat2Enabled() throws Exception {
+    try (TestCluster cluster = clusterInFormat2(3)) {
+      cluster.world(2).alters = FormatUpgradeTest::withRefusalToPrepare;
+
+      assertThrows(ExecutionException.class, () -> finalizeAt(cluster, 1));
+
+      assertEquals(new Formats(3, 3, false, 2), cluster.node(2).formats());
+      cluster.stop(2);
+      cluster.start(2);
+      cluster.catchUp(2);
+      assertEquals(SECOND, cluster.node(1).formats());
+      cluster.world(2).alters = message -> message;
+      assertEquals(NEW, finalizeAt(cluster, 1));
+    }
+  }
+
+  private static Envelope withRefusalToPrepare(Envelope message) {
+    if (message.getUpgradeAnswer().getStep() != UpgradeStep.PREPARE) {
+      return message;
+    }
+    Envelope.Builder altered = message.toBuilder();
+    altered.getUpgradeAnswerBuilder().setRefusal("its disk is full");
+    return altered.build();
   }
 
   @Test

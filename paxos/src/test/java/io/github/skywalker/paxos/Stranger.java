@@ -9,6 +9,7 @@ import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Frame;
 import io.github.skywalker.proto.Hello;
 import io.github.skywalker.proto.StartRecord;
+import io.github.skywalker.storage.node.NodeDirectory;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
@@ -49,7 +50,11 @@ final class Stranger implements AutoCloseable {
         // The port of the discard service, which does not run.
         .setPort(9)
         .setExpectedNode(expectedNode)
-        .setStart(StartRecord.newBuilder().setNewestFormat(2).setFormat(2).setId(node));
+        .setStart(
+            StartRecord.newBuilder()
+                .setNewestFormat(NodeDirectory.NEWEST_FORMAT)
+                .setFormat(NodeDirectory.NEWEST_FORMAT)
+                .setId(node));
   }
 
   /** Sends a handshake; returns the reason of the refusal, or an empty text if it was admitted. */

@@ -45,7 +45,7 @@ class MutatedFilesTest {
                   1, new PeerRecord(new byte[16], 17, 18),
                   2, new PeerRecord(new byte[] {5}, 0, 0))),
           2,
-          true,
+          2,
           List.of(4L, 5L, 6L));
 
   @Test

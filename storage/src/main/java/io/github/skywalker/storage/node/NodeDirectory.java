@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Each change replaces the file atomically. Thread: one thread, which may wait for the disk, for
  * all methods that write after {@link #open}.
  *
- * <p>The file keeps the format of the build that created the directory until {@link
- * #useNewestFormat} is called. Until then, an earlier build can still open the directory.
+ * <p>The file keeps the format of the build that created the directory until {@link #useFormat} is
+ * called. Until then, an earlier build can still open the directory.
  */
 public final class NodeDirectory implements Closeable {
 
@@ -44,7 +45,7 @@ public final class NodeDirectory implements Closeable {
 
   /**
    * A file with the newest format that was known to the build that created the directory. Builds of
-   * format 1 neither create nor read it. It is deleted when the directory has the newest format.
+   * format 1 neither create nor read it. It is deleted when the directory leaves format 1.
    */
   static final String MADE_FOR = "made-for-format";
 
@@ -60,6 +61,9 @@ public final class NodeDirectory implements Closeable {
   private final long longestLeaseAtStart;
   private final long start;
 
+  /** The format in the file {@link #MADE_FOR}; 1 without that file. */
+  private final int creatorsFormat;
+
   /**
    * Identifies the version of {@code node.meta} that this process has written last; see {@link
    * #checkOwned}.
@@ -69,13 +73,19 @@ public final class NodeDirectory implements Closeable {
   private volatile NodeMeta meta;
 
   private NodeDirectory(
-      @Nullable Disk disk, Path directory, Closeable lock, NodeMeta meta, long start) {
+      @Nullable Disk disk,
+      Path directory,
+      Closeable lock,
+      NodeMeta meta,
+      long start,
+      int creatorsFormat) {
     this.disk = disk;
     this.directory = directory;
     this.lock = lock;
     this.file = directory.resolve(META);
     this.meta = meta;
     this.start = start;
+    this.creatorsFormat = creatorsFormat;
     this.longestLeaseAtStart = meta.longestLeaseNanos();
   }
 
@@ -104,7 +114,8 @@ public final class NodeDirectory implements Closeable {
     try {
       NodeMeta meta = load(disk, directory, clusterName, nodeId, fresh);
       long start = IdHash.of(fresh);
-      NodeDirectory opened = new NodeDirectory(disk, directory, lock, meta, start);
+      int creatorsFormat = meta.bootCount() == 0 ? NEWEST_FORMAT : readMadeFor(disk, directory);
+      NodeDirectory opened = new NodeDirectory(disk, directory, lock, meta, start, creatorsFormat);
       opened.replace(meta.started(start));
       if (meta.bootCount() == 0) {
         byte[] format = Integer.toString(NEWEST_FORMAT).getBytes(US_ASCII);
@@ -129,7 +140,7 @@ public final class NodeDirectory implements Closeable {
   public static NodeDirectory inMemory(String clusterName, int nodeId, byte[] fresh) {
     long start = IdHash.of(fresh);
     NodeMeta meta = NodeMeta.fresh(clusterName, nodeId, fresh).started(start);
-    return new NodeDirectory(null, Path.of(""), () -> {}, meta, start);
+    return new NodeDirectory(null, Path.of(""), () -> {}, meta, start, NEWEST_FORMAT);
   }
 
   /**
@@ -165,10 +176,20 @@ public final class NodeDirectory implements Closeable {
             0,
             known,
             NEWEST_FORMAT,
-            true,
+            NEWEST_FORMAT,
             List.of());
     Path directory = dataDirectory.toAbsolutePath().normalize();
     DurableFiles.write(disk, directory.resolve(META), meta.encode());
+  }
+
+  /** Returns the format in {@link #MADE_FOR}; 1 if the file is missing or names no known format. */
+  private static int readMadeFor(Disk disk, Path directory) throws IOException {
+    byte[] bytes = DurableFiles.read(disk, directory.resolve(MADE_FOR));
+    String text = bytes == null ? "" : new String(bytes, US_ASCII);
+    return IntStream.rangeClosed(2, NEWEST_FORMAT)
+        .filter(format -> text.equals(Integer.toString(format)))
+        .findFirst()
+        .orElse(1);
   }
 
   private static Closeable lock(Disk disk, Path directory) throws IOException {
@@ -262,7 +283,7 @@ public final class NodeDirectory implements Closeable {
   }
 
   /**
-   * Returns the ids of all starts since the directory was converted to format 2, the newest last.
+   * Returns the ids of all starts since the directory was converted from format 1, the newest last.
    */
   public List<Long> starts() {
     return meta.starts();
@@ -274,30 +295,45 @@ public final class NodeDirectory implements Closeable {
   }
 
   /**
-   * Returns whether the upgrade to {@link #format} is finalized: every node of the cluster reads
-   * this format.
+   * Returns the newest format whose upgrade is finalized: every node of the cluster reads it, so
+   * its features may be used. It is older than {@link #format} only during a finalization, or after
+   * one that has failed.
    */
-  public boolean isFinalized() {
-    return meta.finalized();
+  public int finalizedFormat() {
+    return meta.finalizedFormat();
   }
 
-  /** Returns whether the directory was created by a build that knows the newest format. */
-  public boolean isMadeForNewestFormat() throws IOException {
-    if (disk == null) {
-      return true;
-    }
-    byte[] format = DurableFiles.read(disk, directory.resolve(MADE_FOR));
-    return format != null && new String(format, US_ASCII).equals(Integer.toString(NEWEST_FORMAT));
+  /** Returns whether the upgrade to {@link #NEWEST_FORMAT} is finalized. */
+  public boolean isFinalized() {
+    return finalizedFormat() == NEWEST_FORMAT;
   }
 
   /**
-   * Converts the directory to the newest format. Earlier builds refuse it from then on.
-   *
-   * @param finalized whether every node of the cluster is known to use the newest format
+   * Returns the newest format that a new cluster may choose for this directory without a call of
+   * the user. In format 1, it is the newest format of the build that created the directory. After
+   * that, it is the present format.
    */
-  public void useNewestFormat(boolean finalized) throws IOException {
-    if (meta.format() < NEWEST_FORMAT || (finalized && !meta.finalized())) {
-      write(meta.inNewestFormat(start, finalized || meta.finalized()));
+  public int madeForFormat() {
+    return format() > 1 ? format() : creatorsFormat;
+  }
+
+  /** Converts the directory, unless it has this format or a newer one. Older builds refuse it. */
+  public void useFormat(int format) throws IOException {
+    raiseFormats(format, 1);
+  }
+
+  /** Like {@link #useFormat}, and stores that every node of the cluster uses this format. */
+  public void finalizeFormat(int format) throws IOException {
+    raiseFormats(format, format);
+  }
+
+  private void raiseFormats(int used, int finalized) throws IOException {
+    if (used < 2 || used > NEWEST_FORMAT) {
+      throw new IllegalArgumentException(
+          "A directory can be converted to the formats 2 to " + NEWEST_FORMAT + ", not " + used);
+    }
+    if (used > format() || finalized > finalizedFormat()) {
+      write(meta.inFormat(Math.max(used, format()), Math.max(finalized, finalizedFormat()), start));
     }
     if (disk != null && disk.exists(directory.resolve(MADE_FOR))) {
       disk.delete(directory.resolve(MADE_FOR));

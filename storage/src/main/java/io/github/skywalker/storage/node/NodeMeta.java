@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  * @param peers the peers that were admitted, by node id
  * @param format the format version of the file. Format 1 has none of the following fields, and does
  *     not store the start and the batch of a peer.
- * @param finalized whether every node of the cluster reads {@code format} and will continue to use
- *     it
- * @param starts the ids of all starts since the file was converted to format 2, the newest last
+ * @param finalizedFormat the newest format that every node of the cluster reads and will continue
+ *     to use; from 1 to {@code format}
+ * @param starts the ids of all starts since the file was converted from format 1, the newest last
  */
 public record NodeMeta(
     String clusterName,
@@ -42,11 +42,11 @@ public record NodeMeta(
     long longestLeaseNanos,
     SortedMap<Integer, PeerRecord> peers,
     int format,
-    boolean finalized,
+    int finalizedFormat,
     List<Long> starts) {
 
   /** The newest format version that this build reads and writes. */
-  static final int NEWEST_FORMAT = 2;
+  static final int NEWEST_FORMAT = 3;
 
   /** The first eight bytes of the file. Their last byte is the format version, and is 0 here. */
   private static final long MAGIC = 0x534B594E4F444500L;
@@ -54,7 +54,7 @@ public record NodeMeta(
   /** Returns the content of a new directory. */
   static NodeMeta fresh(String clusterName, int nodeId, byte[] dataId) {
     return new NodeMeta(
-        clusterName, nodeId, dataId.clone(), 0, false, 0, new TreeMap<>(), 1, false, List.of());
+        clusterName, nodeId, dataId.clone(), 0, false, 0, new TreeMap<>(), 1, 1, List.of());
   }
 
   /** Returns the content after one more start. */
@@ -68,7 +68,7 @@ public record NodeMeta(
         longestLeaseNanos,
         peers,
         format,
-        finalized,
+        finalizedFormat,
         format == 1 ? List.of() : append(starts, start));
   }
 
@@ -82,13 +82,22 @@ public record NodeMeta(
         longestLeaseNanos,
         peers,
         format,
-        finalized,
+        finalizedFormat,
         starts);
   }
 
   NodeMeta withLongestLeaseNanos(long nanos) {
     return new NodeMeta(
-        clusterName, nodeId, dataId, bootCount, hasLog, nanos, peers, format, finalized, starts);
+        clusterName,
+        nodeId,
+        dataId,
+        bootCount,
+        hasLog,
+        nanos,
+        peers,
+        format,
+        finalizedFormat,
+        starts);
   }
 
   NodeMeta withPeers(Map<Integer, PeerRecord> changed) {
@@ -103,12 +112,12 @@ public record NodeMeta(
         longestLeaseNanos,
         all,
         format,
-        finalized,
+        finalizedFormat,
         starts);
   }
 
-  /** Returns the same content in the newest format, with the id of the present start. */
-  NodeMeta inNewestFormat(long start, boolean isFinalized) {
+  /** Returns the same content in format 2 or later, with the id of the present start. */
+  NodeMeta inFormat(int newFormat, int newFinalizedFormat, long start) {
     return new NodeMeta(
         clusterName,
         nodeId,
@@ -117,8 +126,8 @@ public record NodeMeta(
         hasLog,
         longestLeaseNanos,
         peers,
-        NEWEST_FORMAT,
-        isFinalized,
+        newFormat,
+        newFinalizedFormat,
         starts.contains(start) ? starts : append(starts, start));
   }
 
@@ -148,7 +157,7 @@ public record NodeMeta(
         }
       }
       if (format > 1) {
-        out.writeBoolean(finalized);
+        out.writeByte(finalizedFormat - 1); // In format 2, this is the boolean "finalized".
         out.writeInt(starts.size());
         for (long start : starts) {
           out.writeLong(start);
@@ -189,7 +198,10 @@ public record NodeMeta(
                 ? new PeerRecord(id, 0, 0)
                 : new PeerRecord(id, in.readLong(), in.readLong()));
       }
-      boolean finalized = format > 1 && in.readBoolean();
+      int finalizedFormat = format > 1 ? in.readUnsignedByte() + 1 : 1;
+      if (finalizedFormat > format) {
+        throw damaged(file, "its finalized format is newer than its format", null);
+      }
       List<Long> starts = new ArrayList<>();
       for (int left = format > 1 ? in.readInt() : 0; left > 0; left--) {
         starts.add(in.readLong());
@@ -203,7 +215,7 @@ public record NodeMeta(
           longestLeaseNanos,
           peers,
           format,
-          finalized,
+          finalizedFormat,
           List.copyOf(starts));
     } catch (DamagedException e) {
       throw e;

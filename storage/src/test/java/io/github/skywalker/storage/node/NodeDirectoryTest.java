@@ -191,26 +191,25 @@ class NodeDirectoryTest {
     NodeDirectory opened = open(disk);
     opened.notePeers(Map.of(2, new PeerRecord(new byte[] {1}, 17, 18)));
     assertEquals(1, opened.format());
-    assertTrue(opened.isMadeForNewestFormat());
+    assertEquals(3, opened.madeForFormat());
     disk.crash();
     opened = open(disk);
     assertEquals(1, opened.format());
     assertEquals(List.of(), opened.starts());
     assertEquals(0, opened.peer(2).start(), "Format 1 has no place for it");
 
-    opened.useNewestFormat(false);
+    opened.useFormat(3);
     opened.notePeers(Map.of(2, new PeerRecord(new byte[] {1}, 17, 18)));
     long first = opened.start();
     disk.crash();
     opened = NodeDirectory.open(disk, DIRECTORY, "c", 1, "another start".getBytes(US_ASCII));
-    assertEquals(2, opened.format());
+    assertEquals(3, opened.format());
     assertFalse(opened.isFinalized());
-    assertFalse(opened.isMadeForNewestFormat());
     assertEquals(List.of(first, opened.start()), opened.starts());
     assertEquals(new PeerRecord(new byte[] {1}, 17, 18), opened.peer(2));
 
-    opened.useNewestFormat(true);
-    opened.useNewestFormat(false);
+    opened.finalizeFormat(3);
+    opened.useFormat(3);
     disk.crash();
     opened = open(disk);
     assertTrue(opened.isFinalized());
@@ -218,12 +217,28 @@ class NodeDirectoryTest {
   }
 
   @Test
+  void aFormatStaysFinalizedWhileTheNextOneIsPrepared() throws IOException {
+    NodeDirectory opened = open(disk);
+    opened.finalizeFormat(2);
+    assertEquals(2, opened.madeForFormat(), "The cluster is no longer new");
+
+    opened.useFormat(3);
+    opened.finalizeFormat(2);
+    disk.crash();
+
+    opened = open(disk);
+    assertEquals(3, opened.format());
+    assertEquals(2, opened.finalizedFormat());
+    assertFalse(opened.isFinalized());
+  }
+
+  @Test
   void aDirectoryWithANewerFormatIsRefusedWithAdvice() throws IOException {
     open(disk).close();
-    disk.damage(META, bytes -> sealed(bytes, 7, (byte) 3));
+    disk.damage(META, bytes -> sealed(bytes, 7, (byte) 4));
     DamagedException e = assertThrows(DamagedException.class, () -> open(disk));
-    assertTrue(e.getMessage().contains("has format 3"), e.getMessage());
-    assertTrue(e.getMessage().contains("formats up to 2"), e.getMessage());
+    assertTrue(e.getMessage().contains("has format 4"), e.getMessage());
+    assertTrue(e.getMessage().contains("formats up to 3"), e.getMessage());
   }
 
   /** Returns the bytes with one of them changed, and with a valid checksum. */

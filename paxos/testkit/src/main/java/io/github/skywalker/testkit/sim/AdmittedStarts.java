@@ -1,7 +1,6 @@
 package io.github.skywalker.testkit.sim;
 
 import io.github.skywalker.proto.StartRecord;
-import io.github.skywalker.storage.node.NodeDirectory;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -48,7 +47,7 @@ final class AdmittedStarts {
    */
   void admitted(SimNetwork by, int node, StartRecord start, long reported) {
     // Data directories of format 1 do not store the ids of starts.
-    if (start.getFormat() < NodeDirectory.NEWEST_FORMAT) {
+    if (start.getFormat() <= 1) {
       return;
     }
     StartRecord before = admitted.put(new Pair(by.id() + by.dataId(), node), start);

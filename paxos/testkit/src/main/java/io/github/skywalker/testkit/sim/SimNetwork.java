@@ -254,6 +254,7 @@ final class SimNetwork implements Network {
         .setRefusalKind(verdict.kind())
         .setWantedStart(verdict.wantedStart())
         .setReportedBatch(verdict.reportedBatch())
+        .setWantedFormat(verdict.wantedFormat())
         .build();
   }
 

@@ -106,7 +106,7 @@ public final class Store implements AutoCloseable {
 
   /** Begins the move to hash slots if necessary, and returns a sentence on its progress. */
   public CompletableFuture<String> reshard() {
-    if (!node.formats().isFinalized()) {
+    if (!hasFormat2()) {
       return CompletableFuture.failedFuture(
           new IllegalStateException(
               "the upgrade is not finalized; run \"journey shell finalize-upgrade\" first"));
@@ -117,6 +117,10 @@ public final class Store implements AutoCloseable {
           String.format(Locale.ROOT, "Indexing the keys: %,d are done", keyCount()));
     }
     return propose(0, Maintenance.of(Maintenance.BEGIN_MOVE)).thenApply(first -> progress());
+  }
+
+  private boolean hasFormat2() {
+    return node.formats().enabled() >= 2;
   }
 
   private String progress() {
@@ -135,8 +139,7 @@ public final class Store implements AutoCloseable {
     boolean isKnown =
         switch (distribution()) {
           case FORMAT_1 ->
-              databases.stream().anyMatch(database -> database.executedUpTo() > 0)
-                  && !node.formats().isFinalized();
+              databases.stream().anyMatch(database -> database.executedUpTo() > 0) && !hasFormat2();
           case MOVING -> keyCount() > 0;
           case CHECKSUM, SLOTS -> true;
         };
@@ -144,7 +147,7 @@ public final class Store implements AutoCloseable {
       started.complete(null);
       return;
     }
-    int reached = node.formats().isFinalized() ? 2 : node.master(0).isPresent() ? 1 : 0;
+    int reached = hasFormat2() ? 2 : node.master(0).isPresent() ? 1 : 0;
     if (reached > stage) {
       stage = reached;
       CompletableFuture<Void> earlier = started;
@@ -198,9 +201,7 @@ public final class Store implements AutoCloseable {
 
   /** Does one round of work. Returns whether more is waiting. */
   private boolean work() throws ExecutionException, InterruptedException, IOException {
-    if (distribution() == Distribution.FORMAT_1
-        && node.formats().isFinalized()
-        && node.isMaster(0)) {
+    if (distribution() == Distribution.FORMAT_1 && hasFormat2() && node.isMaster(0)) {
       coordinator.upgrade();
     }
     if (distribution() == Distribution.MOVING && node.isMaster(0)) {
