@@ -15,6 +15,7 @@ import java.util.List;
  * @param listen the address on which the server listens for other servers
  * @param maxConnectionsPerHost 0 for no limit
  * @param superDigest the identity of the user with all permissions; empty for none
+ * @param finalizeUpgrade whether the server switches the cluster to the newest format
  */
 public record Settings(
     ServerLine self,
@@ -30,7 +31,8 @@ public record Settings(
     int sweepInterval,
     int checkpointInstances,
     String superDigest,
-    boolean reconfigEnabled) {
+    boolean reconfigEnabled,
+    boolean finalizeUpgrade) {
 
   /** The highest value of {@code jute.maxbuffer}. */
   public static final int MAX_REQUEST_BYTES = 15 << 20;
@@ -82,7 +84,8 @@ public record Settings(
         file.number("znode.container.checkIntervalMs", 60_000, 1, DAY),
         file.number("snapCount", 100_000, 2, Integer.MAX_VALUE),
         file.text("DigestAuthenticationProvider.superDigest", ""),
-        file.flag("reconfigEnabled"));
+        file.flag("reconfigEnabled"),
+        file.flag("finalizeUpgrade"));
   }
 
   private static InetSocketAddress listenAddress(ConfigFile file, Member self) {

@@ -60,6 +60,11 @@ public final class Server implements AutoCloseable {
               settings.self().clientAddress(), new ZooKeeperProtocol(shared), clientTls);
       closer.register(port::close);
       heartbeat.start();
+      if (settings.finalizeUpgrade()) {
+        UpgradeFinalizer finalizer = new UpgradeFinalizer(node);
+        closer.register(finalizer::close);
+        finalizer.start();
+      }
       return new Server(closer, node, port);
     } catch (IOException | RuntimeException failure) {
       closer.close();
