@@ -29,6 +29,7 @@ import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.FileDisk;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.FreePorts;
+import io.github.skywalker.util.Releases;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -43,8 +44,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -55,8 +54,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class ReleasedDataTest {
 
-  private static final Path RELEASED = Path.of("src/test/resources/released-data");
-
   @TempDir Path directory;
 
   private final Map<Integer, Member> members = new TreeMap<>();
@@ -66,9 +63,7 @@ class ReleasedDataTest {
   private final Properties facts = new Properties();
 
   static Stream<Path> releases() throws IOException {
-    try (Stream<Path> files = Files.list(RELEASED)) {
-      return files.sorted().toList().stream();
-    }
+    return Releases.archives("released-data");
   }
 
   @ParameterizedTest
@@ -192,16 +187,7 @@ class ReleasedDataTest {
   }
 
   private void unpack(Path release) throws IOException {
-    try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(release))) {
-      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-        Path path = directory.resolve(entry.getName());
-        if (entry.isDirectory()) {
-          Files.createDirectories(path);
-        } else {
-          Files.copy(zip, path);
-        }
-      }
-    }
+    Releases.unpack(release, directory);
     try (InputStream from = Files.newInputStream(directory.resolve(ReleasedDataWriter.FACTS))) {
       facts.load(from);
     }

@@ -25,12 +25,26 @@ final class Load implements AutoCloseable {
   private final List<Thread> threads = new ArrayList<>();
   private final long[] counts = new long[CLIENTS];
   private final List<String> failures = new ArrayList<>();
+  private final Steps steps;
   private List<InetSocketAddress> used;
   private int inFlight;
   private boolean stopped;
 
+  /** A command, and a regular expression for its answer. */
+  record Step(String answer, List<String> words) {}
+
+  /** Returns further commands that a client sends after each write and read. */
+  interface Steps {
+    List<Step> of(int client, long round);
+  }
+
   Load(List<InetSocketAddress> used) {
+    this(used, (client, round) -> List.of());
+  }
+
+  Load(List<InetSocketAddress> used, Steps steps) {
     this.used = used;
+    this.steps = steps;
     for (int client = 0; client < CLIENTS; client++) {
       int number = client;
       Thread thread = new Thread(() -> run(number), "client " + client);
@@ -71,7 +85,9 @@ final class Load implements AutoCloseable {
 
   private void run(int client) {
     try (Servers servers = new Servers(List.of(), RedisClient::connect)) {
-      for (long number = 0; writeAndRead(servers, client, number); number++) {
+      for (long number = 0;
+          writeAndRead(servers, client, number) && sendSteps(servers, client, number);
+          number++) {
         synchronized (this) {
           counts[client] = number + 1;
         }
@@ -99,6 +115,21 @@ final class Load implements AutoCloseable {
     }
     if (!(get instanceof Answer.Bulk bulk) || !Arrays.equals(value, bulk.bytes())) {
       fail(new String(key, UTF_8) + " was read as " + get);
+    }
+    return true;
+  }
+
+  /** Sends each step to another server. Returns false when the load has been stopped. */
+  private boolean sendSteps(Servers servers, int client, long number) throws InterruptedException {
+    long turn = number;
+    for (Step step : steps.of(client, number)) {
+      Answer answer = call(servers, turn++, step.words().stream().map(Load::bytes).toList());
+      if (answer == null) {
+        return false;
+      }
+      if (answer instanceof Answer.Failure || !KeyDump.text(answer).matches(step.answer())) {
+        fail(step + " was answered with " + KeyDump.text(answer));
+      }
     }
     return true;
   }

@@ -13,6 +13,7 @@ import io.github.skywalker.examples.journey.server.Server;
 import io.github.skywalker.examples.journey.server.ServerOptions;
 import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.util.FreePorts;
+import io.github.skywalker.util.Releases;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -25,33 +26,28 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Properties;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests that this version reads the data of released versions. {@link ReleasedStoreWriter} has
- * written the data.
+ * Tests that this version reads the data of version 0.1.0. {@link ReleasedStoreWriter} has written
+ * the data.
  */
 class ReleasedStoreTest {
 
-  private static final Path RELEASED = Path.of("src/test/resources/released-store");
   private static final int MILLIS = 30_000;
 
   @TempDir Path directory;
 
   static Stream<Path> releases() throws IOException {
-    try (Stream<Path> files = Files.list(RELEASED)) {
-      return files.sorted().toList().stream();
-    }
+    return Releases.archives("released-store");
   }
 
   @ParameterizedTest
   @MethodSource("releases")
   void theDatabasesHoldEveryKey(Path release) throws IOException {
-    unpack(release);
+    Releases.unpack(release, directory);
 
     assertEveryKeyIsThere(directory, "");
   }
@@ -63,7 +59,7 @@ class ReleasedStoreTest {
   @ParameterizedTest
   @MethodSource("releases")
   void deletedDatabasesAreRebuiltFromCheckpointsAndLog(Path release) throws IOException {
-    unpack(release);
+    Releases.unpack(release, directory);
     MoreFiles.deleteRecursively(directory.resolve("journey"));
 
     assertEveryKeyIsThere(directory, "");
@@ -72,7 +68,7 @@ class ReleasedStoreTest {
   @ParameterizedTest
   @MethodSource("releases")
   void aNewClusterThatIsMadeFromTheDirectoryHoldsEveryKey(Path release) throws IOException {
-    unpack(release);
+    Releases.unpack(release, directory);
     Path recovered = directory.resolve("recovered");
     String[] words = {
       "recover",
@@ -96,7 +92,7 @@ class ReleasedStoreTest {
   @ParameterizedTest
   @MethodSource("releases")
   void everyKeyIsThereAfterTheUpgradeAndAfterResharding(Path release) throws IOException {
-    unpack(release);
+    Releases.unpack(release, directory);
     try (Server server = start(directory, "");
         RedisClient client = RedisClient.connect(server.clientAddress(), MILLIS)) {
       server.node().ready().join();
@@ -127,7 +123,8 @@ class ReleasedStoreTest {
     return said.toString();
   }
 
-  private static Server start(Path data, String cluster) throws IOException {
+  /** Starts the only server of a cluster that a released version has founded. */
+  static Server start(Path data, String cluster) throws IOException {
     ServerOptions options =
         ServerOptions.of(
             1,
@@ -179,19 +176,6 @@ class ReleasedStoreTest {
             .lease(given.lease());
     given.groups().forEach(options::group);
     return PaxosNode.start(options.build());
-  }
-
-  private void unpack(Path release) throws IOException {
-    try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(release))) {
-      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-        Path path = directory.resolve(entry.getName());
-        if (entry.isDirectory()) {
-          Files.createDirectories(path);
-        } else {
-          Files.copy(zip, path);
-        }
-      }
-    }
   }
 
   private static Answer call(RedisClient client, String... words) throws IOException {

@@ -1,99 +1,191 @@
 package io.github.skywalker.examples.journey;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.examples.journey.client.RedisClient;
 import io.github.skywalker.examples.journey.client.Servers;
 import io.github.skywalker.examples.journey.protocol.Fields;
 import io.github.skywalker.paxos.PaxosNode;
-import java.io.BufferedReader;
+import io.github.skywalker.util.Releases;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Upgrades three servers one by one from the last release to this build, and downgrades them again,
- * while clients write and read.
- */
+/** Runs servers of the last release and of this build in one cluster. */
 @Tag("upgrade")
 class UpgradeTest {
 
-  /** A build of journey. */
-  private record Program(String classPath, String version) {}
+  /** A build of journey, with the newest format that it knows. */
+  private record Program(String classPath, String version, int format) {}
 
   private static final Program PRESENT =
-      new Program(System.getProperty("java.class.path"), PaxosNode.version());
+      new Program(System.getProperty("java.class.path"), PaxosNode.version(), 3);
+
+  private static final int MILLIS = 30_000;
 
   private static Program released;
 
   @TempDir Path directory;
 
-  /** Builds the last release if necessary, which takes minutes. */
+  private ServerProcesses processes;
+  private Servers servers;
+  private ClusterState state;
+
   @BeforeAll
   static void findRelease() throws IOException, InterruptedException {
-    Path script = Path.of("..", "..", ".ci", "released-build");
-    Process build =
-        new ProcessBuilder(script.toString())
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
-    try (BufferedReader output = build.inputReader()) {
-      released =
-          new Program(output.readLine(), ""); // The last release does not report its version.
-    }
-    assertEquals(
-        0, build.waitFor(), "The last release cannot be built; see the output of the build");
+    released = new Program(Releases.jar(), "0.2.0", 2);
+  }
+
+  @BeforeEach
+  void findAddresses() throws IOException {
+    processes = new ServerProcesses(directory, 4);
+    servers = new Servers(processes.addresses(1, 2, 3), RedisClient::connect);
+    state = new ClusterState(processes, servers);
+  }
+
+  @AfterEach
+  void stopServers() {
+    servers.close();
+    processes.close();
   }
 
   @Test
-  void threeServersAreUpgradedAndDowngradedAndNoRequestFails() throws Exception {
-    try (ServerProcesses processes = new ServerProcesses(directory, 3)) {
-      for (int node = 1; node <= 3; node++) {
-        processes.start(released.classPath(), node, "--members", processes.joined(1, 2, 3));
-      }
-      try (Load load = new Load(processes.addresses(1, 2, 3));
-          Servers servers = new Servers(processes.addresses(1, 2, 3), RedisClient::connect)) {
-        ClusterState state = new ClusterState(processes, servers);
-        for (int node : List.of(1, 2, 3)) {
-          processes.await("node " + node, () -> !state.report(node).isEmpty());
+  void threeServersGoForwardBackAndForwardAgainUnderLoadAndStayEqual() throws Exception {
+    found(released, released, released);
+    try (Load load = new Load(processes.addresses(1, 2, 3), AllTypes::round)) {
+      awaitWrites(load);
+      for (Program program : List.of(PRESENT, released, PRESENT)) {
+        for (int node = 1; node <= 3; node++) {
+          restart(load, node, program);
+          assertReplicasAreEqual(load);
         }
-        processes.await("a first write", () -> load.written() > 0);
-        for (Program program : List.of(PRESENT, released)) {
-          for (int node = 1; node <= 3; node++) {
-            restart(processes, state, load, node, program);
-          }
-        }
-        load.stop();
-        assertEquals(List.of(), load.failures());
-        load.assertThere(servers);
-        state.assertEqual(1, 2, 3);
+        assertTrue(allUse(released.format(), 1, 2, 3), processes::logs);
       }
+
+      ask(1, "JOURNEY", "FINALIZE");
+      processes.await("the newest format", () -> allUse(PRESENT.format(), 1, 2, 3));
+      awaitWrites(load);
+      restart(load, 2, PRESENT);
+      assertReplicasAreEqual(load);
+      load.stop();
+      assertEquals(List.of(), load.failures());
+      load.assertThere(servers);
     }
+
+    processes.stop(3);
+    start(released, 3);
+    processes.await("the refusal", () -> processes.logs().contains("reads formats up to 2"));
+  }
+
+  /** The founder with the lowest id chooses the format. Each version has this role once. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aNewClusterOfBothVersionsKeepsTheFormatOfTheRelease(boolean isFirstReleased)
+      throws Exception {
+    found(isFirstReleased ? released : PRESENT, isFirstReleased ? PRESENT : released, released);
+    assertTrue(allUse(released.format(), 1, 2, 3), processes::logs);
+
+    String refusal = ask(isFirstReleased ? 2 : 1, "JOURNEY", "FINALIZE");
+    assertTrue(refusal.contains("upgrade that node first"), refusal);
+
+    processes.start(4, "--follow", processes.joined(3), "--address", address(4));
+    processes.await("node 4 to use the format", () -> allUse(released.format(), 1, 2, 3, 4));
+    state.awaitCaughtUp(4, 1);
+  }
+
+  private String address(int node) {
+    return processes.member(node).host() + ":" + processes.member(node).port();
+  }
+
+  /** Starts a new cluster, and waits until it has all commands. */
+  private void found(Program... programs) throws Exception {
+    for (int node = 1; node <= 3; node++) {
+      start(programs[node - 1], node);
+    }
+    processes.await(
+        "hash slots",
+        () ->
+            IntStream.of(1, 2, 3).allMatch(node -> ask(node, "CLUSTER", "SLOTS").startsWith("[")));
+  }
+
+  private void start(Program program, int node) throws IOException {
+    processes.start(program.classPath(), node, "--members", processes.joined(1, 2, 3));
   }
 
   /**
    * Restarts a node as an operator does: clients use the other nodes until the new program has
    * caught up.
    */
-  private static void restart(
-      ServerProcesses processes, ClusterState state, Load load, int node, Program program)
-      throws Exception {
+  private void restart(Load load, int node, Program program) throws Exception {
     int next = node % 3 + 1;
     int last = next % 3 + 1;
     load.use(processes.addresses(next, last));
     processes.stop(node);
-    processes.start(program.classPath(), node, "--members", processes.joined(1, 2, 3));
+    start(program, node);
     state.awaitCaughtUp(node, next);
     load.use(processes.addresses(1, 2, 3));
-    long written = load.written();
-    processes.await("writes with all three", () -> load.written() > written + 100);
+    awaitWrites(load);
     for (Fields line : state.report(node)) {
       assertEquals(program.version(), line.get("libraryVersion").orElse(""));
       assertTrue(line.get("halted").isEmpty(), processes::logs);
+    }
+  }
+
+  private void awaitWrites(Load load) throws InterruptedException {
+    long written = load.written();
+    processes.await("writes", () -> load.written() > written + 20);
+    assertEquals(List.of(), load.failures());
+  }
+
+  /** Pauses the load, and compares the keys that each server reads from its own state. */
+  private void assertReplicasAreEqual(Load load) throws Exception {
+    load.use(List.of());
+    // A server may still lag, or show keys that are about to expire.
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+    String difference = difference();
+    while (!difference.isEmpty() && System.nanoTime() - end < 0) {
+      difference = difference();
+    }
+    assertEquals("", difference);
+    load.use(processes.addresses(1, 2, 3));
+  }
+
+  private String difference() throws IOException {
+    List<String> first = dump(1);
+    assertFalse(first.isEmpty());
+    return KeyDump.difference(first, dump(2)) + KeyDump.difference(first, dump(3));
+  }
+
+  private List<String> dump(int node) throws IOException {
+    try (RedisClient client = RedisClient.connect(processes.address(node), MILLIS)) {
+      KeyDump.call(client, "READONLY");
+      return KeyDump.of(client);
+    }
+  }
+
+  private boolean allUse(int format, int... nodes) {
+    return IntStream.of(nodes)
+        .allMatch(node -> ask(node, "JOURNEY", "FORMATS").contains(" format=" + format + " "));
+  }
+
+  /** Returns the answer of a server, or the reason why there is none. */
+  private String ask(int node, String... words) {
+    try (RedisClient client = RedisClient.connect(processes.address(node), MILLIS)) {
+      return KeyDump.text(KeyDump.send(client, words));
+    } catch (IOException unreachable) {
+      return unreachable.toString();
     }
   }
 }

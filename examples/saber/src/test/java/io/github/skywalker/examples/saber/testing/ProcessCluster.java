@@ -56,6 +56,20 @@ public final class ProcessCluster extends Ensemble {
         .launchAll();
   }
 
+  /** Starts three servers of another build of saber, from its class path. */
+  public static ProcessCluster saberFrom(
+      String classPath, Path directory, List<String> javaOptions, String settings)
+      throws Exception {
+    ProcessCluster cluster =
+        new ProcessCluster(directory, javaOptions, Main.class.getName(), "server")
+            .configure(3, "127.0.0.1", settings);
+    for (int id = 1; id <= 3; id++) {
+      cluster.launch(id, classPath);
+    }
+    cluster.awaitServing();
+    return cluster;
+  }
+
   public static ProcessCluster apache(Path directory, List<String> javaOptions, String settings)
       throws Exception {
     return new ProcessCluster(directory, javaOptions, QuorumPeerMain.class.getName())
@@ -172,7 +186,13 @@ public final class ProcessCluster extends Ensemble {
   }
 
   public void launch(int server) throws IOException {
+    launch(server, System.getProperty("java.class.path"));
+  }
+
+  /** Starts a server of any build, from its class path. */
+  public void launch(int server, String classPath) throws IOException {
     List<String> command = java(javaOptions);
+    command.set(command.indexOf("-cp") + 1, classPath);
     command.addAll(program);
     command.add("zoo.cfg");
     processes.put(

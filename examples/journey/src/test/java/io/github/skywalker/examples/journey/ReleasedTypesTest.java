@@ -1,0 +1,154 @@
+package io.github.skywalker.examples.journey;
+
+import static io.github.skywalker.examples.journey.KeyDump.call;
+import static io.github.skywalker.examples.journey.ReleasedTypesWriter.BACKUP;
+import static io.github.skywalker.examples.journey.ReleasedTypesWriter.DATA;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.io.MoreFiles;
+import io.github.skywalker.examples.journey.client.RedisClient;
+import io.github.skywalker.examples.journey.server.Server;
+import io.github.skywalker.util.Releases;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Tests that this version finds all data types in the data directories and backups of released
+ * versions. {@link ReleasedTypesWriter} describes and writes the data. The keys are checked only
+ * through the client port.
+ */
+class ReleasedTypesTest {
+
+  private static final int MILLIS = 30_000;
+
+  @TempDir Path directory;
+
+  static Stream<Path> releases() throws IOException {
+    return Releases.archives("released-types");
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void theDirectoryHoldsEveryKeyBeforeAndAfterTheUpgradeIsFinalized(Path release) throws Exception {
+    Releases.unpack(release, directory);
+    List<String> changed;
+    try (Server server = start(DATA, "");
+        RedisClient client = connect(server)) {
+      assertHolds(client, DATA);
+      call(client, "JOURNEY", "FINALIZE");
+      assertHolds(client, DATA);
+      changeEveryType(client);
+      changed = KeyDump.of(client);
+    }
+
+    try (Server server = start(DATA, "");
+        RedisClient client = connect(server)) {
+      assertEquals("", KeyDump.difference(changed, KeyDump.of(client)));
+    }
+  }
+
+  /** The commands in the log must have the same effects as in the released version. */
+  @ParameterizedTest
+  @MethodSource("releases")
+  void deletedDatabasesAreRebuiltFromCheckpointsAndLog(Path release) throws Exception {
+    Releases.unpack(release, directory);
+    MoreFiles.deleteRecursively(directory.resolve(DATA).resolve("journey"));
+
+    try (Server server = start(DATA, "");
+        RedisClient client = connect(server)) {
+      assertHolds(client, DATA);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void aRestoredBackupHoldsEveryKeyAlsoAfterResharding(Path release) throws Exception {
+    Releases.unpack(release, directory);
+    createCluster(BACKUP, "restore");
+
+    try (Server server = start("new", "new");
+        RedisClient client = connect(server)) {
+      assertHolds(client, BACKUP);
+      String address = "127.0.0.1:" + server.clientAddress().getPort();
+      assertEquals(0, Main.program().execute("reshard", "--servers", address));
+      assertHolds(client, BACKUP);
+      changeEveryType(client);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void aNewClusterThatIsMadeFromTheDirectoryHoldsEveryKey(Path release) throws Exception {
+    Releases.unpack(release, directory);
+    createCluster(DATA, "recover", "--accept-data-loss");
+
+    try (Server server = start("new", "new");
+        RedisClient client = connect(server)) {
+      assertHolds(client, DATA);
+    }
+  }
+
+  private void createCluster(String from, String... command) {
+    List<String> words = new ArrayList<>(List.of(command));
+    words.addAll(List.of("--from", directory.resolve(from).toString(), "--cluster", "new"));
+    words.addAll(List.of("--id", "1", "--members", ReleasedStoreWriter.MEMBER));
+    words.addAll(List.of("--data", directory.resolve("new").toString()));
+    assertEquals(0, Main.program().execute(words.toArray(String[]::new)));
+  }
+
+  private void assertHolds(RedisClient client, String part) throws Exception {
+    List<String> expected = Files.readAllLines(ReleasedTypesWriter.dump(directory, part));
+    assertTrue(expected.size() > 5000, "lines: " + expected.size());
+    assertEquals("", KeyDump.difference(expected, KeyDump.of(client)));
+    for (int round = 1; round <= (part.equals(BACKUP) ? 1 : 3); round++) {
+      byte[] script = (ReleasedTypesWriter.SCRIPT + round).getBytes(UTF_8);
+      String hash = HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(script));
+      for (int i = 0; i < 8; i++) { // These keys are in both groups.
+        assertEquals(
+            "value " + i + " and script " + round,
+            call(client, "EVALSHA", hash, "1", "plain 1 " + i));
+      }
+    }
+  }
+
+  private static void changeEveryType(RedisClient client) throws IOException {
+    assertEquals("1", call(client, "SETBIT", "{1}bitmap", "8388607", "0"));
+    for (String name : List.of("{1}small", "{1}large")) {
+      assertGrowsByOne(client, "HLEN", "HSET", name + " hash", "new", "value");
+      assertGrowsByOne(client, "LLEN", "LPUSH", name + " list", "new");
+      assertGrowsByOne(client, "SCARD", "SADD", name + " set", "new");
+      assertGrowsByOne(client, "ZCARD", "ZADD", name + " zset", "-100", "new");
+      assertEquals("0", call(client, "ZRANK", name + " zset", "new"));
+      assertEquals("1", call(client, "HDEL", name + " hash", "field 7"));
+      assertEquals("(nil)", call(client, "HGET", name + " hash", "field 7"));
+    }
+  }
+
+  private static void assertGrowsByOne(RedisClient client, String size, String... command)
+      throws IOException {
+    long before = Long.parseLong(call(client, size, command[1]));
+    call(client, command);
+    assertEquals(before + 1, Long.parseLong(call(client, size, command[1])));
+  }
+
+  private Server start(String data, String cluster) throws IOException {
+    return ReleasedStoreTest.start(directory.resolve(data), cluster);
+  }
+
+  private static RedisClient connect(Server server) throws Exception {
+    server.node().ready().get(60, SECONDS);
+    return RedisClient.connect(server.clientAddress(), MILLIS);
+  }
+}
