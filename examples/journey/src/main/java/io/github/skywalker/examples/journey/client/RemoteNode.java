@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.github.skywalker.examples.journey.protocol.BackupRules;
 import io.github.skywalker.examples.journey.protocol.Fields;
 import io.github.skywalker.paxos.backup.BackupSource;
 import java.io.IOException;
@@ -22,6 +23,9 @@ public final class RemoteNode implements BackupSource {
   private final String clusterName;
   private final SortedSet<Integer> groups = new TreeSet<>();
 
+  /** Whether keys may move during the backup, and the server does not check that. */
+  private final boolean needsMoveCheck;
+
   /**
    * Asks a server for its cluster and its groups.
    *
@@ -35,6 +39,10 @@ public final class RemoteNode implements BackupSource {
     }
     clusterName = content.get(0).get("cluster").orElse("");
     content.get(0).all("group").forEach(group -> groups.add(Integer.parseInt(group)));
+    needsMoveCheck =
+        content.get(0).get(BackupRules.CHECKS_MOVE).isEmpty()
+            && groups.size() > 1
+            && !distribution().equals("SLOTS");
   }
 
   @Override
@@ -49,6 +57,24 @@ public final class RemoteNode implements BackupSource {
 
   @Override
   public long checkpoint(int group) throws IOException {
+    long instance = takeCheckpoint(group);
+    if (needsMoveCheck && group == groups.last()) {
+      takeCheckpoint(0); // Makes the server catch up in group 0, which begins each move.
+      if (List.of("MOVING", "SLOTS").contains(distribution())) {
+        throw new IOException(BackupRules.KEYS_MOVE);
+      }
+    }
+    return instance;
+  }
+
+  private String distribution() throws IOException {
+    return Answer.lines(call(READ_MILLIS, "MASTER")).stream()
+        .flatMap(line -> line.get("distribution").stream())
+        .findFirst()
+        .orElse("");
+  }
+
+  private long takeCheckpoint(int group) throws IOException {
     if (call(CHECKPOINT_MILLIS, "BACKUP", group) instanceof Answer.Count instance) {
       return instance.value();
     }

@@ -1,36 +1,73 @@
 package io.github.skywalker.examples.journey.server;
 
 import io.github.skywalker.api.Node;
+import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
+import io.github.skywalker.examples.journey.keyspace.Distribution;
+import io.github.skywalker.examples.journey.protocol.BackupRules;
 import io.github.skywalker.examples.journey.protocol.Fields;
 import io.github.skywalker.examples.journey.server.wire.Reply;
+import io.github.skywalker.examples.journey.store.Store;
 import io.github.skywalker.paxos.backup.ClusterBackup;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Executes the JOURNEY commands of {@code journey backup}, which copies the checkpoints of this
- * node through the client port.
+ * Executes the JOURNEY commands of {@code journey backup} for one connection. That command copies
+ * the checkpoints of this node through the client port.
+ *
+ * <p>The groups are captured at different times. A key that moves to another group in between would
+ * be missing, or present twice. So all checkpoints of a backup must be from before the move to hash
+ * slots, or all from after it. Group 0 is the first to begin the move and the last to end it, so
+ * its distribution is read before and after each checkpoint.
+ *
+ * <p>Thread: any. A connection runs one of these commands at a time.
  */
 final class BackupCommands {
 
   private final Node node;
+  private final Store store;
 
-  BackupCommands(Node node) {
+  /** The distribution that the present backup has seen last; null before its first checkpoint. */
+  private volatile @Nullable Distribution seen;
+
+  BackupCommands(Node node, Store store) {
     this.node = node;
+    this.store = store;
   }
 
-  /** Returns the name of the cluster and the ids of the groups. */
+  /** Begins a backup. Returns the name of the cluster and the ids of the groups. */
   Reply content() {
+    seen = null;
     Fields fields = new Fields().with("cluster", node.clusterName());
     node.groups().forEach(group -> fields.with("group", group));
-    return Reply.lines(List.of(fields.toString()));
+    return Reply.lines(List.of(fields.with(BackupRules.CHECKS_MOVE, true).toString()));
   }
 
-  /** Takes a checkpoint of a group, and returns its instance. */
+  /** Takes a checkpoint of a group, and returns its instance. Fails if keys have moved. */
   CompletableFuture<Reply> checkpoint(String group) {
-    return ClusterBackup.checkpoint(node, integer(group))
+    int id = integer(group);
+    return store
+        .started() // A new cluster switches to slots within moments.
+        .thenCompose(nothing -> requireNoMove())
+        .thenCompose(nothing -> ClusterBackup.checkpoint(node, id))
+        .thenCompose(instance -> requireNoMove().thenApply(nothing -> instance))
         .handle((instance, failure) -> failure == null ? Reply.number(instance) : error(failure));
+  }
+
+  private CompletableFuture<Void> requireNoMove() {
+    return node.readBarrier(0, ReadConsistency.LINEARIZABLE)
+        .thenAccept(
+            applied -> {
+              Distribution now = store.distribution();
+              Distribution before = seen;
+              if (now == Distribution.MOVING
+                  || (before != null && before != now && now == Distribution.SLOTS)) {
+                throw new IllegalStateException(BackupRules.KEYS_MOVE);
+              }
+              seen = now;
+            });
   }
 
   /**

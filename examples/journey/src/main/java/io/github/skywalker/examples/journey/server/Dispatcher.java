@@ -43,6 +43,7 @@ final class Dispatcher {
   private final Subscriber subscriber;
   private final Transaction transaction;
   private final DataDispatcher data;
+  private final JourneyCommands journeyCommands;
   private boolean hasEnded;
 
   Dispatcher(
@@ -55,6 +56,7 @@ final class Dispatcher {
     this.access = access;
     this.client = client;
     this.pipeline = pipeline;
+    this.journeyCommands = new JourneyCommands(services.groups.node(), services.groups.store());
     this.subscriber = new Subscriber(services.subscriptions, access.loop(), output);
     this.transaction = new Transaction(services, access, pipeline, client.id());
     this.data = new DataDispatcher(services, access, client, pipeline);
@@ -159,7 +161,7 @@ final class Dispatcher {
       case "journey" ->
           pipeline.runAlone(
               () ->
-                  services.journeyCommands.answer(
+                  journeyCommands.answer(
                       call.text(1).toUpperCase(Locale.ROOT),
                       call.from(2).stream().map(Request::text).toList()));
       case "subscribe", "psubscribe", "ssubscribe" ->

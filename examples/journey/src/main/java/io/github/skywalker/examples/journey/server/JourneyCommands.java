@@ -23,9 +23,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.IntFunction;
 
 /**
- * Executes the JOURNEY commands, which report the state of this node and its groups, take
- * checkpoints, and change the membership. The answer is an array of lines in the format of {@link
- * Fields}. Commands about groups return one line for each group.
+ * Executes the JOURNEY commands of one connection, which report the state of this node and its
+ * groups, take checkpoints, and change the membership. The answer is an array of lines in the
+ * format of {@link Fields}. Commands about groups return one line for each group.
  */
 final class JourneyCommands {
 
@@ -36,7 +36,7 @@ final class JourneyCommands {
   JourneyCommands(Node node, Store store) {
     this.store = store;
     this.node = node;
-    this.backup = new BackupCommands(node);
+    this.backup = new BackupCommands(node, store);
   }
 
   /**

@@ -38,7 +38,6 @@ final class Services implements KeyspaceListener, AutoCloseable {
   final ClusterCommands clusterCommands;
   final ConnectionCommands connectionCommands;
   final ServerCommands serverCommands;
-  final JourneyCommands journeyCommands;
 
   /**
    * Whether all groups have replayed the messages that were published before this server started.
@@ -57,7 +56,6 @@ final class Services implements KeyspaceListener, AutoCloseable {
     clusterCommands = new ClusterCommands(groups, topology);
     connectionCommands = new ConnectionCommands(groups, clients);
     serverCommands = new ServerCommands(groups, clients, blocked, port);
-    journeyCommands = new JourneyCommands(groups.node(), groups.store());
   }
 
   /** Starts to observe the databases and the other nodes. Close the result before the node. */
@@ -77,7 +75,7 @@ final class Services implements KeyspaceListener, AutoCloseable {
     try {
       groups.availability().refresh();
       topology.announce();
-    } catch (RuntimeException failure) {
+    } catch (RuntimeException | Error failure) {
       if (!monitor.isShutdown()) {
         log.warn("Cannot determine the state of the cluster", failure);
       }

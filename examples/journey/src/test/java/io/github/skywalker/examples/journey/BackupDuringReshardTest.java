@@ -1,0 +1,216 @@
+package io.github.skywalker.examples.journey;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.reflect.Reflection;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.examples.journey.client.Answer;
+import io.github.skywalker.examples.journey.client.RedisClient;
+import io.github.skywalker.examples.journey.client.RemoteNode;
+import io.github.skywalker.examples.journey.client.Servers;
+import io.github.skywalker.examples.journey.protocol.Fields;
+import io.github.skywalker.examples.journey.server.Conditions;
+import io.github.skywalker.examples.journey.server.Server;
+import io.github.skywalker.examples.journey.server.ServerOptions;
+import io.github.skywalker.examples.journey.store.Store;
+import io.github.skywalker.paxos.PaxosNode;
+import io.github.skywalker.paxos.backup.ClusterBackup;
+import io.github.skywalker.util.FreePorts;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that a backup has every key or fails, while the keys of version 0.1.0 move to slots. */
+class BackupDuringReshardTest {
+
+  private static final Path RELEASED = Path.of("src/test/resources/released-store/0.1.0.zip");
+  private static final int MILLIS = 30_000;
+
+  @TempDir Path directory;
+
+  private Server server;
+  private RedisClient client;
+  private Path backup;
+  private Answer keyCount;
+
+  /** Makes the server believe that it is not master, so that it does not move any keys. */
+  private volatile boolean isMoveHeld;
+
+  @BeforeEach
+  void startWithKeysThatAreNotInTheirSlots() throws Exception {
+    backup = directory.resolve("backup");
+    Path data = directory.resolve("data");
+    try (FileSystem zip = FileSystems.newFileSystem(RELEASED);
+        Stream<Path> files = Files.walk(zip.getPath("/"))) {
+      for (Path file : files.toList()) {
+        Files.copy(file, Path.of(data + file.toString()));
+      }
+    }
+    start(data, "");
+    server.node().finalizeUpgrade().join();
+    Conditions.await("the index of the keys", () -> call("DBSIZE") instanceof Answer.Count);
+    keyCount = call("DBSIZE");
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    client.close();
+    server.close();
+  }
+
+  @ParameterizedTest(name = "the server checks the backup: {0}")
+  @ValueSource(booleans = {true, false})
+  void aBackupFailsIfTheKeysMoveBetweenTwoOfItsGroups(boolean serverChecks) throws Exception {
+    ClusterBackup interrupted =
+        ClusterBackup.of(new RemoteNode(serverChecks ? client : withoutChecks()))
+            .onProgress(
+                progress -> {
+                  if (progress.doneGroups() == 1) {
+                    reshard();
+                  }
+                });
+    assertRefused(assertThrows(IOException.class, () -> interrupted.writeTo(backup)));
+
+    ClusterBackup.of(new RemoteNode(serverChecks ? client : withoutChecks())).writeTo(backup);
+    assertBackupHasEveryKey();
+  }
+
+  @ParameterizedTest(name = "the server checks the backup: {0}")
+  @ValueSource(booleans = {true, false})
+  void aBackupFailsWhileTheKeysMove(boolean serverChecks) throws Exception {
+    isMoveHeld = true;
+    Conditions.await("the move", () -> text(call("JOURNEY", "RESHARD")).startsWith("Moving"));
+    Servers.Connection connection = serverChecks ? client : withoutChecks();
+    assertRefused(
+        assertThrows(
+            IOException.class, () -> ClusterBackup.of(new RemoteNode(connection)).writeTo(backup)));
+  }
+
+  @Test
+  void aBackupBeforeTheMoveHasEveryKey() throws Exception {
+    ClusterBackup.of(new RemoteNode(client)).writeTo(backup);
+    assertBackupHasEveryKey();
+  }
+
+  /**
+   * Returns a connection that behaves like one to version 0.2.0. That version announces no check,
+   * and does not compare the checkpoints of one backup.
+   */
+  private Servers.Connection withoutChecks() {
+    return new Servers.Connection() {
+      @Override
+      public Answer call(List<byte[]> words, int timeoutMillis) throws IOException {
+        if (!new String(words.get(1), UTF_8).equals("BACKUP")) {
+          return client.call(words, timeoutMillis);
+        }
+        Node node = server.node();
+        if (words.size() == 3) {
+          int group = Integer.parseInt(new String(words.get(2), UTF_8));
+          return new Answer.Count(ClusterBackup.checkpoint(node, group).join());
+        }
+        Fields content = new Fields().with("cluster", node.clusterName());
+        node.groups().forEach(group -> content.with("group", group));
+        return new Answer.Many(List.of(new Answer.Bulk(content.toString().getBytes(UTF_8))));
+      }
+
+      @Override
+      public void close() {}
+    };
+  }
+
+  private void assertRefused(IOException failure) {
+    assertTrue(failure.getMessage().contains("\"journey reshard\""), failure.getMessage());
+    assertFalse(Files.exists(backup));
+  }
+
+  private void assertBackupHasEveryKey() throws Exception {
+    stop();
+    Path data = directory.resolve("restored");
+    String[] words = {
+      "restore",
+      "--from=" + backup,
+      "--cluster=new",
+      "--id=1",
+      "--members=" + ReleasedStoreWriter.MEMBER,
+      "--data=" + data
+    };
+    assertEquals(0, Main.program().execute(words));
+    start(data, "new");
+    Conditions.await("the restored keys", () -> call("DBSIZE") instanceof Answer.Count);
+    assertEquals(keyCount, call("DBSIZE"));
+  }
+
+  private void reshard() {
+    assertDoesNotThrow(
+        () ->
+            Conditions.await(
+                "the end of the move",
+                () -> text(call("JOURNEY", "RESHARD")).startsWith(Store.RESHARDED)));
+  }
+
+  private static String text(Answer answer) {
+    return answer instanceof Answer.Bulk bulk ? bulk.text() : answer.toString();
+  }
+
+  private Answer call(String... words) throws IOException {
+    return client.call(Stream.of(words).map(word -> word.getBytes(UTF_8)).toList(), MILLIS);
+  }
+
+  private void start(Path data, String cluster) throws IOException {
+    ServerOptions options =
+        ServerOptions.of(
+            1,
+            List.of(ReleasedStoreWriter.MEMBER),
+            data,
+            ReleasedStoreWriter.GROUPS,
+            FreePorts.find(),
+            Duration.ofSeconds(1));
+    server = Server.start(options.withName(cluster), this::startNode);
+    server.node().ready().join();
+    client = RedisClient.connect(server.clientAddress(), MILLIS);
+  }
+
+  /** Starts the node on a free port, because the port in the stored membership may be in use. */
+  private Node startNode(NodeOptions given) throws IOException {
+    NodeOptions.Builder options =
+        NodeOptions.builder()
+            .self(given.self())
+            .listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.find()))
+            .dataDirectory(given.dataDirectory())
+            .clusterName(given.clusterName())
+            .lease(given.lease());
+    given.groups().forEach(options::group);
+    Node node = PaxosNode.start(options.build());
+    return Reflection.newProxy(
+        Node.class,
+        (proxy, method, arguments) -> {
+          try {
+            return isMoveHeld && method.getName().equals("isMaster")
+                ? Boolean.FALSE
+                : method.invoke(node, arguments);
+          } catch (InvocationTargetException failure) {
+            throw failure.getCause();
+          }
+        });
+  }
+}
