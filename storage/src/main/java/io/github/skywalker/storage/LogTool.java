@@ -3,10 +3,13 @@ package io.github.skywalker.storage;
 import static java.util.Locale.ROOT;
 
 import io.github.skywalker.storage.disk.DamagedException;
+import io.github.skywalker.storage.disk.Directories;
+import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.storage.node.NodeMeta;
 import io.github.skywalker.util.Version;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -17,6 +20,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Inspects the data directory of a stopped node: verifies the log, lists its content, and shows to
@@ -49,7 +53,8 @@ public final class LogTool {
         log-tool meta DIRECTORY       shows the node, its cluster, and the peers that it knows
         log-tool --version            shows the version of the library
 
-      DIRECTORY is the data directory of the node, which contains node.meta and log/.
+      DIRECTORY is the data directory of the node, which contains node.meta and log/, or the
+      data directory of a journey or saber server.
       The exit status is 0 if there is no damage, 1 if something is damaged, and 2 if the
       directory cannot be inspected: the arguments are wrong, the directory does not exist, or a
       running node uses it. dump also lists batches that are no longer needed, which may be damaged.
@@ -126,13 +131,37 @@ public final class LogTool {
     if (directory == null) {
       throw new IllegalArgumentException(command + " needs a directory");
     }
-    try (OfflineLog log = new OfflineLog(directory)) {
+    try (OfflineLog log = new OfflineLog(findNode(directory))) {
       return switch (command) {
         case "verify" -> verify(log);
         case "dump" -> dump(log);
         default -> meta(log);
       };
     }
+  }
+
+  /**
+   * Returns the data directory of the node. A service such as journey keeps it in a subdirectory of
+   * its own data directory, and the operator may name either.
+   */
+  private static Path findNode(Path given) throws IOException {
+    Path directory = Directories.resolve(given, NodeDirectory.META);
+    if (!Files.isDirectory(directory)
+        || isNode(directory)
+        || Files.exists(directory.resolve(NodeDirectory.LOG))) {
+      return directory;
+    }
+    try (Stream<Path> content = Files.list(directory)) {
+      List<Path> nodes = content.filter(LogTool::isNode).sorted().toList();
+      if (nodes.size() > 1) {
+        throw new IOException(directory + " contains several nodes. Name one of " + nodes + ".");
+      }
+      return nodes.isEmpty() ? directory : nodes.get(0);
+    }
+  }
+
+  private static boolean isNode(Path directory) {
+    return Files.exists(directory.resolve(NodeDirectory.META));
   }
 
   private static Path path(String argument) {

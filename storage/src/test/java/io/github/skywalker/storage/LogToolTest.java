@@ -61,6 +61,20 @@ class LogToolTest {
   }
 
   @Test
+  void theDirectoryMayBeNamedThroughLinksOrAsThatOfAService(@TempDir Path service)
+      throws IOException {
+    Files.createDirectory(service.resolve("lost+found"));
+    Path link = Files.createSymbolicLink(service.resolve("paxos"), data);
+    for (String given : List.of(link + "/", link + "/../" + data.getFileName(), service + "/.")) {
+      assertEquals(LogTool.INTACT, run("verify", given), () -> given + ": " + out() + err());
+    }
+
+    Files.createSymbolicLink(service.resolve("saber"), data);
+    assertEquals(LogTool.FAILED, run("verify", service.toString()));
+    assertTrue(err().contains("several nodes"), err());
+  }
+
+  @Test
   void itPrintsItsVersion() {
     assertEquals(LogTool.INTACT, run("--version"));
     assertEquals("log-tool " + Version.CURRENT + System.lineSeparator(), out());

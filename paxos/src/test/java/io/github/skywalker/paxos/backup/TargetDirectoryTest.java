@@ -9,10 +9,12 @@ import io.github.skywalker.util.LogLines;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The messages about files that cannot be deleted. */
+/** The cleanup of a directory, and the messages about files that cannot be deleted. */
 final class TargetDirectoryTest {
 
   @TempDir Path directory;
@@ -28,6 +30,21 @@ final class TargetDirectoryTest {
       if (complete) {
         target.complete();
       }
+    }
+  }
+
+  @Test
+  void aFailureLeavesALinkAndItsVolumeAsTheyWere() throws IOException {
+    Path volume = directory.resolve("volume");
+    Path found = Files.createDirectories(volume.resolve("lost+found")).resolve("12");
+    Files.createFile(found);
+    Path link = Files.createSymbolicLink(directory.resolve("link"), volume);
+    try (TargetDirectory target = TargetDirectory.open(link.resolve("."))) {
+      Files.createDirectories(target.path().resolve("groups/0"));
+    }
+    assertTrue(Files.isSymbolicLink(link));
+    try (Stream<Path> left = Files.walk(volume)) {
+      assertEquals(List.of(volume, volume.resolve("lost+found"), found), left.toList());
     }
   }
 

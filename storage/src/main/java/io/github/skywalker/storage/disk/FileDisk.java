@@ -74,7 +74,7 @@ public final class FileDisk implements Disk {
 
   @Override
   public void createDirectories(Path directory) throws IOException {
-    Files.createDirectories(directory);
+    Directories.create(directory);
   }
 
   @Override
