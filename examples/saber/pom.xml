@@ -32,6 +32,10 @@
     </dependency>
     <dependency>
       <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-storage</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.github.skywalker</groupId>
       <artifactId>skywalker-service</artifactId>
       <version>${project.version}</version>
     </dependency>
@@ -123,6 +127,13 @@
     <dependency>
       <groupId>io.github.skywalker</groupId>
       <artifactId>skywalker-api</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-storage</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

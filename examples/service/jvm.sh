@@ -60,6 +60,11 @@ if ! user_sets '-Xshare|SharedArchive|ArchiveClasses|-XX:AOT'; then
   fi
 fi
 
+# A server also exits by itself after an OutOfMemoryError, but only the JVM sees an error that code catches and discards.
+if [[ "${1:-}" =~ ^(server|cluster)$ ]] && ! user_sets '(Exit|Crash)OnOutOfMemoryError'; then
+  common+=(-XX:+ExitOnOutOfMemoryError)
+fi
+
 options=("${common[@]}")
 case "${1:-}" in
   cluster | shell | help | -* | '') # These commands do little work.

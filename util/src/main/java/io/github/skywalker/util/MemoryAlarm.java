@@ -48,7 +48,10 @@ public final class MemoryAlarm implements AutoCloseable {
 
   private final Runnable action;
   private final Thread thread;
-  private volatile boolean raised;
+
+  /** The latest error; null until the alarm is raised. */
+  private volatile @Nullable OutOfMemoryError cause;
+
   private volatile boolean closed;
 
   private MemoryAlarm(String threadName, Runnable action) {
@@ -84,16 +87,21 @@ public final class MemoryAlarm implements AutoCloseable {
   public static void check(Throwable fault) {
     Throwable cause = fault;
     for (int i = 0; i < MAX_CAUSES && cause != null; i++) {
-      if (cause instanceof OutOfMemoryError) {
+      if (cause instanceof OutOfMemoryError error) {
         release();
         for (MemoryAlarm alarm : open) {
-          alarm.raised = true;
+          alarm.cause = error;
           LockSupport.unpark(alarm.thread);
         }
         return;
       }
       cause = cause.getCause();
     }
+  }
+
+  /** Returns the latest error that has raised this alarm; null if there is none. Thread: any. */
+  public @Nullable OutOfMemoryError cause() {
+    return cause;
   }
 
   private static void release() {
@@ -104,10 +112,10 @@ public final class MemoryAlarm implements AutoCloseable {
   }
 
   private void run() {
-    while (!raised && !closed) {
+    while (cause == null && !closed) {
       LockSupport.park(this);
     }
-    while (raised && !isDone()) {
+    while (cause != null && !isDone()) {
       LockSupport.parkNanos(PAUSE_NANOS); // Other threads may release memory meanwhile.
     }
   }

@@ -5,6 +5,7 @@ import io.github.skywalker.examples.journey.client.Servers;
 import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.paxos.backup.BackupManifest;
 import io.github.skywalker.paxos.backup.ClusterBackup;
+import io.github.skywalker.storage.disk.Directories;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -68,16 +69,17 @@ final class BackupCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "--rate must be between 1 and " + MAX_MEBIBYTES + "; got " + mebibytes);
     }
+    Path directory = Directories.resolve(target);
     PrintWriter out = spec.commandLine().getOut();
     try (Servers.Connection server = connect(out)) {
       BackupManifest content =
           ClusterBackup.of(new RemoteNode(server))
               .bytesPerSecond((long) mebibytes << 20)
               .onProgress(new ProgressLines(out)::show)
-              .writeTo(target);
+              .writeTo(directory);
       out.printf(
           "%d groups, %,d bytes are in %s%n",
-          content.groups().size(), content.totalBytes(), target);
+          content.groups().size(), content.totalBytes(), directory);
       out.flush();
     }
     return 0;

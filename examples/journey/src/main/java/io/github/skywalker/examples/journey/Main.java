@@ -7,6 +7,7 @@ import io.github.skywalker.examples.journey.client.RedisClient;
 import io.github.skywalker.examples.journey.client.Shell;
 import io.github.skywalker.examples.journey.server.Server;
 import io.github.skywalker.examples.journey.server.ServerOptions;
+import io.github.skywalker.examples.journey.server.session.ClientOptions;
 import io.github.skywalker.examples.service.cli.AdminFlags;
 import io.github.skywalker.examples.service.cli.Program;
 import io.github.skywalker.examples.service.cli.ServerLifetime;
@@ -17,6 +18,8 @@ import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.paxos.admin.AdminOptions;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -24,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -53,7 +57,7 @@ final class Main {
   public static void main(String[] arguments) {
     // By default, netty records stack traces for a sample of its buffers.
     System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
-    System.exit(program().execute(arguments));
+    Program.runAndExit(program(), arguments);
   }
 
   static CommandLine program() {
@@ -88,12 +92,16 @@ final class Main {
       @Mixin ClientFlags clients,
       @Mixin TlsFlags tls)
       throws IOException, InterruptedException {
-    String password = clients.options(tls.options() != null, 0).password();
-    ClusterPlan plan =
-        JourneyCluster.plan(
-            data.toAbsolutePath().normalize(), number(nodes), number(groups), number(basePort));
+    ClientOptions clientOptions = clients.options(tls.options() != null, 0);
+    ClusterPlan plan = JourneyCluster.plan(data, number(nodes), number(groups), number(basePort));
     TlsOptions files = tls.options();
-    var connector = RedisClient.connector(files == null ? null : TlsFiles.read(files), password);
+    checkProtection(
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), plan.clientAddressOf(1).getPort()),
+        clientOptions,
+        files != null);
+    var connector =
+        RedisClient.connector(
+            files == null ? null : TlsFiles.read(files), clientOptions.password());
     return new ClusterProcesses(
             plan, new JourneyCluster(plan, files, clients, connector), System.out)
         .run();
@@ -209,16 +217,18 @@ final class Main {
       @Mixin AdminFlags admin,
       @Mixin TlsFlags tls)
       throws IOException, InterruptedException {
+    Path directory = DataDirectory.of(data).path();
     ServerOptions options =
-        options(id, members, followed, address, data, groups, clientPort, leaseMillis)
+        options(id, members, followed, address, directory, groups, clientPort, leaseMillis)
             .withListen(listen)
             .withRetention(new ServerOptions.LogRetention(checkpointInstances, keptInstances))
             .withTls(tls.options())
             .withName(cluster);
     AdminOptions page = admin.options();
-    Server server =
-        Server.start(
-            options, clients.options(options.tls() != null, announcedPort), PaxosNode::start);
+    boolean usesTls = options.tls() != null;
+    ClientOptions clientOptions = clients.options(usesTls, announcedPort);
+    checkProtection(options.clientAddress(), clientOptions, usesTls);
+    Server server = Server.start(options, clientOptions, PaxosNode::start);
     return lifetime.run(server.node(), id, server.clientAddress(), page, server);
   }
 
@@ -277,6 +287,12 @@ final class Main {
     }
     Member self = Member.parse(id + "=" + address);
     return ServerOptions.following(self, followed, data, groups, clientPort, lease);
+  }
+
+  private static void checkProtection(
+      InetSocketAddress address, ClientOptions options, boolean usesTls) {
+    PortProtection.check(address, options, usesTls, System.getenv(RedisClient.PASSWORD_VARIABLE))
+        .ifPresent(warning -> LoggerFactory.getLogger(PortProtection.class).warn("{}", warning));
   }
 
   private static OptionalInt number(Optional<Integer> given) {

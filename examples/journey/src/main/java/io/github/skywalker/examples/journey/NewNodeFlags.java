@@ -6,10 +6,8 @@ import io.github.skywalker.examples.service.cli.LaunchCommand;
 import io.github.skywalker.paxos.backup.Restore;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /**
@@ -51,11 +49,12 @@ final class NewNodeFlags {
   /** Writes the data directory of the node, and prints the command that starts it. */
   void create(Restore restore, PrintWriter out) throws IOException {
     int groups = groups(restore);
-    requireEmpty();
+    DataDirectory directory = DataDirectory.of(data);
+    directory.requireEmpty();
     List<Member> founding = members.stream().map(Member::parse).toList();
     restore
         .onProgress(new ProgressLines(out)::show)
-        .createNode(new ClusterName(groups, name).toString(), founding, id, data.resolve("paxos"));
+        .createNode(new ClusterName(groups, name).toString(), founding, id, directory.node());
     List<String> start =
         List.of(
             "server",
@@ -68,7 +67,7 @@ final class NewNodeFlags {
             "--groups",
             Integer.toString(groups),
             "--data",
-            data.toString());
+            directory.path().toString());
     out.printf("Node %d is ready. To start it, run%n  %s%n", id, LaunchCommand.line(start));
     out.flush();
   }
@@ -86,20 +85,5 @@ final class NewNodeFlags {
               + '"');
     }
     return groups;
-  }
-
-  /**
-   * Checks that the directory is empty. Otherwise the new node would continue to use the databases
-   * of another node.
-   */
-  private void requireEmpty() throws IOException {
-    if (Files.exists(data)) {
-      try (Stream<Path> content = Files.list(data)) {
-        if (content.findAny().isPresent()) {
-          throw new IOException(
-              data + " is not empty. Choose an empty or a new directory with --data.");
-        }
-      }
-    }
   }
 }

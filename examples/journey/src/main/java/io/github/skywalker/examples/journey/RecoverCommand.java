@@ -5,6 +5,7 @@ import io.github.skywalker.paxos.backup.Restore;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -50,7 +51,10 @@ final class RecoverCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     PrintWriter out = spec.commandLine().getOut();
-    List<Path> directories = survivors.stream().map(data -> data.resolve("paxos")).toList();
+    List<Path> directories = new ArrayList<>();
+    for (Path survivor : survivors) {
+      directories.add(DataDirectory.of(survivor).node());
+    }
     try (Restore restore = Restore.fromSurvivors(directories)) {
       show(restore, out);
       if (!accepted) {

@@ -206,7 +206,7 @@ class BackupDuringReshardTest {
         (proxy, method, arguments) -> {
           try {
             return isMoveHeld && method.getName().equals("isMaster")
-                ? Boolean.FALSE
+                ? false
                 : method.invoke(node, arguments);
           } catch (InvocationTargetException failure) {
             throw failure.getCause();

@@ -33,6 +33,14 @@ class ClientFlagsTest {
         "sé cret", parse("--requirepass-file", file.toString()).options(false, 0).password());
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"", "\n", "\nsecret"})
+  void anEmptyPasswordFileIsRefused(String content) throws IOException {
+    Path file = Files.writeString(directory.resolve("password"), content);
+    assertThrows(
+        IOException.class, () -> parse("--requirepass-file", file.toString()).options(false, 0));
+  }
+
   @Test
   void childProcessesGetThePasswordOutsideTheirCommandLine() {
     ClientFlags flags =

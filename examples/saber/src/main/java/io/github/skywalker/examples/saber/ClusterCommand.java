@@ -46,12 +46,7 @@ final class ClusterCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     ClusterPlan plan =
-        ClusterPlan.of(
-            data.toAbsolutePath().normalize(),
-            given(nodes),
-            OptionalInt.empty(),
-            given(basePort),
-            DEFAULTS);
+        ClusterPlan.of(data, given(nodes), OptionalInt.empty(), given(basePort), DEFAULTS);
     return new ClusterProcesses(plan, new Servers(plan), System.out).run();
   }
 

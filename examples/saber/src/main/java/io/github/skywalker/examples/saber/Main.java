@@ -23,7 +23,7 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] arguments) {
-    System.exit(program().execute(arguments));
+    Program.runAndExit(program(), arguments);
   }
 
   static CommandLine program() {

@@ -1,19 +1,24 @@
 package io.github.skywalker.examples.saber;
 
+import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.examples.saber.config.ConfigFile;
 import io.github.skywalker.examples.saber.config.Settings;
 import io.github.skywalker.examples.saber.server.Server;
 import io.github.skywalker.examples.service.cli.AdminFlags;
 import io.github.skywalker.examples.service.cli.ServerLifetime;
 import io.github.skywalker.examples.service.cli.TlsFlags;
+import io.github.skywalker.examples.service.net.Addresses;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -103,9 +108,25 @@ final class ServerCommand implements Callable<Integer> {
               + ". Copy the tree with \"saber import\".");
     }
     var page = admin.options();
-    Server server = Server.start(settings, joins, tls.options());
+    TlsOptions files = tls.options();
+    openPortWarning(settings.self().clientAddress(), files != null)
+        .ifPresent(warning -> LoggerFactory.getLogger(ServerCommand.class).warn("{}", warning));
+    Server server = Server.start(settings, joins, files);
     return lifetime.run(
         server.node(), server.node().self().nodeId(), server.clientAddress(), page, server);
+  }
+
+  /** Returns a warning if other machines can connect to the client port without a certificate. */
+  static Optional<String> openPortWarning(InetSocketAddress address, boolean usesTls) {
+    if (usesTls || Addresses.isLoopback(address)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "The client port "
+            + Addresses.show(address)
+            + " is open to other machines without TLS, so only ACLs protect the nodes, and"
+            + " credentials are sent unencrypted. Set up TLS with --tls-cert, --tls-key and"
+            + " --tls-ca, or set clientPortAddress=127.0.0.1.");
   }
 
   private ConfigFile readConfig() throws IOException {

@@ -153,7 +153,8 @@ public record ServerOptions(
         self, listen, members, followed, data, groups, clientPort, lease, retention, tls, cluster);
   }
 
-  InetSocketAddress clientAddress() {
+  /** Returns the address on which the server listens for clients. */
+  public InetSocketAddress clientAddress() {
     return new InetSocketAddress(listen == null ? self.host() : listen.getHostString(), clientPort);
   }
 

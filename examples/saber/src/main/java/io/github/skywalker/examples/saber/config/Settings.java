@@ -3,6 +3,8 @@ package io.github.skywalker.examples.saber.config;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.examples.service.net.ListenAddress;
+import io.github.skywalker.storage.disk.Directories;
+import io.github.skywalker.storage.node.NodeDirectory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -36,6 +38,9 @@ public record Settings(
 
   /** The highest value of {@code jute.maxbuffer}. */
   public static final int MAX_REQUEST_BYTES = 15 << 20;
+
+  /** The directory of the node within {@code dataDir}. */
+  private static final String SUBDIRECTORY = "saber";
 
   private static final int DAY = 86_400_000;
 
@@ -73,7 +78,7 @@ public record Settings(
     return new Settings(
         self,
         servers.isEmpty() ? List.of(member) : servers.stream().map(ServerLine::member).toList(),
-        data.resolve("saber"),
+        Directories.resolve(data, SUBDIRECTORY + "/" + NodeDirectory.META).resolve(SUBDIRECTORY),
         listenAddress(file, member),
         file.number("masterLease", 1000, 200, 60_000),
         minTimeout,

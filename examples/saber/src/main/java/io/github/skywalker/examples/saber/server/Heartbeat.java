@@ -87,7 +87,7 @@ final class Heartbeat implements AutoCloseable {
               leaseEnd = start + MILLISECONDS.toNanos(leaseMillis);
             }
           });
-    } catch (RuntimeException failure) {
+    } catch (RuntimeException | Error failure) {
       LOG.error("Cannot renew the sessions of this server", failure);
     }
   }

@@ -1,7 +1,9 @@
 package io.github.skywalker.examples.service.cli;
 
 import io.github.skywalker.paxos.PaxosNode;
+import io.github.skywalker.util.MemoryAlarm;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.ResourceBundle;
@@ -56,6 +58,31 @@ public final class Program {
     return program;
   }
 
+  /**
+   * Runs a command line, and ends the process with its status. The command {@code server} also ends
+   * after an {@code OutOfMemoryError}.
+   */
+  public static void runAndExit(CommandLine program, String... words) {
+    CommandLine.IExecutionStrategy usual = program.getExecutionStrategy();
+    program.setExecutionStrategy(
+        parsed -> {
+          if (parsed.hasSubcommand() && parsed.subcommand().commandSpec().name().equals("server")) {
+            OutOfMemoryExit.install();
+          }
+          return usual.execute(parsed);
+        });
+    int status = CommandLine.ExitCode.SOFTWARE;
+    try {
+      status = program.execute(words);
+    } catch (Error failure) {
+      MemoryAlarm.check(failure);
+      failure.printStackTrace(program.getErr());
+      program.getErr().flush();
+    } finally {
+      System.exit(status); // Threads that the command has started would keep the process alive.
+    }
+  }
+
   private static CommandLine helpCommand(String example) {
     CommandLine help = new CommandLine(new CommandLine.HelpCommand());
     help.getCommandSpec()
@@ -83,6 +110,14 @@ public final class Program {
    */
   private static int failed(Exception failure, CommandLine command, CommandLine.ParseResult parsed)
       throws Exception {
+    if (failure instanceof AccessDeniedException denied) { // Its message is only the path.
+      command
+          .getErr()
+          .printf(
+              "Access to %s is denied. Give the user %s the permission, or name another path.%n",
+              denied.getFile(), System.getProperty("user.name"));
+      return CommandLine.ExitCode.SOFTWARE;
+    }
     if (failure instanceof IllegalArgumentException || failure instanceof IOException) {
       command.getErr().println(failure.getMessage());
       return CommandLine.ExitCode.SOFTWARE;

@@ -1,5 +1,7 @@
 package io.github.skywalker.examples.service.cli;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.paxos.admin.AdminOptions;
@@ -8,18 +10,33 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
 /**
- * Keeps a started server running until its process is stopped. A mixin of the command {@code
- * server}.
+ * Keeps a started server running until its process is stopped, or its node has closed or halted. A
+ * mixin of the command {@code server}.
  */
 public final class ServerLifetime {
 
   /** Makes a server stop when its standard input ends. */
   public static final String STOP_AT_END_OF_INPUT = "--stop-at-end-of-input";
+
+  /** The exit status if the node has closed or halted. */
+  private static final int NODE_FAILED = 4;
+
+  private static final long CHECK_MILLIS = 250;
+
+  /** The longest time to close a failed server. A disk that does not answer can block that. */
+  private static final long CLOSE_SECONDS = 20;
+
+  private final CountDownLatch stopRequested = new CountDownLatch(1);
+  private volatile boolean isExiting;
+
+  /** Guarded by {@code this}. */
+  private boolean isClosed;
 
   @Option(names = STOP_AT_END_OF_INPUT, hidden = true)
   private boolean stopAtEndOfInput;
@@ -38,7 +55,7 @@ public final class ServerLifetime {
       @Nullable AdminOptions page,
       AutoCloseable server)
       throws IOException, InterruptedException {
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> close(server), "close"));
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> closeAtExit(server), "close"));
     System.out.println("node " + id + " listens for clients on " + Addresses.show(clients));
     if (page != null) {
       AdminServer opened = AdminServer.start(node, page);
@@ -46,14 +63,81 @@ public final class ServerLifetime {
           "node " + id + " has an admin page on " + Addresses.show(opened.address()));
     }
     if (stopAtEndOfInput) {
-      System.in.transferTo(OutputStream.nullOutputStream());
-    } else {
-      new CountDownLatch(1).await();
+      startDaemon("input", this::readInput);
+    }
+    while (!stopRequested.await(CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
+      String failure = findFailure(node);
+      if (failure != null && stopRequested.getCount() > 0) {
+        return fail(server, failure);
+      }
+    }
+    if (isExiting) {
+      new CountDownLatch(1).await(); // The JVM exits with the status of its signal.
     }
     return CommandLine.ExitCode.OK;
   }
 
-  private static void close(AutoCloseable server) {
+  /**
+   * Returns why a node needs a restart; null if it does not. The groups of a closed node count as
+   * halted. A node that pauses, only learns, or has no majority needs no restart.
+   */
+  static @Nullable String findFailure(Node node) {
+    for (int group : node.groups()) {
+      GroupReport report = node.report(group);
+      if (report.phase() == GroupReport.Phase.HALTED) {
+        return "group " + group + " has halted: " + report.haltReason().orElse("see the log");
+      }
+    }
+    return null;
+  }
+
+  private void readInput() {
+    try {
+      System.in.transferTo(OutputStream.nullOutputStream());
+    } catch (IOException failure) {
+      System.err.println("Cannot read standard input: " + failure.getMessage());
+    }
+    stopRequested.countDown();
+  }
+
+  /**
+   * Closes the server, so that other nodes take over the groups that still work. The reason is the
+   * last line of the output, which the command {@code cluster} shows.
+   */
+  private int fail(AutoCloseable server, String failure) {
+    String line =
+        "The server exits, because "
+            + failure.replaceFirst("\\.$", "")
+            + ". Remove the cause, and start the server again.";
+    startDaemon(
+        "exit",
+        () -> {
+          Uninterruptibles.sleepUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
+          System.err.println(line);
+          Runtime.getRuntime().halt(NODE_FAILED);
+        });
+    close(server);
+    System.err.println(line);
+    return NODE_FAILED;
+  }
+
+  private static void startDaemon(String name, Runnable task) {
+    Thread thread = new Thread(task, name);
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  private void closeAtExit(AutoCloseable server) {
+    isExiting = true;
+    stopRequested.countDown();
+    close(server);
+  }
+
+  private synchronized void close(AutoCloseable server) {
+    if (isClosed) {
+      return;
+    }
+    isClosed = true;
     try {
       server.close();
     } catch (Exception failure) {

@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.service.cluster;
 
 import io.github.skywalker.examples.service.net.Addresses;
+import io.github.skywalker.storage.disk.Directories;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -34,6 +35,7 @@ public record ClusterPlan(Path data, int nodes, int groups, int basePort) {
    */
   public record Defaults(int groups, int maxGroups, int basePort) {}
 
+  private static final String FILE = "cluster.properties";
   private static final int DEFAULT_NODES = 3;
   private static final int MAX_NODES = 99;
   private static final String HOST = "127.0.0.1";
@@ -60,9 +62,10 @@ public record ClusterPlan(Path data, int nodes, int groups, int basePort) {
    * @throws IllegalArgumentException if a requested value differs from the stored one
    */
   public static ClusterPlan of(
-      Path data, OptionalInt nodes, OptionalInt groups, OptionalInt basePort, Defaults defaults)
+      Path given, OptionalInt nodes, OptionalInt groups, OptionalInt basePort, Defaults defaults)
       throws IOException {
-    Path file = data.resolve("cluster.properties");
+    Path data = Directories.resolve(given, FILE);
+    Path file = data.resolve(FILE);
     if (!Files.exists(file)) {
       ClusterPlan created =
           new ClusterPlan(
@@ -114,7 +117,7 @@ public record ClusterPlan(Path data, int nodes, int groups, int basePort) {
   }
 
   private void store(Path file) throws IOException {
-    Files.createDirectories(data);
+    Directories.create(data);
     Properties stored = new Properties();
     stored.setProperty("nodes", Integer.toString(nodes));
     stored.setProperty("groups", Integer.toString(groups));

@@ -5,6 +5,7 @@ import io.github.skywalker.examples.service.cli.ServerLifetime;
 import io.github.skywalker.examples.service.files.DataLock;
 import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.examples.service.shell.TextTable;
+import io.github.skywalker.storage.disk.Directories;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -31,6 +32,10 @@ public final class ClusterProcesses {
   private final PrintStream out;
   private final AdminPages pages;
   private final SortedMap<Integer, Process> processes = new TreeMap<>();
+
+  /** One future for each node. It completes when the exit of the node has been reported. */
+  private final List<CompletableFuture<Void>> exits = new ArrayList<>();
+
   private volatile boolean stopping;
 
   public ClusterProcesses(ClusterPlan plan, ClusterService service, PrintStream out)
@@ -66,9 +71,7 @@ public final class ClusterProcesses {
   }
 
   private void waitForAll() {
-    CompletableFuture.allOf(
-            processes.values().stream().map(Process::onExit).toArray(CompletableFuture<?>[]::new))
-        .join();
+    CompletableFuture.allOf(exits.toArray(CompletableFuture<?>[]::new)).join();
     if (!stopping) {
       out.println("All nodes have exited.");
     }
@@ -79,7 +82,7 @@ public final class ClusterProcesses {
     // The standard input of the node is a pipe from this process. It ends when this process exits,
     // even if it is killed. Then the node stops.
     words.add(ServerLifetime.STOP_AT_END_OF_INPUT);
-    Files.createDirectories(plan.dataOf(node));
+    Directories.create(plan.dataOf(node));
     ProcessBuilder builder =
         new ProcessBuilder(LaunchCommand.command(words))
             .redirectErrorStream(true)
@@ -87,7 +90,7 @@ public final class ClusterProcesses {
     builder.environment().putAll(service.environment());
     Process process = builder.start();
     processes.put(node, process);
-    var unused = process.onExit().thenAccept(ended -> reportExit(node, ended));
+    exits.add(process.onExit().thenAccept(ended -> reportExit(node, ended)));
   }
 
   private List<String> serverArguments(int node) {

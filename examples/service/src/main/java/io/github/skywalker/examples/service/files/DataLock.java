@@ -1,10 +1,10 @@
 package io.github.skywalker.examples.service.files;
 
+import io.github.skywalker.storage.disk.Directories;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +28,7 @@ public final class DataLock implements AutoCloseable {
    * @throws IOException if another process holds the lock
    */
   public static DataLock take(Path directory) throws IOException {
-    Files.createDirectories(directory);
+    Directories.create(directory);
     Path file = directory.resolve("lock");
     FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);

@@ -69,6 +69,8 @@ public final class ClientTls implements AutoCloseable {
       logOnce(
           "Cannot use the changed TLS files; the previous ones stay in use: "
               + invalid.getMessage());
+    } catch (RuntimeException | Error failure) { // The executor would hide it, and end this task.
+      log.error("Cannot check the TLS files for changes", failure);
     }
   }
 

@@ -1,0 +1,55 @@
+package io.github.skywalker.examples.journey;
+
+import io.github.skywalker.storage.disk.Directories;
+import io.github.skywalker.storage.node.NodeDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The data directory of a server, as an option of the command line names it. It and each of its two
+ * subdirectories may be a mount point or a symbolic link.
+ */
+record DataDirectory(Path path) {
+
+  private static final String NODE = "paxos";
+  private static final String DATABASES = "journey";
+
+  static DataDirectory of(Path given) throws IOException {
+    return new DataDirectory(Directories.resolve(given, NODE + "/" + NodeDirectory.META));
+  }
+
+  /** Returns the subdirectory of the library. */
+  Path node() {
+    return path.resolve(NODE);
+  }
+
+  /**
+   * Checks that the directory has no data. Otherwise a new node would continue to use the databases
+   * of another node. The library checks its own subdirectory.
+   */
+  void requireEmpty() throws IOException {
+    requireOnly(path, Set.of(NODE, DATABASES));
+    requireOnly(Directories.resolve(path.resolve(DATABASES)), Set.of());
+  }
+
+  private void requireOnly(Path directory, Set<String> allowed) throws IOException {
+    if (!Files.exists(directory)) {
+      return;
+    }
+    try (Stream<Path> content = Files.list(directory)) {
+      for (Path found : content.toList()) {
+        String name = found.getFileName().toString();
+        if (!name.equals("lost+found") && !allowed.contains(name)) {
+          throw new IOException(
+              path
+                  + " is not empty: it contains "
+                  + found
+                  + ". Choose an empty or a new directory with --data.");
+        }
+      }
+    }
+  }
+}

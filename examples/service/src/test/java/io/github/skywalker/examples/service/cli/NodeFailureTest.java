@@ -1,0 +1,84 @@
+package io.github.skywalker.examples.service.cli;
+
+import static io.github.skywalker.examples.service.cli.ServerLifetime.findFailure;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.GroupReport.Phase;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.paxos.PaxosNode;
+import io.github.skywalker.storage.disk.SmallMount;
+import io.github.skywalker.util.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests which states of a real node need a restart. */
+class NodeFailureTest {
+
+  @TempDir Path directory;
+
+  private final Member self = new Member(1, "127.0.0.1", FreePorts.find());
+
+  private NodeOptions.Builder options() {
+    return NodeOptions.builder().self(self).dataDirectory(directory);
+  }
+
+  private static GroupOptions group(int id, StateMachine machine, Member... members) {
+    return GroupOptions.builder(id).foundingMembers(List.of(members)).machine(machine).build();
+  }
+
+  @Test
+  void aHaltedGroupIsFoundBesideOneWithoutMajority() throws Exception {
+    Member absent = new Member(2, "127.0.0.1", FreePorts.find());
+    StateMachine faulty =
+        execution -> {
+          throw new IOException("a test");
+        };
+    NodeOptions options =
+        options()
+            .group(group(0, execution -> "", self, absent))
+            .group(group(1, faulty, self))
+            .build();
+    try (Node node = PaxosNode.start(options)) {
+      assertNull(findFailure(node));
+      while (node.report(1).phase() != Phase.HALTED) {
+        var unused = node.propose(1, new byte[1]).join();
+      }
+      String failure = findFailure(node);
+      assertTrue(failure.startsWith("group 1 has halted") && failure.contains("a test"), failure);
+    }
+  }
+
+  @Test
+  void aPauseForTheDiskIsNoFailure() throws Exception {
+    try (SmallMount mount = SmallMount.at(directory, 64)) {
+      NodeOptions options =
+          options()
+              .segmentBytes(4 << 20)
+              .diskReserveBytes(32 << 20)
+              .group(group(0, execution -> "", self))
+              .build();
+      try (Node node = PaxosNode.start(options)) {
+        node.ready().join();
+        Path filler = mount.fill(24 << 20);
+        while (node.report(0).haltReason().isEmpty()) {
+          node.propose(0, new byte[100_000], result -> {});
+          Thread.sleep(5);
+          assertNull(findFailure(node));
+        }
+        assertNull(findFailure(node));
+        Files.delete(filler);
+        node.ready().join();
+        assertNull(findFailure(node));
+      }
+    }
+  }
+}
