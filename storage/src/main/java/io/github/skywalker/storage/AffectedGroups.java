@@ -2,7 +2,6 @@ package io.github.skywalker.storage;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +40,13 @@ final class AffectedGroups {
   private final List<SegmentScan> scans;
   private final HighWaterMark.@Nullable SyncedBatch lastBatch;
   private final Map<Integer, String> damage = new TreeMap<>();
-  private final NavigableMap<Long, List<RecentGroups.Range>> earlierGroups = new TreeMap<>();
+  private final long oldest;
+
+  /** The last batch of each run, by its first batch. */
+  private final NavigableMap<Long, Long> intact = new TreeMap<>();
+
+  /** The result of {@link #earlierGroupsByBatch}; null until the files were read for it. */
+  private @Nullable NavigableMap<Long, List<RecentGroups.Range>> earlierGroups;
 
   /** The description of a damage that may affect every group; null if there is none. */
   private @Nullable String ofEveryGroup;
@@ -49,10 +54,18 @@ final class AffectedGroups {
   /**
    * Creates the search.
    *
+   * @param runs the intact batches of the log
+   * @param oldest the number of the oldest batch that is needed
    * @param lastBatch the newest batch that is known to have been synced; null if there is none
    */
-  AffectedGroups(List<SegmentScan> scans, HighWaterMark.@Nullable SyncedBatch lastBatch) {
+  AffectedGroups(
+      List<SegmentScan> scans,
+      List<SegmentScan.Run> runs,
+      long oldest,
+      HighWaterMark.@Nullable SyncedBatch lastBatch) {
     this.scans = scans;
+    runs.forEach(run -> intact.put(run.first(), run.last().number()));
+    this.oldest = oldest;
     this.lastBatch = lastBatch;
   }
 
@@ -135,24 +148,38 @@ final class AffectedGroups {
     }
   }
 
-  /** Returns the groups that each batch stores about earlier ones, by the number of the batch. */
+  /**
+   * Returns the groups that batches store about missing earlier ones, by the number of the storing
+   * batch. The groups of intact batches are left out, because their size grows with the log.
+   */
   private NavigableMap<Long, List<RecentGroups.Range>> earlierGroupsByBatch() throws IOException {
-    if (!earlierGroups.isEmpty()) {
+    if (earlierGroups != null) {
       return earlierGroups;
     }
+    NavigableMap<Long, List<RecentGroups.Range>> found = new TreeMap<>();
     CRC32C crc = new CRC32C();
     for (SegmentScan scan : scans) {
-      ByteBuffer content = SegmentReplay.read(scan.file(), scan.file().capacity(), null);
+      SegmentContent content = SegmentContent.of(scan.file());
       BatchFormat.Header batch = SegmentScan.next(content, 0, crc);
       while (batch != null) {
         if (scan.isOfThisLog(content, batch)) {
-          earlierGroups.putIfAbsent(batch.number(), batch.earlierGroups(content));
+          List<RecentGroups.Range> ranges =
+              batch.earlierGroups(content).stream().filter(this::mayBeMissing).toList();
+          if (!ranges.isEmpty()) {
+            found.putIfAbsent(batch.number(), ranges);
+          }
         }
         int step = batch.recordsIntact(content, crc) ? batch.end() : batch.offset() + 1;
         batch = SegmentScan.next(content, BatchFormat.align(step), crc);
       }
     }
-    return earlierGroups;
+    earlierGroups = found;
+    return found;
+  }
+
+  private boolean mayBeMissing(RecentGroups.Range range) {
+    Map.Entry<Long, Long> run = intact.floorEntry(range.first());
+    return range.last() >= oldest && (run == null || run.getValue() < range.last());
   }
 
   /** Removes numbers from the unknown ranges. Returns whether any of them was unknown. */

@@ -1,5 +1,6 @@
 package io.github.skywalker.storage;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -94,13 +95,13 @@ final class BatchFormat {
     }
 
     /** Returns the groups with a record in this batch. */
-    int[] groups(ByteBuffer file) {
-      return GroupSet.decode(file.duplicate().position(groupsAt()));
+    int[] groups(SegmentContent file) throws IOException {
+      return GroupSet.decode(ByteBuffer.wrap(file.bytes(groupsAt(), groupBytes)));
     }
 
     /** Returns the groups of earlier batches, which this batch stores. */
-    List<RecentGroups.Range> earlierGroups(ByteBuffer file) {
-      ByteBuffer block = file.duplicate().position(groupsAt());
+    List<RecentGroups.Range> earlierGroups(SegmentContent file) throws IOException {
+      ByteBuffer block = ByteBuffer.wrap(file.bytes(groupsAt(), groupBytes));
       GroupSet.decode(block);
       return RecentGroups.decode(block, number);
     }
@@ -109,10 +110,10 @@ final class BatchFormat {
      * Returns whether the records are intact. Each record has its own checksum. The hash of all
      * checksums detects a record that an earlier batch left in the file.
      */
-    boolean recordsIntact(ByteBuffer file, CRC32C crc) {
+    boolean recordsIntact(SegmentContent file, CRC32C crc) throws IOException {
       int at = recordsAt();
       int end = recordsEnd();
-      if (end > file.limit()) {
+      if (end > file.length()) {
         return false;
       }
       long hash = 0;
@@ -121,18 +122,20 @@ final class BatchFormat {
         if (length < RECORD_HEADER_BYTES || length > end - at) {
           return false;
         }
-        int found = recordCrc(crc, base, file, at, (int) length);
-        if (found != file.getInt(at)) {
+        int stored = file.getInt(at);
+        crc.reset();
+        file.update(crc, at + Integer.BYTES, (int) length - Integer.BYTES);
+        if (((int) crc.getValue() ^ salt(base)) != stored) {
           return false;
         }
-        hash = mix(hash, found);
+        hash = mix(hash, stored);
         at += (int) length;
       }
       return at == end && fold(hash) == recordsHash;
     }
   }
 
-  private static long recordLength(ByteBuffer file, int at) {
+  private static long recordLength(SegmentContent file, int at) throws IOException {
     int headLength = file.getInt(at + 4) & MAX_HEAD_BYTES;
     return (long) RECORD_HEADER_BYTES + headLength + file.getInt(at + 8);
   }
@@ -193,13 +196,16 @@ final class BatchFormat {
         .putLong(32, dataIdHash)
         .putInt(40, header.groupBytes)
         .putInt(44, header.recordBytes)
-        .putInt(48, header.recordsHash)
-        .putInt(CRC_AT, headerCrc(batch, 0, header.groupBytes, crc) ^ salt(header.offset));
+        .putInt(48, header.recordsHash);
+    crc.reset();
+    update(crc, batch, 0, CRC_AT);
+    update(crc, batch, HEADER_BYTES, header.groupBytes);
+    batch.putInt(CRC_AT, (int) crc.getValue() ^ salt(header.offset));
   }
 
   /** Returns whether the bytes at this offset look like a batch. Checks only the magic number. */
-  static boolean mayBegin(ByteBuffer file, int offset) {
-    return offset + HEADER_BYTES <= file.limit() && file.getLong(offset) == MAGIC;
+  static boolean mayBegin(SegmentContent file, int offset) throws IOException {
+    return offset + HEADER_BYTES <= file.length() && file.getLong(offset) == MAGIC;
   }
 
   /**
@@ -209,17 +215,18 @@ final class BatchFormat {
    * @return null if there is no header, or if its checksum is wrong. The checksum is also wrong if
    *     the batch was written at another offset.
    */
-  static @Nullable Header header(ByteBuffer file, int offset, CRC32C crc) {
+  static @Nullable Header header(SegmentContent file, int offset, CRC32C crc) throws IOException {
     return header(file, offset, offset, crc);
   }
 
   /**
    * Reads a header from a part of a file.
    *
-   * @param offset the offset in the buffer, which the result contains
+   * @param offset the offset in the part, which the result contains
    * @param written the offset in the file
    */
-  static @Nullable Header header(ByteBuffer file, int offset, int written, CRC32C crc) {
+  static @Nullable Header header(SegmentContent file, int offset, int written, CRC32C crc)
+      throws IOException {
     if (!mayBegin(file, offset)) {
       return null;
     }
@@ -227,7 +234,7 @@ final class BatchFormat {
     int recordBytes = file.getInt(offset + 44);
     if (groupBytes < 0
         || recordBytes < 0
-        || (long) offset + HEADER_BYTES + groupBytes > file.limit()
+        || (long) offset + HEADER_BYTES + groupBytes > file.length()
         || (headerCrc(file, offset, groupBytes, crc) ^ salt(written))
             != file.getInt(offset + CRC_AT)) {
       return null;
@@ -242,14 +249,15 @@ final class BatchFormat {
         file.getInt(offset + 48));
   }
 
-  static long dataIdHash(ByteBuffer file, Header header) {
+  static long dataIdHash(SegmentContent file, Header header) throws IOException {
     return file.getLong(header.offset + 32);
   }
 
-  private static int headerCrc(ByteBuffer file, int offset, int groupBytes, CRC32C crc) {
+  private static int headerCrc(SegmentContent file, int offset, int groupBytes, CRC32C crc)
+      throws IOException {
     crc.reset();
-    update(crc, file, offset, CRC_AT);
-    update(crc, file, offset + HEADER_BYTES, groupBytes);
+    file.update(crc, offset, CRC_AT);
+    file.update(crc, offset + HEADER_BYTES, groupBytes);
     return (int) crc.getValue();
   }
 
@@ -266,12 +274,23 @@ final class BatchFormat {
     return head;
   }
 
+  /** Returns the head of a record in an intact batch. */
+  static byte[] head(SegmentContent file, int offset) throws IOException {
+    return file.bytes(offset + RECORD_HEADER_BYTES, file.getInt(offset + 4) & MAX_HEAD_BYTES);
+  }
+
   /** Returns the body of the record at an offset. */
   static byte[] body(ByteBuffer file, int offset) {
     byte[] body = new byte[file.getInt(offset + 8)];
     int headBytes = file.getInt(offset + 4) & MAX_HEAD_BYTES;
     file.get(offset + RECORD_HEADER_BYTES + headBytes, body);
     return body;
+  }
+
+  /** Returns the body of a record in an intact batch. */
+  static byte[] body(SegmentContent file, int offset) throws IOException {
+    int headBytes = file.getInt(offset + 4) & MAX_HEAD_BYTES;
+    return file.bytes(offset + RECORD_HEADER_BYTES + headBytes, file.getInt(offset + 8));
   }
 
   /** Returns the checksum of a record, without the four bytes of the checksum itself. */

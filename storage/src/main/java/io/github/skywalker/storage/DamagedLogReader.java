@@ -2,8 +2,6 @@ package io.github.skywalker.storage;
 
 import io.github.skywalker.storage.disk.DamagedException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 
@@ -21,14 +19,10 @@ record DamagedLogReader(List<SegmentScan.Run> runs, List<RecentGroups.Range> gap
   /** Reads the remaining records of one group; see {@link LogStore#readDamagedGroup}. */
   void read(int group, LogStore.DamagedGroupVisitor visitor) throws IOException {
     CRC32C crc = new CRC32C();
-    ByteBuffer content = null;
-    long base = 0;
     long newest = 0;
     for (SegmentScan.Run run : runs) {
-      if (content == null || run.base() != base) {
-        content = SegmentReplay.read(run.file(), run.file().capacity(), content);
-        base = run.base();
-      }
+      // The log writer may be appending to the file, so the bytes after the run are not read.
+      SegmentContent content = SegmentContent.of(run.file(), run.last().recordsEnd());
       int at = run.begin();
       for (long number = run.first(); number <= run.last().number(); number++) {
         BatchFormat.Header batch = run.batch(number, content, at, crc);
@@ -39,9 +33,7 @@ record DamagedLogReader(List<SegmentScan.Run> runs, List<RecentGroups.Range> gap
         if (number > newest) {
           reportLost(group, newest, number, visitor);
           newest = number;
-          for (LogRecord record : records(group, content, batch)) {
-            visitor.record(record);
-          }
+          reportRecords(group, content, batch, visitor);
         }
         at = batch.end();
       }
@@ -57,8 +49,12 @@ record DamagedLogReader(List<SegmentScan.Run> runs, List<RecentGroups.Range> gap
     }
   }
 
-  private static List<LogRecord> records(int of, ByteBuffer content, BatchFormat.Header batch) {
-    List<LogRecord> records = new ArrayList<>();
+  private static void reportRecords(
+      int of,
+      SegmentContent content,
+      BatchFormat.Header batch,
+      LogStore.DamagedGroupVisitor visitor)
+      throws IOException {
     SegmentReplay.records(
         content,
         batch,
@@ -66,7 +62,7 @@ record DamagedLogReader(List<SegmentScan.Run> runs, List<RecentGroups.Range> gap
           if (group == of && (code == BatchFormat.STATE || code == BatchFormat.VALUE)) {
             LogRecord.Kind kind =
                 code == BatchFormat.STATE ? LogRecord.Kind.STATE : LogRecord.Kind.VALUE;
-            records.add(
+            visitor.record(
                 new LogRecord(
                     group,
                     kind,
@@ -75,6 +71,5 @@ record DamagedLogReader(List<SegmentScan.Run> runs, List<RecentGroups.Range> gap
                     BatchFormat.body(content, offset)));
           }
         });
-    return records;
   }
 }

@@ -8,7 +8,6 @@ import io.github.skywalker.util.Progress;
 import io.github.skywalker.util.RunLoop;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -240,16 +239,19 @@ public final class Journal implements LogStore {
    * write it.
    */
   private static void writeAgain(SegmentFile file, BatchFormat.Header newest) throws IOException {
-    ByteBuffer batch = ByteBuffer.allocate(newest.end() - newest.offset());
-    file.read(batch, newest.offset());
-    BatchFormat.Header found = BatchFormat.header(batch.flip(), 0, newest.offset(), new CRC32C());
+    SegmentContent batch =
+        new SegmentContent(
+            file.toString(),
+            newest.end() - newest.offset(),
+            (into, at) -> file.read(into, (long) newest.offset() + at));
+    BatchFormat.Header found = BatchFormat.header(batch, 0, newest.offset(), new CRC32C());
     if (found == null
         || found.number() != newest.number()
         || !found.recordsIntact(batch, new CRC32C())) {
       throw new DamagedException(
           file + " changed while it was read, at offset " + newest.offset() + ". Try again.");
     }
-    file.write(batch, newest.offset());
+    batch.writeTo(file, newest.offset());
     file.force();
   }
 

@@ -3,7 +3,6 @@ package io.github.skywalker.storage;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.util.Progress;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -49,8 +48,6 @@ final class LogRecovery {
   private final SegmentPositions segmentPositions;
   private final RecentGroups recentGroups = new RecentGroups();
   private final CRC32C crc = new CRC32C();
-  private final ByteBuffer peeked = ByteBuffer.allocate(PEEK_BYTES);
-  private @Nullable ByteBuffer buffer;
 
   private final List<SegmentScan> scans = new ArrayList<>();
   private List<SegmentScan.Run> runs = List.of();
@@ -193,7 +190,7 @@ final class LogRecovery {
       checkMayBeEmpty(mustExist);
       return;
     }
-    AffectedGroups affected = new AffectedGroups(scans, reached);
+    AffectedGroups affected = new AffectedGroups(scans, runs, oldest, reached);
     findGaps(runs, affected);
     if (!gaps.isEmpty() || !runs.equals(replayed)) {
       forgetReplayed();
@@ -218,7 +215,7 @@ final class LogRecovery {
   }
 
   /**
-   * Reads each file once. Starts with the newest one, which contains the number of the oldest
+   * Scans each file once. Starts with the newest one, which contains the number of the oldest
    * needed batch. Reads the others in the order of their first batches, and adds their records to
    * the index at once. {@link #run} repeats this step if the order was wrong.
    */
@@ -238,12 +235,11 @@ final class LogRecovery {
     if (last == null) {
       return;
     }
-    begin(last.getValue());
-    ByteBuffer lastContent = SegmentReplay.read(last.getValue(), last.getValue().capacity(), null);
+    SegmentContent lastContent = content(last.getValue());
     SegmentScan lastScan = scan(last.getValue(), lastContent);
     long needed = neededBy(lastScan);
     for (Map.Entry<Long, SegmentFile> each : inOrder.entrySet()) {
-      ByteBuffer content = content(each.getValue());
+      SegmentContent content = content(each.getValue());
       replayNeeded(scan(each.getValue(), content), each.getKey(), needed, content);
     }
     replayNeeded(lastScan, last.getKey(), needed, lastContent);
@@ -261,7 +257,7 @@ final class LogRecovery {
     }
   }
 
-  private SegmentScan scan(SegmentFile file, ByteBuffer content) throws DamagedException {
+  private SegmentScan scan(SegmentFile file, SegmentContent content) throws IOException {
     SegmentScan scan = new SegmentScan(file, content, dataIdHash);
     scans.add(scan);
     return scan;
@@ -270,8 +266,7 @@ final class LogRecovery {
   /** Returns the base of the segment at the beginning of the file; 0 if there is none. */
   private long baseOf(SegmentFile file) throws IOException {
     int length = Math.min(PEEK_BYTES, file.capacity());
-    BatchFormat.Header header =
-        BatchFormat.header(SegmentReplay.read(file, length, peeked), 0, crc);
+    BatchFormat.Header header = BatchFormat.header(SegmentContent.of(file, length), 0, crc);
     return header == null ? 0 : header.base();
   }
 
@@ -287,8 +282,8 @@ final class LogRecovery {
     return needed;
   }
 
-  private void replayNeeded(SegmentScan scan, long base, long needed, ByteBuffer content)
-      throws DamagedException {
+  private void replayNeeded(SegmentScan scan, long base, long needed, SegmentContent content)
+      throws IOException {
     List<SegmentScan.Run> runs = new ArrayList<>();
     for (SegmentScan.Run run : scan.runs()) {
       if (run.base() == base && run.last().number() >= needed) {
@@ -438,7 +433,7 @@ final class LogRecovery {
 
   /** Reads the files of the runs again, and adds their records to the index. */
   private void replay(List<SegmentScan.Run> runs) throws IOException {
-    ByteBuffer content = null;
+    SegmentContent content = null;
     long base = 0;
     for (SegmentScan.Run run : runs) {
       if (content == null || base != run.base()) {
@@ -454,8 +449,8 @@ final class LogRecovery {
    *
    * @param verified whether the checksums of the records were verified for this content
    */
-  private void replay(SegmentScan.Run run, ByteBuffer content, boolean verified)
-      throws DamagedException {
+  private void replay(SegmentScan.Run run, SegmentContent content, boolean verified)
+      throws IOException {
     Segment segment = tail;
     if (segment == null || segment.base() != run.base()) {
       if (segment != null) {
@@ -498,7 +493,7 @@ final class LogRecovery {
     }
   }
 
-  private void replay(ByteBuffer content, BatchFormat.Header batch) {
+  private void replay(SegmentContent content, BatchFormat.Header batch) throws IOException {
     SegmentReplay.records(content, batch, index::put);
     long number = batch.number();
     int bytes = batch.end() - batch.offset();
@@ -540,18 +535,12 @@ final class LogRecovery {
   }
 
   /**
-   * Reports progress when a file begins, because its size is then added to the bytes that were
-   * read.
+   * Begins to read a file. Reports progress first, because the size of the file is then added to
+   * the bytes that were read.
    */
-  private void begin(SegmentFile file) {
+  private SegmentContent content(SegmentFile file) {
     progress.reached(readBytes, totalBytes);
     readBytes += file.capacity();
-  }
-
-  private ByteBuffer content(SegmentFile file) throws IOException {
-    begin(file);
-    ByteBuffer content = SegmentReplay.read(file, file.capacity(), buffer);
-    buffer = content;
-    return content;
+    return SegmentContent.of(file);
   }
 }

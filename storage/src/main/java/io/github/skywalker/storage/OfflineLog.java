@@ -12,7 +12,6 @@ import io.github.skywalker.storage.node.NodeMeta;
 import io.github.skywalker.util.Progress;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NotDirectoryException;
@@ -156,7 +155,7 @@ public final class OfflineLog implements Closeable {
 
   /** Passes all batches of a file to a visitor. */
   void visit(SegmentFile file, Visitor visitor) throws IOException {
-    ByteBuffer content = SegmentReplay.read(file, file.capacity(), null);
+    SegmentContent content = SegmentContent.of(file);
     CRC32C crc = new CRC32C();
     BatchFormat.Header batch = SegmentScan.next(content, 0, crc);
     while (batch != null) {

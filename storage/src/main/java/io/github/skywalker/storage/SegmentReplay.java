@@ -1,7 +1,6 @@
 package io.github.skywalker.storage;
 
 import io.github.skywalker.storage.disk.DamagedException;
-import io.github.skywalker.storage.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -9,8 +8,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reads the records of a segment file. */
 final class SegmentReplay {
@@ -18,45 +15,10 @@ final class SegmentReplay {
   /** Receives each record. */
   @FunctionalInterface
   interface Visitor {
-    void record(int code, int group, long instance, int offset, int length);
+    void record(int code, int group, long instance, int offset, int length) throws IOException;
   }
-
-  private static final Logger log = LoggerFactory.getLogger(SegmentReplay.class);
 
   private SegmentReplay() {}
-
-  /**
-   * Reads the first bytes of a file into the given buffer, or into a new one if that is too small.
-   * Replaces pages that the disk cannot read by zeros. So their batches count as damaged, and all
-   * others can be used.
-   */
-  static ByteBuffer read(SegmentFile file, int length, @Nullable ByteBuffer reuse)
-      throws IOException {
-    ByteBuffer into =
-        reuse != null && reuse.capacity() >= length ? reuse.clear() : ByteBuffer.allocate(length);
-    into.limit(length);
-    try {
-      file.read(into, 0);
-    } catch (DamagedException unreadable) {
-      log.warn(
-          "{} The batches in this part of the file count as damaged.", unreadable.getMessage());
-      readPageByPage(file, into.clear().limit(length));
-    }
-    return into.flip();
-  }
-
-  private static void readPageByPage(SegmentFile file, ByteBuffer into) throws IOException {
-    int end = Math.min(into.limit(), file.capacity());
-    for (int at = 0; at < end; at += Disk.PAGE_BYTES) {
-      into.limit(Math.min(end, at + Disk.PAGE_BYTES)).position(at);
-      try {
-        file.read(into, at);
-      } catch (DamagedException unreadable) {
-        into.position(at).put(new byte[into.limit() - at]);
-        file.noteUnreadable(into.limit());
-      }
-    }
-  }
 
   /**
    * Refuses a log whose end cannot be read. This is not an incomplete last write: several batches
@@ -89,7 +51,8 @@ final class SegmentReplay {
   }
 
   /** Passes all records of an intact batch to a visitor. */
-  static void records(ByteBuffer content, BatchFormat.Header batch, Visitor visitor) {
+  static void records(SegmentContent content, BatchFormat.Header batch, Visitor visitor)
+      throws IOException {
     int at = batch.recordsAt();
     int end = batch.recordsEnd();
     while (at < end) {
@@ -114,21 +77,25 @@ final class SegmentReplay {
    * @throws DamagedException if the file no longer contains all batches of the segment
    */
   static PositionList @Nullable [] positions(Segment segment) throws IOException {
-    ByteBuffer content;
     try {
-      content = read(segment.file(), segment.end(), null);
+      PositionList[] positions = readPositions(segment);
+      return segment.retired() ? null : positions;
     } catch (IOException e) {
       if (segment.retired()) {
         return null;
       }
       throw e;
     }
+  }
+
+  private static PositionList[] readPositions(Segment segment) throws IOException {
+    SegmentContent content = SegmentContent.of(segment.file(), segment.end());
     CRC32C crc = new CRC32C();
     Map<Integer, PositionList> lists = new HashMap<>();
     Map<Integer, Long> cleaned = new HashMap<>();
     long expected = segment.base();
     int at = 0;
-    while (at < content.limit()) {
+    while (at < content.length()) {
       BatchFormat.Header batch = BatchFormat.header(content, at, crc);
       if (batch == null
           || batch.base() != segment.base()
@@ -152,9 +119,6 @@ final class SegmentReplay {
           });
       expected++;
       at = batch.end();
-    }
-    if (segment.retired()) {
-      return null;
     }
     int[] groups =
         GroupSet.sorted(lists.keySet().stream().mapToInt(g -> g).toArray(), lists.size());

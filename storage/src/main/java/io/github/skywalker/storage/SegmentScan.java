@@ -1,7 +1,7 @@
 package io.github.skywalker.storage;
 
 import io.github.skywalker.storage.disk.DamagedException;
-import java.nio.ByteBuffer;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -26,7 +26,8 @@ final class SegmentScan {
      *
      * @return null if this batch is no longer at this offset
      */
-    BatchFormat.@Nullable Header batch(long number, ByteBuffer content, int at, CRC32C crc) {
+    BatchFormat.@Nullable Header batch(long number, SegmentContent content, int at, CRC32C crc)
+        throws IOException {
       BatchFormat.Header found = BatchFormat.header(content, at, crc);
       return found != null && found.number() == number && found.base() == base ? found : null;
     }
@@ -46,7 +47,7 @@ final class SegmentScan {
   private final List<Run> runs = new ArrayList<>();
   private final List<DamagedBatch> damaged = new ArrayList<>();
 
-  SegmentScan(SegmentFile file, ByteBuffer content, long dataIdHash) throws DamagedException {
+  SegmentScan(SegmentFile file, SegmentContent content, long dataIdHash) throws IOException {
     this.file = file;
     this.dataIdHash = dataIdHash;
     CRC32C crc = new CRC32C();
@@ -82,7 +83,7 @@ final class SegmentScan {
     }
   }
 
-  boolean isOfThisLog(ByteBuffer content, BatchFormat.Header batch) {
+  boolean isOfThisLog(SegmentContent content, BatchFormat.Header batch) throws IOException {
     return BatchFormat.dataIdHash(content, batch) == dataIdHash;
   }
 
@@ -93,8 +94,9 @@ final class SegmentScan {
   }
 
   /** Returns the first valid header at or after an offset; null if there is none. */
-  static BatchFormat.@Nullable Header next(ByteBuffer content, int from, CRC32C crc) {
-    int last = content.limit() - BatchFormat.HEADER_BYTES;
+  static BatchFormat.@Nullable Header next(SegmentContent content, int from, CRC32C crc)
+      throws IOException {
+    int last = content.length() - BatchFormat.HEADER_BYTES;
     for (int at = from; at <= last; at += BatchFormat.ALIGNMENT) {
       if (content.getLong(at) == BatchFormat.MAGIC) {
         BatchFormat.Header header = BatchFormat.header(content, at, crc);

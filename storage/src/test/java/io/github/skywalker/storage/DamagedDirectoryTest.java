@@ -13,7 +13,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.storage.disk.DamagedException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -128,12 +127,12 @@ class DamagedDirectoryTest {
   void aFlippedBitInARecordAffectsOnlyItsGroup() throws IOException {
     Set<Integer> kinds = new TreeSet<>();
     for (BatchFormat.Header batch : RealNode.batches(first())) {
-      ByteBuffer content = ByteBuffer.wrap(Files.readAllBytes(first()));
+      SegmentContent content = JournalFixture.contentOf(Files.readAllBytes(first()));
       if (batch.recordBytes() == 0 || batch.groups(content)[0] == SOUND) {
         continue;
       }
       int record = batch.recordsAt();
-      kinds.add((int) content.get(record + 4));
+      kinds.add((int) content.bytes(record + 4, 1)[0]);
       List<Integer> fields = new ArrayList<>(List.of(0, 4, 7, 11, 15, 23));
       if (batch.recordBytes() > BatchFormat.RECORD_HEADER_BYTES) {
         fields.add(BatchFormat.RECORD_HEADER_BYTES);
@@ -142,7 +141,7 @@ class DamagedDirectoryTest {
       for (int field : fields) {
         restore();
         RealNode.flip(first(), record + field);
-        String where = "kind " + content.get(record + 4) + ", byte " + field;
+        String where = "kind " + content.bytes(record + 4, 1)[0] + ", byte " + field;
         assertEquals(Set.of(batch.groups(content)[0]), damaged(where), where);
       }
     }
@@ -157,7 +156,7 @@ class DamagedDirectoryTest {
     for (int at : new int[] {1, 3}) {
       BatchFormat.Header batch = batches.get(at);
       Set<Integer> groups = new TreeSet<>();
-      for (int group : batch.groups(ByteBuffer.wrap(bytes))) {
+      for (int group : batch.groups(JournalFixture.contentOf(bytes))) {
         groups.add(group);
       }
       for (int field : new int[] {0, 8, 15, 16, 23, 31, 39, 43, 47, 51, 55, 56, 57}) {

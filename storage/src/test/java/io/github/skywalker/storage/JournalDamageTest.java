@@ -323,7 +323,7 @@ class JournalDamageTest {
       }
       Set<Integer> held = new TreeSet<>();
       for (BatchFormat.Header batch : each.batches(newest)) {
-        for (int group : batch.groups(ByteBuffer.wrap(each.content(newest)))) {
+        for (int group : batch.groups(JournalFixture.contentOf(each.content(newest)))) {
           held.add(group);
         }
       }
@@ -591,7 +591,7 @@ class JournalDamageTest {
     Set<Integer> lost = new TreeSet<>();
     for (BatchFormat.Header batch : batches) {
       if (batch.end() > 4096 && batch.offset() < 8192) {
-        for (int group : batch.groups(ByteBuffer.wrap(fixture.content(file)))) {
+        for (int group : batch.groups(JournalFixture.contentOf(fixture.content(file)))) {
           lost.add(group);
         }
       }
@@ -813,7 +813,7 @@ class JournalDamageTest {
   private Set<Integer> groupsIn(Path file) throws IOException {
     Set<Integer> groups = new TreeSet<>();
     for (BatchFormat.Header batch : fixture.batches(file)) {
-      for (int group : batch.groups(ByteBuffer.wrap(fixture.content(file)))) {
+      for (int group : batch.groups(JournalFixture.contentOf(fixture.content(file)))) {
         groups.add(group);
       }
     }

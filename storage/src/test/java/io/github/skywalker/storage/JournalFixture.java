@@ -119,8 +119,8 @@ final class JournalFixture {
     return batches(content(file));
   }
 
-  static List<BatchFormat.Header> batches(byte[] bytes) {
-    ByteBuffer content = ByteBuffer.wrap(bytes);
+  static List<BatchFormat.Header> batches(byte[] bytes) throws IOException {
+    SegmentContent content = contentOf(bytes);
     List<BatchFormat.Header> found = new ArrayList<>();
     CRC32C crc = new CRC32C();
     BatchFormat.Header next = SegmentScan.next(content, 0, crc);
@@ -129,6 +129,11 @@ final class JournalFixture {
       next = SegmentScan.next(content, next.end(), crc);
     }
     return found;
+  }
+
+  static SegmentContent contentOf(byte[] bytes) {
+    return new SegmentContent(
+        "segment", bytes.length, (into, at) -> into.put(bytes, at, into.remaining()));
   }
 
   void flip(Path file, int at) throws IOException {

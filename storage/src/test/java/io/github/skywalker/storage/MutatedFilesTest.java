@@ -156,7 +156,7 @@ class MutatedFilesTest {
         .check(
             DamagedException.class,
             input -> {
-              ByteBuffer content = ByteBuffer.wrap(input);
+              SegmentContent content = JournalFixture.contentOf(input);
               CRC32C crc = new CRC32C();
               int intact = 0;
               int from = 0;
