@@ -80,6 +80,29 @@ final class SlowMachineTest {
     }
   }
 
+  /** A node reads its log much faster than it has received the values. */
+  @Test
+  void aStartKeepsOnlyAFewValuesOfTheLogInMemory() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 1, 1).startFounders()) {
+      for (int i = 0; i < 12; i++) {
+        assertEquals(Status.OK, cluster.propose(1, i + "x".repeat(500_000)).status());
+      }
+      List<String> executed = cluster.machine(1).executed;
+      cluster.stop(1);
+      TestCluster.Recorder blocked = new TestCluster.Recorder();
+      blocked.hold();
+
+      Group slow = ((PaxosNode) cluster.start(1, blocked)).find(0);
+
+      assertTrue(slow.applier().unappliedBytes() > 5_000_000);
+      long held = slow.applier().heldBytes();
+      assertTrue(held < 2 << 20, held + " bytes are held");
+      blocked.release();
+      cluster.catchUp(1);
+      assertEquals(executed, blocked.executed);
+    }
+  }
+
   /** Records the changes of the master and the membership. */
   private static final class Listener implements MasterListener, MembershipListener {
     final List<String> heard = new CopyOnWriteArrayList<>();

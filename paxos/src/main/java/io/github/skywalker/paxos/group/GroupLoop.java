@@ -115,11 +115,13 @@ public final class GroupLoop {
    * the log or a checkpoint.
    *
    * @param machinesTrusted whether the state of the machines is intact (Rule C6)
+   * @param maxHeldBytes the memory for values that wait for the machines. Further values are read
+   *     from the log again.
    */
-  void replay(List<Outcome> outcomes, boolean machinesTrusted) {
+  void replay(List<Outcome> outcomes, boolean machinesTrusted, long maxHeldBytes) {
     outcomeHandler.trustMachines(machinesTrusted);
     outcomes.forEach(outcome -> outcome.to(outcomeHandler));
-    if (applier.limit(replica.state(), options.maxUnappliedBytes())) {
+    if (applier.limit(replica.state(), maxHeldBytes)) {
       applier.setReadableUpTo(replica.chosenUpTo());
     }
   }

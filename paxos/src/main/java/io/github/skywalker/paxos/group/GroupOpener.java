@@ -37,6 +37,12 @@ public final class GroupOpener {
       " Votes may be lost, so the group only learns and serves reads on this node. Replace the node"
           + " by a new one with a new id and an empty data directory.";
 
+  /**
+   * The memory for replayed values that wait for the machines of one group. The log is read faster
+   * than the values once arrived, so a start would otherwise need more memory than running did.
+   */
+  private static final long MAX_REPLAY_HELD_BYTES = 1 << 20;
+
   private static final Logger log = LoggerFactory.getLogger(GroupOpener.class);
 
   private final GroupOptions group;
@@ -264,7 +270,7 @@ public final class GroupOpener {
         IntactCheckpoint.find(group.id(), kept, instance -> !trusted || held < instance);
     if (image != null) {
       opened.newMachines().loaded(CheckpointMachines.of(kept, image.instance()));
-      opened.groupLoop().replay(replica.replayCheckpoint(image), trusted);
+      opened.groupLoop().replay(replica.replayCheckpoint(image), trusted, maxHeldBytes());
       long cleaned = store.cleanedUpTo(group.id());
       if (hint < image.instance()
           || (losses != null && losses.isDoubtfulWithin(cleaned, image.instance()))) {
@@ -318,13 +324,21 @@ public final class GroupOpener {
       }
       LogRecordCodec.Held held = LogRecordCodec.readHeld(record);
       if (instance <= hint) {
-        opened.groupLoop().replay(replica.replayChosen(instance, held.value()), true);
+        opened
+            .groupLoop()
+            .replay(replica.replayChosen(instance, held.value()), true, maxHeldBytes());
       } else {
         replica.replayVote(instance, held.ballot(), held.value());
       }
       progress.reached(instance, last);
     }
     return null;
+  }
+
+  /** The share keeps the sum small on a node with many groups. */
+  private long maxHeldBytes() {
+    long limit = Math.min(MAX_REPLAY_HELD_BYTES, tailShare.getAsLong());
+    return Math.min(limit, group.maxUnappliedBytes());
   }
 
   /**
