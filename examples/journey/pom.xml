@@ -17,6 +17,7 @@
 
   <properties>
     <main.class>io.github.skywalker.examples.journey.Main</main.class>
+    <rocksdb.version>11.8.1</rocksdb.version>
     <!-- The Redis clients of the tests. -->
     <jedis.version>8.0.2</jedis.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
@@ -55,6 +56,12 @@
       <!-- The compiler determines the steps of a script, which must be equal on all replicas. -->
       <version>3.0.1</version>
     </dependency>
+    <dependency>
+      <groupId>org.rocksdb</groupId>
+      <artifactId>rocksdbjni</artifactId>
+      <version>${rocksdb.version}</version>
+    </dependency>
+    <!-- LevelDB reads the databases of versions 0.1.0 and 0.2.0. -->
     <dependency>
       <groupId>org.iq80.leveldb</groupId>
       <artifactId>leveldb</artifactId>
@@ -132,6 +139,20 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
+        <configuration>
+          <filters combine.children="append">
+            <!-- The libraries for x86-64 and ARM64 stay. The others would more than double the jar. -->
+            <filter>
+              <artifact>org.rocksdb:rocksdbjni</artifact>
+              <excludes>
+                <exclude>librocksdbjni-linux32*</exclude>
+                <exclude>librocksdbjni-linux-ppc64le*</exclude>
+                <exclude>librocksdbjni-linux-riscv64*</exclude>
+                <exclude>librocksdbjni-linux-s390x*</exclude>
+              </excludes>
+            </filter>
+          </filters>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -205,6 +205,14 @@ final class Main {
                       + " learn; default ${DEFAULT-VALUE}")
           long keptInstances,
       @Option(
+              names = "--digest-instances",
+              paramLabel = "N",
+              defaultValue = "100000",
+              description =
+                  "number of instances between two comparisons of the replicas of a group; must be"
+                      + " the same on all nodes; default ${DEFAULT-VALUE}")
+          long digestInstances,
+      @Option(
               names = "--cluster",
               paramLabel = "NAME",
               defaultValue = "",
@@ -221,7 +229,8 @@ final class Main {
     ServerOptions options =
         options(id, members, followed, address, directory, groups, clientPort, leaseMillis)
             .withListen(listen)
-            .withRetention(new ServerOptions.LogRetention(checkpointInstances, keptInstances))
+            .withRetention(
+                new ServerOptions.LogRetention(checkpointInstances, keptInstances, digestInstances))
             .withTls(tls.options())
             .withName(cluster);
     AdminOptions page = admin.options();

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.io.MoreFiles;
 import io.github.skywalker.examples.journey.client.RedisClient;
+import io.github.skywalker.examples.journey.server.Conditions;
 import io.github.skywalker.examples.journey.server.Server;
 import io.github.skywalker.util.Releases;
 import java.io.IOException;
@@ -47,7 +48,10 @@ class ReleasedTypesTest {
     try (Server server = start(DATA, "");
         RedisClient client = connect(server)) {
       assertHolds(client, DATA);
+      Path old = directory.resolve(DATA).resolve("journey/0");
+      assertTrue(Files.exists(old));
       call(client, "JOURNEY", "FINALIZE");
+      Conditions.await("the deletion of the old database", () -> !Files.exists(old));
       assertHolds(client, DATA);
       changeEveryType(client);
       changed = KeyDump.of(client);

@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.journey.commands;
 
 import io.github.skywalker.examples.journey.keyspace.Bytes;
+import io.github.skywalker.examples.journey.keyspace.StringValue;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,8 +65,10 @@ final class BitFieldCommand {
     call.require(
         written == 0 || !call.command.isReadOnly(),
         "ERR BITFIELD_RO only supports the GET subcommand");
-    byte[] value = StringCommands.padded(call, StringCommands.orEmpty(call, 1), written);
+    StringValue value = StringCommands.orEmpty(call, 1);
+    StringCommands.prepareGrowth(call, value.size(), written);
     call.out.checkLimit(24L * (1 + operations.size()));
+    value.pad((int) written);
     call.out.arrayOf(operations.size());
     operations.forEach(operation -> apply(operation, value, call.out));
     if (written > 0) {
@@ -85,7 +88,7 @@ final class BitFieldCommand {
         continue;
       }
       call.syntax(call.has(i, "get", 2) || call.has(i, "set", 3) || call.has(i, "incrby", 3));
-      String name = call.option(i);
+      String name = call.option(i).intern();
       String type = call.shown(++i);
       boolean isSigned = type.startsWith("i");
       call.require(isSigned || type.startsWith("u"), BAD_TYPE);
@@ -102,11 +105,15 @@ final class BitFieldCommand {
     return operations;
   }
 
-  private static void apply(Operation operation, byte[] value, Replies out) {
+  private static void apply(Operation operation, StringValue value, Replies out) {
+    int first = (int) (operation.offset() / 8);
+    int skipped = (int) (operation.offset() % 8);
+    byte[] field = value.read(first, first + (skipped + operation.width() + 7) / 8);
     long bits = 0;
     for (int i = 0; i < operation.width(); i++) {
-      bits = (bits << 1) | BitCommands.bit(value, operation.offset() + i);
+      bits = (bits << 1) | BitCommands.bit(field, (long) skipped + i);
     }
+
     long old = operation.wrap(bits);
     Long result = operation.result(old);
     if (result == null) {
@@ -114,9 +121,11 @@ final class BitFieldCommand {
       return;
     }
     out.integer(operation.name().equals("incrby") ? result : old);
-    for (int i = 0; operation.writes() && i < operation.width(); i++) {
-      BitCommands.putBit(
-          value, operation.offset() + i, (result >>> (operation.width() - 1 - i)) & 1);
+    if (operation.writes()) {
+      for (int i = 0; i < operation.width(); i++) {
+        BitCommands.putBit(field, (long) skipped + i, (result >>> (operation.width() - 1 - i)) & 1);
+      }
+      value.write(first, field);
     }
   }
 }

@@ -3,7 +3,10 @@ package io.github.skywalker.examples.journey.commands;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.github.skywalker.examples.journey.keyspace.CommandException;
+import io.github.skywalker.examples.journey.keyspace.Container;
+import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
+import io.github.skywalker.examples.journey.keyspace.ListValue;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -140,6 +143,21 @@ final class Call {
   void arity(boolean isValid) {
     if (!isValid) {
       throw CommandException.arity(command.name());
+    }
+  }
+
+  /** Throws the error reply if the collection of a key may not get {@code added} more elements. */
+  void requireRoom(Container collection, byte[] key, int added) {
+    keys.limits().requireRoom(collection, key, added);
+  }
+
+  /**
+   * Throws the error reply as soon as the elements that are collected for the reply exceed its
+   * limit. Format 2 collects all of them first.
+   */
+  void checkCollected(ListValue elements) {
+    if (keys.limits() != DataLimits.FORMAT_2) {
+      out.checkLimit(elements.dataBytes() + 6L * elements.size());
     }
   }
 

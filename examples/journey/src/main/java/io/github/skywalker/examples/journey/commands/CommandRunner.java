@@ -41,9 +41,10 @@ public final class CommandRunner {
   }
 
   void run(Call call, boolean resp3) {
+    call.out.writtenFor(keys);
     call.out.begin(resp3);
     try {
-      call.command.check(call.words);
+      call.command.check(call.words, keys.limits());
       call.command.run(call);
     } catch (CommandException error) {
       keys.countWork(call.out.unfinishedBytes() / Keyspace.BYTES_PER_STEP);

@@ -180,7 +180,7 @@ public final class CommandSpec {
   }
 
   /** Throws the error reply if the number of words is wrong, or a key or value is too long. */
-  public void check(byte[][] words) {
+  public void check(byte[][] words, DataLimits limits) {
     if (!accepts(words.length)) {
       throw CommandException.arity(name);
     }
@@ -190,7 +190,7 @@ public final class CommandSpec {
     }
     if (longest > DataLimits.KEY_BYTES) {
       keys(words).forEach(key -> DataLimits.check("key", key.length, DataLimits.KEY_BYTES));
-      DataLimits.check("value", longest, DataLimits.VALUE_BYTES);
+      DataLimits.check("value", longest, limits.valueBytes());
     }
   }
 

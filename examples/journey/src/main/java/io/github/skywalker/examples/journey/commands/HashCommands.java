@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.commands;
 
+import com.google.common.collect.Lists;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.MemberTable;
 import io.github.skywalker.examples.journey.keyspace.MemberTable.Item;
@@ -17,14 +18,14 @@ final class HashCommands {
   static void define(DataCommands table) {
     table.write("hset", -4, call -> call.out.integer(set(call)));
     table.write("hmset", -4, HashCommands::setAll);
-    table.write("hsetnx", 4, call -> call.out.integer(field(call, 2) == null ? set(call) : 0));
+    table.write("hsetnx", 4, call -> call.out.integer(exists(call) ? 0 : set(call)));
     table.read("hget", 3, call -> call.out.bulk(field(call, 2)));
     table.read("hmget", -3, HashCommands::getSome);
     table.read("hgetall", 2, HashCommands::getAll);
     table.read("hkeys", 2, call -> list(call, Item::name));
     table.read("hvals", 2, call -> list(call, Item::value));
     table.read("hlen", 2, call -> call.out.integer(hash(call).size()));
-    table.read("hexists", 3, call -> call.out.flag(field(call, 2) != null));
+    table.read("hexists", 3, call -> call.out.flag(exists(call)));
     table.read("hstrlen", 3, HashCommands::length);
     table.write("hdel", -3, call -> Members.remove(call, ValueType.HASH));
     table.write("hincrby", 4, HashCommands::increment);
@@ -42,6 +43,10 @@ final class HashCommands {
     return item == null ? null : item.value();
   }
 
+  private static boolean exists(Call call) {
+    return hash(call).contains(call.words[2]);
+  }
+
   private static int set(Call call) {
     call.arity(call.size() % 2 == 0);
     return put(call, call.from(2));
@@ -49,10 +54,10 @@ final class HashCommands {
 
   private static int put(Call call, List<byte[]> pairs) {
     MemberTable hash = hash(call);
-    hash.requireRoom(call.key(), pairs.size() / 2);
+    call.requireRoom(hash, call.key(), pairs.size() / 2);
     for (int i = 0; i < pairs.size(); i += 2) {
       long bytes = (long) pairs.get(i).length + pairs.get(i + 1).length;
-      DataLimits.check("field with its value", bytes, DataLimits.FIELD_BYTES);
+      DataLimits.check("field with its value", bytes, call.keys.limits().fieldBytes());
     }
     int added = 0;
     for (int i = 0; i < pairs.size(); i += 2) {
@@ -84,12 +89,12 @@ final class HashCommands {
   }
 
   private static void list(Call call, Function<Item, byte[]> part) {
-    call.out.bulks(Members.all(call, hash(call)).stream().map(part).toList());
+    call.out.bulks(Lists.transform(Members.all(call, hash(call)), part::apply));
   }
 
   private static void length(Call call) {
-    byte[] value = field(call, 2);
-    call.out.integer(value == null ? 0 : value.length);
+    Item item = hash(call).find(call.words[2]);
+    call.out.integer(item == null ? 0 : item.valueLength());
   }
 
   private static void increment(Call call) {

@@ -1,9 +1,11 @@
 package io.github.skywalker.examples.journey.commands;
 
 import io.github.skywalker.examples.journey.keyspace.Bytes;
+import io.github.skywalker.examples.journey.keyspace.StringValue;
 import io.github.skywalker.examples.journey.keyspace.ValueType;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayDeque;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.Set;
@@ -11,7 +13,7 @@ import java.util.Set;
 /** The command LCS, which finds the longest common subsequence of two strings. */
 final class LcsCommand {
 
-  /** The highest product of the two lengths. The shorter length then fits in a char. */
+  /** The highest product of the two lengths. */
   private static final long MAX_CELLS = 16L << 20;
 
   private LcsCommand() {}
@@ -43,14 +45,17 @@ final class LcsCommand {
     call.require(
         !(options.contains("idx") && options.contains("len")),
         "ERR If you want both the length and indexes, please just use IDX.");
-    byte[] first = StringCommands.orEmpty(call, 1);
-    byte[] second = StringCommands.orEmpty(call, 2);
-    long cells = (long) first.length * second.length;
+    StringValue one = StringCommands.orEmpty(call, 1);
+    StringValue other = StringCommands.orEmpty(call, 2);
+    long cells = (long) one.size() * other.size();
+
     call.require(
         cells <= MAX_CELLS,
         "ERR the product of the lengths of the strings exceeds the limit of " + MAX_CELLS);
     call.keys.countWork(cells / 8);
-    Deque<Run> runs = runs(first, second);
+    call.keys.workspace().use(cells);
+    byte[] first = one.read(0, cells == 0 ? 0 : one.size());
+    Deque<Run> runs = runs(first, other.read(0, cells == 0 ? 0 : other.size()));
     ByteArrayOutputStream common = new ByteArrayOutputStream();
     runs.descendingIterator()
         .forEachRemaining(run -> common.write(first, run.inFirst(), run.length()));
@@ -69,18 +74,8 @@ final class LcsCommand {
 
   /** Returns the parts of the subsequence, from the last to the first. */
   private static Deque<Run> runs(byte[] first, byte[] second) {
-    int width = second.length + 1;
-    char[] lengths = new char[(first.length + 1) * width];
-    for (int i = 1; i <= first.length; i++) {
-      for (int j = 1; j < width; j++) {
-        int cell = i * width + j;
-        lengths[cell] =
-            (char)
-                (first[i - 1] == second[j - 1]
-                    ? lengths[cell - width - 1] + 1
-                    : Math.max(lengths[cell - width], lengths[cell - 1]));
-      }
-    }
+    BitSet skipsFirst = choices(first, second);
+
     Deque<Run> runs = new ArrayDeque<>();
     int i = first.length;
     int j = second.length;
@@ -92,13 +87,38 @@ final class LcsCommand {
       }
       if (i < end) {
         runs.add(new Run(i, j, end - i));
-      } else if (lengths[(i - 1) * width + j] > lengths[i * width + j - 1]) {
+      } else if (skipsFirst.get((i - 1) * second.length + j - 1)) {
         i--;
       } else {
         j--;
       }
     }
     return runs;
+  }
+
+  /**
+   * Returns a bit for each pair of prefixes: whether their subsequence is longer without the last
+   * byte of the first string than without that of the second. Only one row of lengths is kept,
+   * along the shorter string.
+   */
+  private static BitSet choices(byte[] first, byte[] second) {
+    boolean isFirstLonger = first.length >= second.length;
+    byte[] longer = isFirstLonger ? first : second;
+    byte[] shorter = isFirstLonger ? second : first;
+    BitSet skipsFirst = new BitSet(first.length * second.length);
+    int[] row = new int[shorter.length + 1];
+    for (int i = 0; i < longer.length; i++) {
+      int diagonal = 0;
+      for (int j = 0; j < shorter.length; j++) {
+        int above = row[j + 1];
+        if (isFirstLonger ? above > row[j] : row[j] > above) {
+          skipsFirst.set(isFirstLonger ? i * second.length + j : j * second.length + i);
+        }
+        row[j + 1] = longer[i] == shorter[j] ? diagonal + 1 : Math.max(above, row[j]);
+        diagonal = above;
+      }
+    }
+    return skipsFirst;
   }
 
   private static void writeRuns(Replies out, Deque<Run> runs, long shortest, boolean withLength) {

@@ -1,10 +1,7 @@
 package io.github.skywalker.examples.journey.commands;
 
 import io.github.skywalker.examples.journey.keyspace.ListValue;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
-import java.util.List;
 
 /** The commands for lists. A blocking command makes one attempt; the server does the waiting. */
 final class ListCommands {
@@ -49,7 +46,7 @@ final class ListCommands {
 
   private static void push(Call call, boolean left) {
     ListValue list = list(call);
-    list.requireRoom(call.key(), call.size() - 2);
+    call.requireRoom(list, call.key(), call.size() - 2);
     call.from(2).forEach(element -> list.push(left, element));
     call.keys.update(call.key(), list);
     call.out.integer(list.size());
@@ -107,15 +104,9 @@ final class ListCommands {
     for (int i = 0; i < count; i++) {
       call.out.bulk(list.get(indexFrom(left, i, list)));
     }
-    drop(list, left, count);
+    list.drop(left, count);
     if (count > 0) {
       call.keys.update(key, list);
-    }
-  }
-
-  private static void drop(ListValue list, boolean left, int count) {
-    for (int i = 0; i < count; i++) {
-      list.pop(left);
     }
   }
 
@@ -131,10 +122,13 @@ final class ListCommands {
       call.out.nil();
       return;
     }
-    ListValue target = call.keys.list(call.words[2]);
-    target.requireRoom(call.words[2], Arrays.equals(call.key(), call.words[2]) ? 0 : 1);
-    call.out.bulk(source.get(indexFrom(fromLeft, 0, source)));
-    target.push(toLeft, source.pop(fromLeft));
+    boolean isRotation = Arrays.equals(call.key(), call.words[2]);
+    ListValue target = isRotation ? source : call.keys.list(call.words[2]);
+    call.requireRoom(target, call.words[2], isRotation ? 0 : 1);
+    byte[] element = source.get(indexFrom(fromLeft, 0, source));
+    call.out.bulk(element);
+    source.drop(fromLeft, 1);
+    target.push(toLeft, element);
     call.keys.update(call.words[2], target);
     call.keys.update(call.key(), source);
   }
@@ -156,7 +150,7 @@ final class ListCommands {
     call.require(list.size() > 0, "ERR no such key");
     int index = index(call, list);
     call.require(index >= 0, "ERR index out of range");
-    list.requireRoom();
+    call.keys.limits().requireRoom(list);
     list.set(index, call.words[3]);
     call.keys.update(call.key(), list);
     call.out.ok();
@@ -178,54 +172,64 @@ final class ListCommands {
   private static void trim(Call call) {
     Call.Range range = range(call);
     ListValue list = list(call);
-    drop(list, RIGHT, list.size() - range.to());
-    drop(list, LEFT, range.from());
-    call.keys.update(call.key(), list);
+    if (range.size() == 0) {
+      call.keys.remove(call.key());
+    } else {
+      list.drop(RIGHT, list.size() - range.to());
+      list.drop(LEFT, range.from());
+      call.keys.update(call.key(), list);
+    }
     call.out.ok();
   }
 
+  /** The number of found occurrences of an element, and the lowest and highest of their indexes. */
+  private record Found(int count, int first, int last) {}
+
   /**
-   * Returns the indexes of up to {@code count} occurrences of an element, among the first {@code
-   * distance} elements from one end. For both limits, 0 or less means no limit.
+   * Finds up to {@code count} occurrences of an element, among the first {@code distance} elements
+   * from one end. For both limits, 0 or less means no limit.
    */
-  private static List<Integer> find(
-      Call call, byte[] element, boolean left, long count, long distance) {
+  private static Found find(Call call, byte[] element, boolean left, long count, long distance) {
     ListValue list = list(call);
-    List<Integer> indexes = new ArrayList<>();
+    int found = 0;
+    int first = Integer.MAX_VALUE;
+    int last = -1;
     long end = distance <= 0 ? list.size() : Math.min(distance, list.size());
-    for (int i = 0; i < end && (count <= 0 || indexes.size() < count); i++) {
+    for (int i = 0; i < end && (count <= 0 || found < count); i++) {
       call.keys.countWork(1 + element.length / 256);
-      if (Arrays.equals(list.get(indexFrom(left, i, list)), element)) {
-        indexes.add(indexFrom(left, i, list));
+      int index = indexFrom(left, i, list);
+      if (list.has(index, element)) {
+        found++;
+        first = Math.min(first, index);
+        last = Math.max(last, index);
       }
     }
-    return indexes;
+    return new Found(found, first, last);
   }
 
   private static void insert(Call call) {
     boolean after = call.either(2, "after", "before");
+    Found pivot = find(call, call.words[3], LEFT, 1, 0);
     ListValue list = list(call);
-    List<Integer> pivot = find(call, call.words[3], LEFT, 1, 0);
-    if (pivot.isEmpty()) {
+    if (pivot.count() == 0) {
       call.out.integer(list.size() == 0 ? 0 : -1);
       return;
     }
-    list.requireRoom(call.key(), 1);
-    list.insert(pivot.get(0) + (after ? 1 : 0), call.words[4]);
+    call.requireRoom(list, call.key(), 1);
+    list.insert(pivot.first() + (after ? 1 : 0), call.words[4]);
     call.keys.update(call.key(), list);
     call.out.integer(list.size());
   }
 
   private static void remove(Call call) {
     long count = call.integer(2);
-    BitSet indexes = new BitSet();
-    find(call, call.words[3], count >= 0, Math.abs(count), 0).forEach(indexes::set);
-    if (!indexes.isEmpty()) {
+    Found found = find(call, call.words[3], count >= 0, Math.abs(count), 0);
+    if (found.count() > 0) {
       ListValue list = list(call);
-      list.remove(indexes);
+      list.remove(call.words[3], found.first(), found.last());
       call.keys.update(call.key(), list);
     }
-    call.out.integer(indexes.cardinality());
+    call.out.integer(found.count());
   }
 
   private static void positions(Call call) {
@@ -247,15 +251,23 @@ final class ListCommands {
       }
     }
     long skipped = Math.abs(rank) - 1;
-    List<Integer> all =
+    Found all =
         find(call, call.words[2], rank > 0, count == 0 ? 0 : skipped + Math.abs(count), distance);
-    List<Integer> found = all.subList((int) Math.min(skipped, all.size()), all.size());
-    call.out.checkLimit(10L * found.size());
+    long wanted = Math.max(0, all.count() - skipped);
+    call.out.checkLimit(10L * wanted);
     if (count >= 0) {
-      call.out.arrayOf(found.size());
-    } else if (found.isEmpty()) {
+      call.out.arrayOf(wanted);
+    } else if (wanted == 0) {
       call.out.nil();
     }
-    found.forEach(call.out::integer);
+    // The wanted occurrences are the last ones, so a second pass writes them.
+    ListValue list = list(call);
+    long seen = 0;
+    int step = rank > 0 ? 1 : -1;
+    for (int i = rank > 0 ? all.first() : all.last(); wanted > 0 && seen < all.count(); i += step) {
+      if (list.has(i, call.words[2]) && seen++ >= skipped) {
+        call.out.integer(i);
+      }
+    }
   }
 }

@@ -4,10 +4,9 @@ import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.MemberTable;
 import io.github.skywalker.examples.journey.keyspace.MemberTable.Item;
 import io.github.skywalker.examples.journey.keyspace.ValueType;
-import java.util.ArrayList;
-import java.util.HashMap;
+import io.github.skywalker.examples.journey.keyspace.Views;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 
 /** The operations that hashes, sets and sorted sets have in common. */
@@ -26,24 +25,33 @@ final class Members {
     call.out.integer((long) before - table.size());
   }
 
-  static void remove(Call call, byte[] key, MemberTable table, List<Item> items) {
-    items.forEach(item -> table.remove(item.name()));
-    if (!items.isEmpty()) {
-      call.keys.update(key, table);
+  /** Removes the members from rank {@code from} up to rank {@code to}, which is excluded. */
+  static void remove(Call call, byte[] key, MemberTable table, int from, int to) {
+    if (from == to) {
+      return;
     }
+    if (to - from == table.size()) {
+      call.keys.remove(key);
+      return;
+    }
+    for (int rank = to - 1; rank >= from; rank--) {
+      table.removeAt(rank);
+    }
+    call.keys.update(key, table);
   }
 
-  /** Returns the members from rank {@code from} up to rank {@code to}, which is excluded. */
+  /**
+   * Returns a view of the members from rank {@code from} up to rank {@code to}, which is excluded,
+   * and counts the work of reading them.
+   */
   static List<Item> slice(Call call, MemberTable table, int from, int to) {
-    List<Item> items = new ArrayList<>(to - from);
-    for (int rank = from; rank < to; rank++) {
-      items.add(table.at(rank));
-    }
-    call.keys.countWork(
-        table.size() == 0
-            ? 0
-            : table.bytes() / table.size() * items.size() / Keyspace.BYTES_PER_STEP);
-    return items;
+    call.keys.countWork(bytesOf(table, to - from) / Keyspace.BYTES_PER_STEP);
+    return Views.of(to - from, index -> table.at(from + index));
+  }
+
+  /** Returns the size of a number of average members. */
+  static long bytesOf(MemberTable table, int count) {
+    return table.size() == 0 ? 0 : table.bytes() / table.size() * count;
   }
 
   static List<Item> all(Call call, MemberTable table) {
@@ -77,7 +85,9 @@ final class Members {
           call.size() == 4 && call.has(3, type == ValueType.HASH ? "withvalues" : "withscores"));
       call.require(Math.abs(count) <= Long.MAX_VALUE / 2, "ERR value is out of range");
     }
-    List<Item> items = draw(call, call.keys.table(call.key(), type), count);
+    MemberTable table = call.keys.table(call.key(), type);
+    List<Item> items =
+        drawsAll(table, count) ? all(call, table) : at(table, draw(call, table, count));
     if (call.size() == 2) {
       call.out.bulk(items.isEmpty() ? null : items.get(0).name());
     } else {
@@ -85,26 +95,27 @@ final class Members {
     }
   }
 
-  /** Picks random members. They are distinct, unless the count is negative. */
-  static List<Item> draw(Call call, MemberTable table, long count) {
+  static boolean drawsAll(MemberTable table, long count) {
+    return count >= table.size() || table.size() == 0;
+  }
+
+  /** Returns a view of the members of some ranks. */
+  static List<Item> at(MemberTable table, int[] ranks) {
+    return Views.of(ranks.length, index -> table.at(ranks[index]));
+  }
+
+  /** Picks the ranks of random members. They are distinct, unless the count is negative. */
+  static int[] draw(Call call, MemberTable table, long count) {
     int size = table.size();
-    if (count >= size || size == 0) {
-      return all(call, table);
-    }
-    long wanted = Math.min(Math.abs(count), Integer.MAX_VALUE);
-    call.out.checkLimit(16 * wanted);
+    int wanted = (int) Math.min(Math.abs(count), Integer.MAX_VALUE);
+    call.out.checkLimit(16L * wanted);
     call.keys.countWork(wanted);
     Random random = call.runner.random();
-    List<Item> items = new ArrayList<>();
-    // A partial Fisher-Yates shuffle, which stores only the exchanged ranks.
-    Map<Integer, Integer> exchanged = new HashMap<>();
-    for (int i = 0; i < wanted; i++) {
-      int rank = count < 0 ? random.nextInt(size) : i + random.nextInt(size - i);
-      items.add(table.at(exchanged.getOrDefault(rank, rank)));
-      if (count > 0) {
-        exchanged.put(rank, exchanged.getOrDefault(i, i));
-      }
+    if (count >= 0) {
+      return PartialShuffle.first(wanted, size, random);
     }
-    return items;
+    int[] ranks = new int[wanted];
+    Arrays.setAll(ranks, index -> random.nextInt(size));
+    return ranks;
   }
 }

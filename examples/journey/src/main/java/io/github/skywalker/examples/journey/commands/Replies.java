@@ -1,11 +1,12 @@
 package io.github.skywalker.examples.journey.commands;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
+import io.github.skywalker.examples.journey.keyspace.ByteChunks;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.CommandException;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.Decimals;
+import io.github.skywalker.examples.journey.keyspace.Keyspace;
+import io.github.skywalker.examples.journey.keyspace.StringValue;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -17,12 +18,16 @@ public final class Replies {
   /** A reply of this size is allowed even if earlier ones have used up the limit. */
   private static final int SMALL_BYTES = 512;
 
-  private static final int KEPT_BYTES = 64 << 10;
-  private static final int HEADER_BYTES = 24;
+  /** Since format 3, the excess over the limit at which only the shortest replies are allowed. */
+  private static final int EXCESS_BYTES = 2 << 20;
 
+  private static final int SHORTEST_BYTES = 32;
+
+  private final ByteChunks bytes = new ByteChunks();
+  private final byte[] digits = new byte[24];
+  private @Nullable Keyspace keys;
   private long limit = DataLimits.REPLY_BYTES;
-  private byte[] bytes = new byte[64];
-  private int size;
+
   private int uncounted;
   private int[] ends = new int[4];
   private int count;
@@ -36,21 +41,29 @@ public final class Replies {
     limit = countedBytes() + more;
   }
 
+  /** Returns the number of bytes that can still be written. It can be negative. */
+  long room() {
+    return limit - countedBytes();
+  }
+
+  /** Sets the keys whose commands write the following replies. */
+  void writtenFor(Keyspace source) {
+    keys = source;
+  }
+
   /** Shrinks the buffer, because the space of discarded replies counts for no limit. */
   public void trim() {
-    if (bytes.length > 2L * size + SMALL_BYTES) {
-      bytes = Arrays.copyOf(bytes, size);
-    }
+    bytes.trim();
   }
 
   /** Returns the size of the reply that is not finished. */
   int unfinishedBytes() {
-    return size - start(count);
+    return bytes.size() - start(count);
   }
 
   /** Returns the size that counts for the limit. It is the same on all replicas. */
   public int countedBytes() {
-    return size - uncounted;
+    return bytes.size() - uncounted;
   }
 
   /** Returns the output of a proposal that was not executed, and may be sent again. */
@@ -80,8 +93,8 @@ public final class Replies {
     return count;
   }
 
-  /** Returns the array that holds all replies, without copying it. */
-  public byte[] array() {
+  /** Returns the bytes of all replies, without copying them. */
+  public ByteChunks bytes() {
     return bytes;
   }
 
@@ -100,23 +113,20 @@ public final class Replies {
 
   /** Removes all replies. */
   public void clear() {
-    size = 0;
+    bytes.truncate(0);
     uncounted = 0;
     count = 0;
     blocked = null;
-    if (bytes.length > KEPT_BYTES) {
-      bytes = new byte[KEPT_BYTES];
-    }
   }
 
   public void removeLast() {
-    size = start(--count);
+    bytes.truncate(start(--count));
   }
 
   /** Begins a reply, and discards an unfinished one. */
   public void begin(boolean inResp3) {
     resp3 = inResp3;
-    size = start(count);
+    bytes.truncate(start(count));
   }
 
   /** Ends a reply. */
@@ -124,7 +134,7 @@ public final class Replies {
     if (count == ends.length) {
       ends = Arrays.copyOf(ends, 2 * count);
     }
-    ends[count++] = size;
+    ends[count++] = bytes.size();
   }
 
   public boolean isResp3() {
@@ -148,7 +158,8 @@ public final class Replies {
 
   /** Writes an error. Each character stands for one byte. */
   public void error(String text) {
-    line('-', text);
+    boolean isCut = isFormat3() && !fits(text.length());
+    line('-', isCut ? text.substring(0, Math.min(text.length(), smallBytes())) : text);
   }
 
   public void integer(long value) {
@@ -157,9 +168,9 @@ public final class Replies {
 
   /** Writes a number that differs between the replicas, and so must not count for the limit. */
   void localInteger(long value) {
-    int before = size;
+    int before = bytes.size();
     integer(value);
-    uncounted += size - before;
+    uncounted += bytes.size() - before;
   }
 
   /** Writes 1 or 0. */
@@ -175,18 +186,31 @@ public final class Replies {
     }
     checkLimit(value.length);
     header('$', value.length);
-    reserve(value.length + 2);
-    System.arraycopy(value, 0, bytes, size, value.length);
-    size += value.length;
+    bytes.put(value, 0, value.length);
+    endLine();
+  }
+
+  /** Writes a stored string, or a null. */
+  void string(@Nullable StringValue value) {
+    if (value == null) {
+      nil();
+    } else {
+      string(value, 0, value.size());
+    }
+  }
+
+  /** Writes a range of a stored string. */
+  void string(StringValue value, int from, int to) {
+    checkLimit((long) to - from);
+    header('$', (long) to - from);
+    value.copy(from, to, bytes::put);
     endLine();
   }
 
   /** Writes a reply that is already encoded. */
-  void encoded(byte[] reply) {
-    checkLimit(reply.length);
-    reserve(reply.length);
-    System.arraycopy(reply, 0, bytes, size, reply.length);
-    size += reply.length;
+  void encoded(ByteChunks reply) {
+    checkLimit(reply.size());
+    reply.copy(0, reply.size(), bytes::put);
   }
 
   /** Writes an array of strings. */
@@ -206,6 +230,9 @@ public final class Replies {
 
   public void decimal(double value) {
     if (resp3) {
+      if (isFormat3()) {
+        checkLimit(0);
+      }
       line(',', Decimals.format(value));
     } else {
       bulk(Bytes.of(Decimals.format(value)));
@@ -226,23 +253,37 @@ public final class Replies {
 
   /** Writes a line of any type. Line breaks in the text become spaces. */
   public void line(char type, String text) {
-    reserve(text.length() + 3);
-    bytes[size++] = (byte) type;
+    bytes.put((byte) type);
     for (int i = 0; i < text.length(); i++) {
       char next = text.charAt(i);
-      bytes[size++] = (byte) (next == '\r' || next == '\n' ? ' ' : next);
+      bytes.put((byte) (next == '\r' || next == '\n' ? ' ' : next));
     }
     endLine();
   }
 
   /** Throws the error reply if this many further bytes would exceed the limit. */
   public void checkLimit(long more) {
-    if (countedBytes() + more > limit && unfinishedBytes() + more > SMALL_BYTES) {
+    if (!fits(more)) {
       throw new CommandException(
           "ERR the reply exceeds the limit of "
               + DataLimits.REPLY_BYTES
               + " bytes, which concurrent commands share; ask for less at once");
     }
+    if (keys != null) {
+      keys.workspace().use(bytes.size() + more);
+    }
+  }
+
+  private boolean fits(long more) {
+    return more <= room() || unfinishedBytes() + more <= smallBytes();
+  }
+
+  private int smallBytes() {
+    return isFormat3() && room() < -EXCESS_BYTES ? SHORTEST_BYTES : SMALL_BYTES;
+  }
+
+  private boolean isFormat3() {
+    return keys != null && keys.limits() != DataLimits.FORMAT_2;
   }
 
   private void header(char type, long value) {
@@ -250,35 +291,27 @@ public final class Replies {
       line(type, Long.toString(value));
       return;
     }
-    reserve(HEADER_BYTES);
-    bytes[size++] = (byte) type;
-    int first = size++;
-    for (long rest = value; rest >= 10; rest /= 10) {
-      size++;
-    }
+    int first = digits.length;
+    digits[--first] = '\n';
+    digits[--first] = '\r';
     long rest = value;
-    for (int i = size - 1; i >= first; i--) {
-      bytes[i] = (byte) ('0' + rest % 10);
+    do {
+      digits[--first] = (byte) ('0' + rest % 10);
       rest /= 10;
-    }
-    endLine();
+    } while (rest > 0);
+    digits[--first] = (byte) type;
+    bytes.put(digits, first, digits.length - first);
   }
 
   private void endLine() {
-    bytes[size++] = '\r';
-    bytes[size++] = '\n';
-  }
-
-  private void reserve(int more) {
-    if (size + more > bytes.length) {
-      bytes = Arrays.copyOf(bytes, size + more + Math.min(size, 8 << 20));
-    }
+    bytes.put((byte) '\r');
+    bytes.put((byte) '\n');
   }
 
   @Override
   public String toString() {
     return refusal != null
         ? refusal
-        : isAborted ? "aborted" : new String(bytes, 0, size, ISO_8859_1);
+        : isAborted ? "aborted" : Bytes.text(bytes.read(0, bytes.size()));
   }
 }

@@ -5,10 +5,9 @@ import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.CommandException;
 import io.github.skywalker.examples.journey.keyspace.Decimals;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
+import io.github.skywalker.examples.journey.keyspace.ListValue;
 import io.github.skywalker.examples.journey.keyspace.MemberTable;
 import io.github.skywalker.examples.journey.keyspace.ValueType;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The commands KEYS, SCAN, HSCAN, SSCAN and ZSCAN. */
@@ -18,7 +17,7 @@ final class Scans {
   private static final int SMALL_SIZE = 128;
 
   private final Call call;
-  private final List<byte[]> found = new ArrayList<>();
+  private final ListValue found;
   private long foundBytes;
   private long count = 10;
   private byte @Nullable [] pattern;
@@ -26,13 +25,14 @@ final class Scans {
 
   private Scans(Call call) {
     this.call = call;
+    this.found = call.keys.newList();
   }
 
   static void allKeys(Call call) {
     Scans scan = new Scans(call);
     scan.pattern = call.words[1];
     new AllKeys(call.keys).scan(0, Long.MAX_VALUE, scan::offerKey);
-    call.out.bulks(scan.found);
+    call.out.bulks(scan.found.view());
   }
 
   static void keys(Call call) {
@@ -56,8 +56,9 @@ final class Scans {
     for (int i = from; i < to; i++) {
       MemberTable.Item item = isWhole ? table.at(i) : table.inserted(i);
       if (scan.offer(item.name()) && type != ValueType.SET) {
-        scan.found.add(
-            type == ValueType.HASH ? item.value() : Bytes.of(Decimals.format(item.score())));
+        scan.found.push(
+            false, type == ValueType.HASH ? item.value() : Bytes.of(Decimals.format(item.score())));
+        call.checkCollected(scan.found);
       }
     }
     scan.reply(from == 0 ? 0 : table.inserted(from).position());
@@ -105,12 +106,13 @@ final class Scans {
     }
     foundBytes += name.length + 16L;
     call.out.checkLimit(foundBytes);
-    return found.add(name);
+    found.push(false, name);
+    return true;
   }
 
   private void reply(long cursor) {
     call.out.arrayOf(2);
     call.out.bulk(Numbers.bytes(cursor));
-    call.out.bulks(found);
+    call.out.bulks(found.view());
   }
 }

@@ -4,11 +4,13 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.primitives.Longs;
+import io.github.skywalker.examples.journey.keyspace.ByteChunks;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.CommandException;
+import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.script.Script;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -75,7 +77,7 @@ final class ScriptCommands {
         "ERR the script was not run, because it has just exceeded a limit");
     Script script = find(sha);
     boolean isReadOnly = script.isReadOnly() || call.command.name().endsWith("_ro");
-    Host host = new Host(call.runner, isReadOnly, new Replies());
+    Host host = new Host(call, isReadOnly);
     try {
       call.out.encoded(
           script.run(
@@ -89,10 +91,11 @@ final class ScriptCommands {
   }
 
   private String load(byte[] source) {
+    DataLimits.check("script", source.length, DataLimits.SCRIPT_BYTES);
     String sha = Script.sha(source);
     if (compiled.getIfPresent(sha) == null) {
       compiled.put(sha, new Script(source));
-      keys.addScript(sha, source);
+      keys.scripts().add(sha, source);
     }
     return sha;
   }
@@ -100,7 +103,7 @@ final class ScriptCommands {
   private Script find(String sha) {
     Script script = compiled.getIfPresent(sha);
     if (script == null) {
-      byte[] source = keys.script(sha);
+      byte[] source = keys.scripts().get(sha);
       if (source == null) {
         throw new CommandException(NO_SCRIPT);
       }
@@ -120,7 +123,7 @@ final class ScriptCommands {
         arity(call, call.size() >= 3);
         call.out.arrayOf(call.size() - 2L);
         for (int i = 2; i < call.size(); i++) {
-          call.out.flag(keys.script(call.option(i)) != null);
+          call.out.flag(keys.scripts().get(call.option(i)) != null);
         }
       }
       case "flush" -> {
@@ -128,7 +131,7 @@ final class ScriptCommands {
             call.size() == 2 || (call.size() == 3 && (call.has(2, "sync") || call.has(2, "async"))),
             "ERR SCRIPT FLUSH only support SYNC|ASYNC option");
         compiled.invalidateAll();
-        keys.removeScripts();
+        keys.scripts().clear();
         call.out.ok();
       }
       case "kill" -> {
@@ -150,12 +153,34 @@ final class ScriptCommands {
   }
 
   /** Executes the commands of one script. */
-  private record Host(CommandRunner runner, boolean isReadOnly, Replies out)
+  private record Host(CommandRunner runner, boolean isReadOnly, long maxBytes)
       implements Script.Host {
+    /** Since format 3, a script gets the room that earlier replies of its instance have left. */
+    Host(Call call, boolean isReadOnly) {
+      this(
+          call.runner,
+          isReadOnly,
+          call.keys.limits() == DataLimits.FORMAT_2
+              ? Script.MAX_BYTES
+              : Longs.constrainToRange(call.out.room(), Script.MAX_BYTES / 8, Script.MAX_BYTES));
+    }
 
     @Override
-    public ByteBuffer execute(byte[][] words, boolean resp3) {
-      out.clear();
+    public boolean countsArguments() {
+      return runner.keys.limits() != DataLimits.FORMAT_2;
+    }
+
+    @Override
+    public void uses(long bytes) {
+      runner.keys.workspace().use(bytes);
+    }
+
+    @Override
+    public ByteChunks execute(byte[][] words, boolean resp3, long freeBytes) {
+      Replies out = new Replies();
+      if (runner.keys.limits() != DataLimits.FORMAT_2) {
+        out.allow(freeBytes);
+      }
       CommandSpec command = DataCommands.find(words[0]);
       String refusal = refusal(command, words);
       if (refusal == null) {
@@ -163,7 +188,7 @@ final class ScriptCommands {
       } else {
         out.error(refusal);
       }
-      return ByteBuffer.wrap(out.array());
+      return out.bytes();
     }
 
     private @Nullable String refusal(@Nullable CommandSpec command, byte[][] words) {

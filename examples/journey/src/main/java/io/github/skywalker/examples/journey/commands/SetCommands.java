@@ -1,23 +1,29 @@
 package io.github.skywalker.examples.journey.commands;
 
-import io.github.skywalker.examples.journey.keyspace.Bytes;
+import io.github.skywalker.examples.journey.keyspace.ListValue;
 import io.github.skywalker.examples.journey.keyspace.MemberTable;
 import io.github.skywalker.examples.journey.keyspace.MemberTable.Item;
 import io.github.skywalker.examples.journey.keyspace.ValueType;
+import io.github.skywalker.examples.journey.keyspace.Views;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** The commands for sets. */
 final class SetCommands {
 
   /** Redis returns a set of up to this many integers in ascending order. */
   private static final int SORTED_INTEGERS = 512;
+
+  private enum Operator {
+    INTER,
+    UNION,
+    DIFF
+  }
 
   private SetCommands() {}
 
@@ -29,21 +35,14 @@ final class SetCommands {
     table.read("scard", 2, call -> call.out.integer(set(call, 1).size()));
     table.read("sismember", 3, SetCommands::contains);
     table.read("smismember", -3, SetCommands::containsEach);
-    table.read("smembers", 2, call -> write(call, Members.all(call, set(call, 1))));
+    table.read("smembers", 2, call -> write(call, names(Members.all(call, set(call, 1)))));
     table.read("srandmember", -2, call -> Members.random(call, ValueType.SET));
     table.read("sscan", -3, call -> Scans.members(call, ValueType.SET));
-    table.read("sinter", -2, call -> write(call, common(call, sets(call, 1)))).keysAt(1, -1, 1);
-    table.read("sunion", -2, call -> write(call, union(call, sets(call, 1)))).keysAt(1, -1, 1);
-    table.read("sdiff", -2, call -> write(call, difference(call, sets(call, 1)))).keysAt(1, -1, 1);
-    table
-        .write("sinterstore", -3, call -> store(call, common(call, sets(call, 2))))
-        .keysAt(1, -1, 1);
-    table
-        .write("sunionstore", -3, call -> store(call, union(call, sets(call, 2))))
-        .keysAt(1, -1, 1);
-    table
-        .write("sdiffstore", -3, call -> store(call, difference(call, sets(call, 2))))
-        .keysAt(1, -1, 1);
+    for (Operator operator : Operator.values()) {
+      String name = "s" + operator.name().toLowerCase(Locale.ROOT);
+      table.read(name, -2, call -> reply(call, operator)).keysAt(1, -1, 1);
+      table.write(name + "store", -3, call -> store(call, operator)).keysAt(1, -1, 1);
+    }
     table.read("sintercard", -3, SetCommands::countCommon).noKeys().countedKeys(1);
   }
 
@@ -51,17 +50,13 @@ final class SetCommands {
     return call.keys.table(call.words[index], ValueType.SET);
   }
 
-  private static List<MemberTable> sets(Call call, int first) {
-    return sets(call, call.from(first));
-  }
-
-  private static List<MemberTable> sets(Call call, List<byte[]> keys) {
-    return keys.stream().map(key -> call.keys.table(key, ValueType.SET)).toList();
+  private static List<byte[]> names(List<Item> items) {
+    return Views.of(items.size(), index -> items.get(index).name());
   }
 
   private static int add(Call call, int index, List<byte[]> members) {
     MemberTable set = set(call, index);
-    set.requireRoom(call.words[index], members.size());
+    call.requireRoom(set, call.words[index], members.size());
     int before = set.size();
     members.forEach(set::add);
     if (set.size() > before) {
@@ -71,34 +66,44 @@ final class SetCommands {
   }
 
   private static void move(Call call) {
-    MemberTable source = set(call, 1);
-    if (source.size() > 0) {
-      set(call, 2).requireRoom(call.words[2], 1);
+    if (set(call, 1).size() > 0) {
+      call.requireRoom(set(call, 2), call.words[2], 1);
     }
-    Item item = source.find(call.words[3]);
-    if (item != null && !Arrays.equals(call.words[1], call.words[2])) {
-      Members.remove(call, call.key(), source, List.of(item));
+    MemberTable source = set(call, 1);
+    boolean exists = source.contains(call.words[3]);
+    if (exists && !Arrays.equals(call.words[1], call.words[2])) {
+      source.remove(call.words[3]);
+      call.keys.update(call.key(), source);
       add(call, 2, call.from(3));
     }
-    call.out.flag(item != null);
+    call.out.flag(exists);
   }
 
   private static void pop(Call call) {
     call.syntax(call.size() <= 3);
     long count = call.size() == 3 ? call.count(2) : 1;
     MemberTable set = set(call, 1);
-    List<Item> items = Members.draw(call, set, count);
+    int[] ranks = Members.drawsAll(set, count) ? null : Members.draw(call, set, count);
+    List<byte[]> members = names(ranks == null ? Members.all(call, set) : Members.at(set, ranks));
     if (call.size() == 3) {
-      write(call, items);
+      write(call, members);
     } else {
-      call.out.bulk(items.isEmpty() ? null : items.get(0).name());
+      call.out.bulk(members.isEmpty() ? null : members.get(0));
     }
-    Members.remove(call, call.key(), set, items);
+    if (ranks == null) {
+      call.keys.remove(call.key());
+    } else if (ranks.length > 0) {
+      Arrays.sort(ranks);
+      for (int i = ranks.length - 1; i >= 0; i--) {
+        set.removeAt(ranks[i]);
+      }
+      call.keys.update(call.key(), set);
+    }
   }
 
   private static void contains(Call call) {
     MemberTable set = set(call, 1);
-    call.from(2).forEach(member -> call.out.flag(set.find(member) != null));
+    call.from(2).forEach(member -> call.out.flag(set.contains(member)));
   }
 
   private static void containsEach(Call call) {
@@ -106,35 +111,41 @@ final class SetCommands {
     contains(call);
   }
 
-  /** Returns the members of the smallest table that all tables have. */
-  static List<Item> common(Call call, List<MemberTable> tables) {
-    List<Item> items =
-        Members.all(call, Collections.min(tables, Comparator.comparingInt(MemberTable::size)));
-    retain(call, items, tables, true);
-    return items;
-  }
-
-  /** Returns the members of the first table that no other table has. */
-  static List<Item> difference(Call call, List<MemberTable> tables) {
-    List<Item> items = Members.all(call, tables.get(0));
-    retain(call, items, tables.subList(1, tables.size()), false);
-    return items;
-  }
-
-  private static void retain(
-      Call call, List<Item> items, List<MemberTable> tables, boolean ifPresent) {
-    for (MemberTable table : new LinkedHashSet<>(tables)) {
-      call.keys.countWork(items.size());
-      items.removeIf(item -> (table.find(item.name()) != null) != ifPresent);
+  /** Passes the result to an action. In a union, members can be repeated. */
+  private static void combine(Call call, Operator operator, int firstKey, Consumer<byte[]> action) {
+    Operands sets = new Operands(call, call.from(firstKey), false);
+    Predicate<Item> visitor =
+        item -> {
+          action.accept(item.name());
+          return true;
+        };
+    switch (operator) {
+      case INTER -> sets.intersect(visitor);
+      case DIFF -> sets.subtract(visitor);
+      case UNION -> {
+        int[] distinct = sets.distinct(0);
+        sets.checkSize(distinct);
+        for (int index : distinct) {
+          names(Members.all(call, sets.table(index))).forEach(action);
+        }
+      }
     }
   }
 
-  private static List<Item> union(Call call, List<MemberTable> tables) {
-    Map<Bytes, Item> union = new LinkedHashMap<>();
-    for (MemberTable table : new LinkedHashSet<>(tables)) {
-      Members.all(call, table).forEach(item -> union.putIfAbsent(new Bytes(item.name()), item));
-    }
-    return new ArrayList<>(union.values());
+  private static void reply(Call call, Operator operator) {
+    MemberTable result = call.keys.newTable(ValueType.SET);
+    ListValue members = call.keys.newList();
+    combine(
+        call,
+        operator,
+        1,
+        name -> {
+          if (operator != Operator.UNION || result.add(name)) {
+            members.push(false, name);
+            call.checkCollected(members);
+          }
+        });
+    write(call, members.view());
   }
 
   private static void countCommon(Call call) {
@@ -142,8 +153,7 @@ final class SetCommands {
     call.require(
         keys <= call.size() - 2, "ERR Number of keys can't be greater than number of args");
     long limit = limit(call, 2 + (int) keys);
-    call.out.integer(
-        Math.min(limit, common(call, sets(call, call.command.keys(call.words))).size()));
+    call.out.integer(new Operands(call, call.command.keys(call.words), false).countCommon(limit));
   }
 
   /** Parses the options of SINTERCARD and ZINTERCARD. */
@@ -156,22 +166,30 @@ final class SetCommands {
     return limit == 0 ? Long.MAX_VALUE : limit;
   }
 
-  private static void write(Call call, List<Item> items) {
-    if (items.size() <= SORTED_INTEGERS
-        && items.stream().allMatch(item -> Numbers.tryInteger(item.name()) != null)) {
-      items.sort(
-          Comparator.comparingLong(item -> Numbers.integer(item.name(), Numbers.NOT_INTEGER)));
+  private static void write(Call call, List<byte[]> members) {
+    List<byte[]> ordered = members;
+    if (members.size() <= SORTED_INTEGERS
+        && members.stream().allMatch(member -> Numbers.tryInteger(member) != null)) {
+      ordered = new ArrayList<>(members);
+      ordered.sort(
+          Comparator.comparingLong(member -> Numbers.integer(member, Numbers.NOT_INTEGER)));
     }
-    call.out.setOf(items.size());
-    items.forEach(item -> call.out.bulk(item.name()));
+    call.out.setOf(ordered.size());
+    ordered.forEach(call.out::bulk);
   }
 
-  private static void store(Call call, List<Item> items) {
-    MemberTable result = new MemberTable(ValueType.SET);
-    for (Item item : items) {
-      result.requireRoom();
-      result.add(item.name());
-    }
+  private static void store(Call call, Operator operator) {
+    MemberTable result = call.keys.newTable(ValueType.SET);
+    long[] beforeLast = {0};
+    combine(
+        call,
+        operator,
+        2,
+        name -> {
+          long before = result.bytes();
+          beforeLast[0] = result.add(name) ? before : beforeLast[0];
+        });
+    call.keys.limits().checkCollection(beforeLast[0]);
     call.keys.update(call.key(), result);
     call.out.integer(result.size());
   }

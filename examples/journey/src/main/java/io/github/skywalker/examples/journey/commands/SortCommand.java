@@ -1,24 +1,25 @@
 package io.github.skywalker.examples.journey.commands;
 
+import static java.util.Objects.requireNonNull;
+
 import io.github.skywalker.examples.journey.keyspace.Bytes;
+import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.ListValue;
 import io.github.skywalker.examples.journey.keyspace.MemberTable;
+import io.github.skywalker.examples.journey.keyspace.ScoreOrder;
+import io.github.skywalker.examples.journey.keyspace.StringValue;
 import io.github.skywalker.examples.journey.keyspace.ValueType;
+import io.github.skywalker.examples.journey.keyspace.Views;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The commands SORT and SORT_RO. An object holds the options of one call. */
 final class SortCommand {
 
-  private record Weighted(byte[] element, double score, byte @Nullable [] text) {}
-
   private final Call call;
-  private final List<String> gets = new ArrayList<>();
+  private final List<byte[]> gets = new ArrayList<>();
   private String by = "#";
   private boolean sorts = true;
   private boolean isDescending;
@@ -41,13 +42,13 @@ final class SortCommand {
         by = Bytes.text(call.words[++i]);
         sorts &= by.contains("*");
       } else if (call.has(i, "get", 1)) {
-        gets.add(Bytes.text(call.words[++i]));
+        gets.add(call.words[++i]);
       } else {
         isDescending = call.either(i, "desc", "asc");
       }
     }
     if (gets.isEmpty()) {
-      gets.add("#");
+      gets.add(Bytes.of("#"));
     }
   }
 
@@ -73,18 +74,20 @@ final class SortCommand {
     int from = (int) Math.min(Math.max(offset, 0), all.size());
     int count = (int) Math.min(limit < 0 ? all.size() : limit, all.size() - from);
     long results = (long) count * gets.size();
-    ListValue stored = new ListValue();
+    call.keys.limits().checkProcessed(results * Keyspace.BYTES_PER_STEP);
+    ListValue stored = call.keys.newList();
     if (target == null) {
       call.out.arrayOf(results);
     }
     for (byte[] element : all.subList(from, from + count)) {
-      for (String pattern : gets) {
-        byte[] value = lookUp(pattern, element);
+      for (byte[] pattern : gets) {
+        byte[] value = lookUp(Bytes.text(pattern), element);
         if (target == null) {
           call.out.bulk(value);
         } else {
-          stored.requireRoom();
-          stored.push(false, value == null ? Bytes.EMPTY : value.clone());
+          call.keys.limits().requireRoom(stored);
+          call.keys.limits().checkProcessed(stored.bytes());
+          stored.push(false, value == null ? Bytes.EMPTY : value);
         }
       }
     }
@@ -94,58 +97,63 @@ final class SortCommand {
     }
   }
 
+  /** Returns a view of the sorted elements. */
   private List<byte[]> ordered() {
     ValueType type = call.keys.type(call.key());
-    List<byte[]> elements = new ArrayList<>();
+    List<byte[]> elements = elements(type);
+    int size = elements.size();
+    call.keys.countWork(16L * size);
+    if (!sorts && type != ValueType.SET) {
+      return Views.of(size, rank -> elements.get(isDescending ? size - 1 - rank : rank));
+    }
+    // The number of an element is its index, negated in a descending order, so that equal elements
+    // keep their order when the result is read backwards.
+    int sign = isDescending ? -1 : 1;
+    ScoreOrder order = call.keys.newOrder(number -> name(elements.get((int) number * sign)));
+    for (int i = 0; i < size; i++) {
+      add(order, elements.get(i), (long) i * sign);
+    }
+    return Views.of(
+        size,
+        rank -> elements.get((int) order.numberAt(isDescending ? size - 1 - rank : rank) * sign));
+  }
+
+  private List<byte[]> elements(ValueType type) {
     if (type == ValueType.SET || type == ValueType.ZSET) {
-      Members.all(call, call.keys.table(call.key(), type))
-          .forEach(item -> elements.add(item.name()));
+      MemberTable table = call.keys.table(call.key(), type);
+      call.keys.limits().checkProcessed(table.bytes());
+      List<MemberTable.Item> items = Members.all(call, table);
+      return Views.of(items.size(), index -> items.get(index).name());
+    }
+    ListValue list = call.keys.list(call.key());
+    call.keys.limits().checkProcessed(list.bytes());
+    return list.view();
+  }
+
+  private void add(ScoreOrder order, byte[] element, long number) {
+    byte[] weight = sorts ? lookUp(by, element) : null;
+    if (sorts && isAlphabetic) {
+      order.add(weight == null ? -1 : 0, weight == null ? Bytes.EMPTY : weight, number);
+    } else if (weight == null) {
+      order.add(0, element, number);
     } else {
-      ListValue list = call.keys.list(call.key());
-      for (int i = 0; i < list.size(); i++) {
-        elements.add(list.get(i));
-      }
+      String error = "ERR One or more scores can't be converted into double";
+      order.add(Numbers.lenientDecimal(Bytes.text(weight), error), element, number);
     }
-    call.keys.countWork(16L * elements.size());
-    if (sorts) {
-      Comparator<Weighted> order = this::compare;
-      return elements.stream()
-          .map(this::weigh)
-          .sorted(isDescending ? order.reversed() : order)
-          .map(Weighted::element)
-          .toList();
-    }
-    if (type == ValueType.SET) {
-      elements.sort(Arrays::compareUnsigned);
-    }
-    if (isDescending) {
-      Collections.reverse(elements);
-    }
-    return elements;
   }
 
-  private Weighted weigh(byte[] element) {
-    byte[] weight = lookUp(by, element);
-    if (isAlphabetic || weight == null) {
-      return new Weighted(element, 0, weight);
-    }
-    double score =
-        Numbers.lenientDecimal(
-            Bytes.text(weight), "ERR One or more scores can't be converted into double");
-    return new Weighted(element, score + 0.0, null);
+  /** Returns the text that decides the order among equal scores. It is not counted as work. */
+  private byte[] name(byte[] element) {
+    return sorts && isAlphabetic ? requireNonNull(find(by, element)) : element;
   }
 
-  private int compare(Weighted a, Weighted b) {
-    if (isAlphabetic) {
-      return Arrays.compareUnsigned(a.text(), b.text());
-    }
-    int order = Double.compare(a.score(), b.score());
-    return order != 0 ? order : Arrays.compareUnsigned(a.element(), b.element());
+  private byte @Nullable [] lookUp(String pattern, byte[] element) {
+    call.keys.countWork(1 + (pattern.length() + element.length) / Keyspace.BYTES_PER_STEP);
+    return find(pattern, element);
   }
 
   /** Returns the string or field that a pattern names for an element, or null. */
-  private byte @Nullable [] lookUp(String pattern, byte[] element) {
-    call.keys.countWork(1 + (pattern.length() + element.length) / Keyspace.BYTES_PER_STEP);
+  private byte @Nullable [] find(String pattern, byte[] element) {
     int star = pattern.indexOf('*');
     if (star < 0) {
       return pattern.equals("#") ? element : null;
@@ -165,7 +173,10 @@ final class SortCommand {
       return null;
     }
     if (!hasField) {
-      return call.keys.string(key);
+      StringValue value = requireNonNull(call.keys.string(key));
+      DataLimits.check("value", value.size(), DataLimits.VALUE_BYTES);
+      call.keys.workspace().use(value.size());
+      return value.read(0, value.size());
     }
     MemberTable.Item field =
         call.keys.table(key, ValueType.HASH).find(Bytes.of(pattern.substring(arrow + 2)));

@@ -5,8 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.github.skywalker.examples.journey.keyspace.MemberTable;
 import io.github.skywalker.examples.journey.keyspace.MemberTable.Item;
 import io.github.skywalker.examples.journey.keyspace.ValueType;
-import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -24,16 +23,9 @@ final class SortedSetAlgebra {
     DIFF
   }
 
-  private record Source(MemberTable table, double weight) {
-
-    /** Returns the weighted score. A member of a plain set has the score 1. */
-    double score(Item item) {
-      return weight * (table.type() == ValueType.SET ? 1 : item.score());
-    }
-  }
-
   private final Call call;
-  private final List<Source> sources = new ArrayList<>();
+  private final Operands sources;
+  private final double[] weights;
   private final int firstOption;
   private String aggregate = "sum";
   private boolean withScores;
@@ -46,10 +38,9 @@ final class SortedSetAlgebra {
         count >= 1, "ERR at least 1 input key is needed for '" + call.command.name() + "' command");
     call.syntax(count < call.size() - index);
     firstOption = index + 1 + (int) count;
-    for (byte[] key : call.from(index + 1).subList(0, (int) count)) {
-      ValueType type = call.keys.type(key) == ValueType.SET ? ValueType.SET : ValueType.ZSET;
-      sources.add(new Source(call.keys.table(key, type), 1));
-    }
+    sources = new Operands(call, call.from(index + 1).subList(0, (int) count), true);
+    weights = new double[(int) count];
+    Arrays.fill(weights, 1);
   }
 
   static void define(DataCommands table) {
@@ -65,48 +56,55 @@ final class SortedSetAlgebra {
         .countedKeys(1);
   }
 
-  private List<MemberTable> tables() {
-    return sources.stream().map(Source::table).toList();
-  }
-
   private void count() {
-    call.out.integer(
-        Math.min(SetCommands.limit(call, firstOption), SetCommands.common(call, tables()).size()));
+    call.out.integer(sources.countCommon(SetCommands.limit(call, firstOption)));
   }
 
   private void run(Operator operator) {
     parseOptions(operator != Operator.DIFF);
     if (operator != Operator.DIFF) {
       // Redis adds the scores in this order, which decides the rounding.
-      sources.sort(Comparator.comparingInt(source -> source.table().size()));
+      sources.sortBySize();
     }
-    MemberTable result = new MemberTable(ValueType.ZSET);
+    MemberTable result = call.keys.newTable(ValueType.ZSET);
     switch (operator) {
       case UNION -> unite(result);
-      case INTER -> intersect(result);
-      case DIFF ->
-          SetCommands.difference(call, tables())
-              .forEach(item -> result.score(item.name(), sources.get(0).score(item)));
+      case INTER -> sources.intersect(item -> add(result, item.name(), commonScore(item.name())));
+      case DIFF -> sources.subtract(item -> add(result, item.name(), score(0, item)));
     }
+    List<Item> members = Members.all(call, result);
     if (call.command.isReadOnly()) {
-      Members.write(call.out, Members.all(call, result), ValueType.ZSET, withScores);
-    } else {
-      // Redis stores -0 as 0.
-      Members.all(call, result).stream()
-          .filter(item -> item.score() == 0)
-          .forEach(item -> result.score(item.name(), 0));
-      call.keys.update(call.key(), result);
-      call.out.integer(result.size());
+      Members.write(call.out, members, ValueType.ZSET, withScores);
+      return;
     }
+    // Redis stores -0 as 0.
+    int zerosEnd = result.countScores(score -> score <= 0);
+    for (Item item : members.subList(result.countScores(score -> score < 0), zerosEnd)) {
+      if (Double.compare(item.score(), 0) != 0) {
+        result.score(item.name(), 0);
+      }
+    }
+    call.keys.update(call.key(), result);
+    call.out.integer(result.size());
+  }
+
+  private static boolean add(MemberTable result, byte[] name, double score) {
+    result.score(name, score);
+    return true;
+  }
+
+  /** Returns the weighted score in a source. A member of a plain set has the score 1. */
+  private double score(int source, Item item) {
+    return weights[source] * (item.valueLength() == 0 ? 1 : item.score());
   }
 
   private void parseOptions(boolean combinesScores) {
     for (int i = firstOption; i < call.size(); i++) {
-      if (combinesScores && call.has(i, "weights", sources.size())) {
-        for (int source = 0; source < sources.size(); source++) {
-          double weight = Numbers.decimal(call.words[++i], "ERR weight value is not a float");
-          sources.set(source, new Source(sources.get(source).table(), weight));
+      if (combinesScores && call.has(i, "weights", weights.length)) {
+        for (int source = 0; source < weights.length; source++) {
+          weights[source] = Numbers.decimal(call.words[++i], "ERR weight value is not a float");
         }
+
       } else if (combinesScores && call.has(i, "aggregate", 1)) {
         aggregate = call.option(++i);
         call.syntax(Set.of("sum", "min", "max").contains(aggregate));
@@ -118,27 +116,27 @@ final class SortedSetAlgebra {
   }
 
   private void unite(MemberTable result) {
-    for (Source source : sources) {
-      for (Item item : Members.all(call, source.table())) {
-        Item old = result.find(item.name());
-        double score = orZero(source.score(item));
-        result.requireRoom();
-        result.score(item.name(), old == null ? score : combine(old.score(), score));
+    sources.checkSize(sources.order());
+    for (int source : sources.order()) {
+      for (Item item : Members.all(call, sources.table(source))) {
+        byte[] name = item.name();
+        Item old = result.find(name);
+        double score = orZero(score(source, item));
+        call.keys.limits().requireRoom(result);
+        result.score(name, old == null ? score : combine(old.score(), score));
       }
     }
   }
 
-  private void intersect(MemberTable result) {
-    for (Item item : SetCommands.common(call, tables())) {
-      double score = 0;
-      for (int i = 0; i < sources.size(); i++) {
-        Source source = sources.get(i);
-        double next = source.score(requireNonNull(source.table().find(item.name())));
-        score = i == 0 ? orZero(next) : combine(score, next);
-      }
-      call.keys.countWork(sources.size());
-      result.score(item.name(), score);
+  private double commonScore(byte[] name) {
+    int[] order = sources.order();
+    double score = 0;
+    for (int i = 0; i < order.length; i++) {
+      double next = score(order[i], requireNonNull(sources.table(order[i]).find(name)));
+      score = i == 0 ? orZero(next) : combine(score, next);
     }
+    call.keys.countWork(order.length);
+    return score;
   }
 
   private double combine(double score, double next) {

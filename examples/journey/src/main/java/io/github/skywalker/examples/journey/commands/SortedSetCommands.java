@@ -3,10 +3,8 @@ package io.github.skywalker.examples.journey.commands;
 import io.github.skywalker.examples.journey.keyspace.MemberTable;
 import io.github.skywalker.examples.journey.keyspace.MemberTable.Item;
 import io.github.skywalker.examples.journey.keyspace.ValueType;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -94,7 +92,7 @@ final class SortedSetCommands {
     AddOptions options = AddOptions.parse(call, increments);
     double[] scores = options.scores(call);
     MemberTable set = sortedSet(call);
-    set.requireRoom(call.key(), scores.length);
+    call.requireRoom(set, call.key(), scores.length);
     int before = set.size();
     int changed = 0;
     Double result = null;
@@ -189,16 +187,17 @@ final class SortedSetCommands {
 
   private static void take(Call call, byte[] key, boolean min, int count, boolean nests) {
     MemberTable set = call.keys.table(key, ValueType.ZSET);
-    List<Item> items = new ArrayList<>();
+
     for (int i = 0; i < count; i++) {
       Item item = set.at(min ? i : set.size() - 1 - i);
-      items.add(item);
+
       if (nests) {
         call.out.arrayOf(2);
       }
       call.out.bulk(item.name());
       call.out.decimal(item.score());
     }
-    Members.remove(call, key, set, items);
+    int from = min ? 0 : set.size() - count;
+    Members.remove(call, key, set, from, from + count);
   }
 }

@@ -2,13 +2,14 @@ package io.github.skywalker.examples.journey.commands;
 
 import io.github.skywalker.examples.journey.commands.Call.Range;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
+import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.MemberTable;
 import io.github.skywalker.examples.journey.keyspace.MemberTable.Item;
 import io.github.skywalker.examples.journey.keyspace.ValueType;
+import io.github.skywalker.examples.journey.keyspace.Views;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 
 /** The commands that work on a range of a sorted set. An object holds the options of one call. */
 final class SortedSetRanges {
@@ -56,38 +57,44 @@ final class SortedSetRanges {
   }
 
   private void reply() {
-    List<Item> items = select(1);
-    Members.write(call.out, items, ValueType.ZSET, withScores);
+    Members.write(call.out, members(1, select(1)), ValueType.ZSET, withScores);
   }
 
   private void store() {
-    MemberTable result = new MemberTable(ValueType.ZSET);
-    select(2).forEach(item -> result.score(item.name(), item.score()));
+    Range range = select(2);
+    call.keys.limits().checkProcessed(Members.bytesOf(set(2), range.size()));
+    MemberTable result = call.keys.newTable(ValueType.ZSET);
+    members(2, range).forEach(item -> result.score(item.name(), item.score()));
     call.keys.update(call.key(), result);
     call.out.integer(result.size());
   }
 
   private void remove() {
-    List<Item> items = select(1);
-    Members.remove(call, call.key(), set(1), items);
-    call.out.integer(items.size());
+    Range range = select(1);
+    MemberTable set = set(1);
+    call.keys.countWork(Members.bytesOf(set, range.size()) / Keyspace.BYTES_PER_STEP);
+    Members.remove(call, call.key(), set, range.from(), range.to());
+    call.out.integer(range.size());
   }
 
   private MemberTable set(int keyIndex) {
     return call.keys.table(call.words[keyIndex], ValueType.ZSET);
   }
 
-  private List<Item> select(int keyIndex) {
+  private Range select(int keyIndex) {
     parseOptions(keyIndex + 3);
     Range range = ranks(keyIndex);
     int skipped = by == By.RANK ? 0 : atMost(offset, range.size());
     int count = atMost(limit, range.size() - skipped);
     int from = isReversed ? range.to() - skipped - count : range.from() + skipped;
-    List<Item> items = Members.slice(call, set(keyIndex), from, from + count);
-    if (isReversed) {
-      Collections.reverse(items);
-    }
-    return items;
+    return new Range(from, from + count);
+  }
+
+  private List<Item> members(int keyIndex, Range range) {
+    List<Item> items = Members.slice(call, set(keyIndex), range.from(), range.to());
+    return isReversed
+        ? Views.of(items.size(), index -> items.get(items.size() - 1 - index))
+        : items;
   }
 
   /** Caps an argument of LIMIT at {@code available}. A negative argument means all members. */
@@ -127,15 +134,15 @@ final class SortedSetRanges {
       Range range = Range.of(first, last, size);
       return isReversed ? new Range(size - range.to(), size - range.from()) : range;
     }
-    Predicate<Item> beforeStart = below(call.words[keyIndex + (isReversed ? 2 : 1)], false);
-    Predicate<Item> beforeEnd = below(call.words[keyIndex + (isReversed ? 1 : 2)], true);
+    ToIntFunction<MemberTable> start = below(call.words[keyIndex + (isReversed ? 2 : 1)], false);
+    ToIntFunction<MemberTable> end = below(call.words[keyIndex + (isReversed ? 1 : 2)], true);
     MemberTable set = set(keyIndex);
-    int from = set.countWhile(beforeStart);
-    return new Range(from, Math.max(from, set.countWhile(beforeEnd)));
+    int from = start.applyAsInt(set);
+    return new Range(from, Math.max(from, end.applyAsInt(set)));
   }
 
-  /** Returns the condition for the members on the lower side of a bound. */
-  private Predicate<Item> below(byte[] word, boolean isUpper) {
+  /** Returns the function that counts the members on the lower side of a bound. */
+  private ToIntFunction<MemberTable> below(byte[] word, boolean isUpper) {
     String text = Bytes.text(word);
     boolean isExclusive = text.startsWith("(");
     boolean includesEqual = isUpper != isExclusive;
@@ -143,13 +150,14 @@ final class SortedSetRanges {
       double score =
           Numbers.lenientDecimal(
               text.substring(isExclusive ? 1 : 0), "ERR min or max is not a float");
-      return item -> includesEqual ? item.score() <= score : item.score() < score;
+      return set -> set.countScores(each -> includesEqual ? each <= score : each < score);
     }
     if (text.equals("-") || text.equals("+")) {
-      return item -> text.equals("+");
+      return set -> text.equals("+") ? set.size() : 0;
     }
     call.require(isExclusive || text.startsWith("["), "ERR min or max not valid string range item");
     byte[] name = Arrays.copyOfRange(word, 1, word.length);
-    return item -> Arrays.compareUnsigned(item.name(), name) < (includesEqual ? 1 : 0);
+    return set ->
+        set.countNames(each -> Arrays.compareUnsigned(each, name) < (includesEqual ? 1 : 0));
   }
 }

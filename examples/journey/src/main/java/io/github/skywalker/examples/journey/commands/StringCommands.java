@@ -2,11 +2,10 @@ package io.github.skywalker.examples.journey.commands;
 
 import io.github.skywalker.examples.journey.commands.KeyCommands.Expiry;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
-import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
+import io.github.skywalker.examples.journey.keyspace.StringValue;
 import io.github.skywalker.examples.journey.keyspace.ValueType;
 import java.math.BigDecimal;
-import java.util.Arrays;
 import java.util.Locale;
 
 /** The commands for strings and counters. */
@@ -26,11 +25,11 @@ final class StringCommands {
     table.read("mget", -2, StringCommands::getAll).keysAt(1, -1, 1);
     table.write("mset", -3, StringCommands::setAll).keysAt(1, -1, 2);
     table.write("msetnx", -3, StringCommands::setAllIfMissing).keysAt(1, -1, 2);
-    table.read("strlen", 2, call -> call.out.integer(orEmpty(call, 1).length));
+    table.read("strlen", 2, call -> call.out.integer(orEmpty(call, 1).size()));
     table.read("getrange", 4, StringCommands::getRange);
     table.read("substr", 4, StringCommands::getRange);
     table.write("setrange", 4, StringCommands::setRange);
-    table.write("append", 3, call -> overwrite(call, orEmpty(call, 1).length, call.words[2]));
+    table.write("append", 3, call -> overwrite(call, orEmpty(call, 1).size(), call.words[2]));
     table.write("incr", 2, call -> increment(call, 1));
     table.write("decr", 2, call -> increment(call, -1));
     table.write("incrby", 3, call -> increment(call, call.integer(2)));
@@ -39,18 +38,29 @@ final class StringCommands {
   }
 
   /** Returns the string of the key at an index; empty if the key is missing. */
-  static byte[] orEmpty(Call call, int index) {
-    byte[] value = call.keys.string(call.words[index]);
-    return value == null ? Bytes.EMPTY : value;
+  static StringValue orEmpty(Call call, int index) {
+    StringValue value = call.keys.string(call.words[index]);
+    return value == null ? call.keys.newString(Bytes.EMPTY) : value;
   }
 
-  /** Returns the string itself if it is long enough, otherwise a copy padded with zeros. */
-  static byte[] padded(Call call, byte[] value, long length) {
+  /** Checks that a string may grow to a length, and counts the work. */
+  static void prepareGrowth(Call call, int present, long length) {
     call.require(
-        length <= DataLimits.VALUE_BYTES,
+        length <= call.keys.limits().stringBytes(),
         "ERR string exceeds maximum allowed size (proto-max-bulk-len)");
-    call.keys.countWork(length <= value.length ? 0 : length / Keyspace.BYTES_PER_STEP);
-    return length <= value.length ? value : Arrays.copyOf(value, (int) length);
+    boolean isCopied = length > present && present <= StringValue.SHORT_BYTES;
+    call.keys.countWork(
+        isCopied ? Math.min(length, StringValue.SHORT_BYTES) / Keyspace.BYTES_PER_STEP : 0);
+  }
+
+  /**
+   * Returns the string of the first key, padded with zeros if it is shorter than {@code length}.
+   */
+  static StringValue padded(Call call, long length) {
+    StringValue value = orEmpty(call, 1);
+    prepareGrowth(call, value.size(), length);
+    value.pad((int) length);
+    return value;
   }
 
   /** The options of SET and GETEX. */
@@ -98,7 +108,7 @@ final class StringCommands {
   }
 
   private static void get(Call call) {
-    call.out.bulk(call.keys.string(call.key()));
+    call.out.string(call.keys.string(call.key()));
   }
 
   private static void set(Call call) {
@@ -148,7 +158,7 @@ final class StringCommands {
   private static void getAll(Call call) {
     call.out.arrayOf(call.size() - 1L);
     for (byte[] key : call.from(1)) {
-      call.out.bulk(call.keys.type(key) == ValueType.STRING ? call.keys.string(key) : null);
+      call.out.string(call.keys.type(key) == ValueType.STRING ? call.keys.string(key) : null);
     }
   }
 
@@ -176,29 +186,26 @@ final class StringCommands {
   private static void getRange(Call call) {
     long first = call.integer(2);
     long last = call.integer(3);
-    byte[] value = orEmpty(call, 1);
-    Call.Range range = Call.Range.ofString(first, last, value.length);
-    call.out.bulk(
-        first < 0 && first > last
-            ? Bytes.EMPTY
-            : Arrays.copyOfRange(value, range.from(), range.to()));
+    StringValue value = orEmpty(call, 1);
+    Call.Range range = Call.Range.ofString(first, last, value.size());
+    call.out.string(value, range.from(), first < 0 && first > last ? range.from() : range.to());
   }
 
   private static void setRange(Call call) {
     long offset = call.integer(2);
     call.require(offset >= 0, "ERR offset is out of range");
     if (call.words[3].length == 0) {
-      call.out.integer(orEmpty(call, 1).length);
+      call.out.integer(orEmpty(call, 1).size());
     } else {
       overwrite(call, (int) Math.min(offset, Integer.MAX_VALUE), call.words[3]);
     }
   }
 
   private static void overwrite(Call call, int offset, byte[] part) {
-    byte[] value = padded(call, orEmpty(call, 1), (long) offset + part.length);
-    System.arraycopy(part, 0, value, offset, part.length);
+    StringValue value = padded(call, (long) offset + part.length);
+    value.write(offset, part);
     call.keys.updateString(call.key(), value);
-    call.out.integer(value.length);
+    call.out.integer(value.size());
   }
 
   private static void decrement(Call call) {
@@ -208,20 +215,24 @@ final class StringCommands {
   }
 
   private static void increment(Call call, long amount) {
-    byte[] old = call.keys.string(call.key());
-    long sum = Numbers.add(old == null ? 0 : Numbers.integer(old, Numbers.NOT_INTEGER), amount);
-    call.keys.updateString(call.key(), Numbers.bytes(sum));
+    StringValue old = call.keys.string(call.key());
+    long sum =
+        Numbers.add(
+            old == null ? 0 : Numbers.integer(old.forNumber(), Numbers.NOT_INTEGER), amount);
+    call.keys.updateString(call.key(), call.keys.newString(Numbers.bytes(sum)));
     call.out.integer(sum);
   }
 
   private static void incrementFloat(Call call) {
-    byte[] old = call.keys.string(call.key());
+    StringValue old = call.keys.string(call.key());
     byte[] sum =
         Numbers.addLongDoubles(
-            old == null ? BigDecimal.ZERO : Numbers.longDouble(call.keys, old, Numbers.NOT_FLOAT),
+            old == null
+                ? BigDecimal.ZERO
+                : Numbers.longDouble(call.keys, old.forNumber(), Numbers.NOT_FLOAT),
             Numbers.longDouble(call.keys, call.words[2], Numbers.NOT_FLOAT));
     call.out.bulk(sum);
     call.keys.countWork(10L * sum.length);
-    call.keys.updateString(call.key(), sum);
+    call.keys.updateString(call.key(), call.keys.newString(sum));
   }
 }

@@ -58,7 +58,7 @@ public final class AllKeys {
   }
 
   /** Passes the keys of a slot to a visitor, until it returns false. */
-  public void visitSlot(int slot, Predicate<byte[]> visitor) {
+  private void visitSlot(int slot, Predicate<byte[]> visitor) {
     visitLive(startOf(slot), startOf(slot + 1), visitor);
   }
 
@@ -110,13 +110,13 @@ public final class AllKeys {
     keys.records.forEach(
         Layout.start(Layout.ENTRY),
         Layout.end(Layout.ENTRY),
-        row -> {
-          keys.removals.add(KeyEntry.decode(row));
-          keys.records.delete(row.key());
-        });
+        row -> keys.removals.add(KeyEntry.decode(row)));
+    keys.deleteRecords(Layout.ENTRY);
     keys.deleteRecords(Layout.OLD_STRING);
     keys.deleteRecords(Layout.ELEMENT);
     keys.deleteRecords(Layout.EXPIRY);
+    keys.parts.clear();
+
     keys.state.isConverting = false;
     keys.state.keys = 0;
     keys.state.expiringKeys = 0;
@@ -138,6 +138,7 @@ public final class AllKeys {
 
   private void visit(long from, long to, Predicate<Records.Row> visitor) {
     requireConverted();
+    keys.records.beforeDiskAccess();
     keys.cache.writeBack();
     keys.countWork(SEEK_STEPS);
     keys.records.visit(
@@ -158,5 +159,26 @@ public final class AllKeys {
               + keys.state.keys
               + " are done");
     }
+  }
+
+  /** Counts the keys of a slot. */
+  public long countInSlot(int slot) {
+    long[] count = {0};
+    visitSlot(slot, key -> ++count[0] > 0);
+    return count[0];
+  }
+
+  /** Returns the first keys of a slot, as far as they fit in a reply. */
+  public List<byte[]> firstInSlot(int slot, int max) {
+    List<byte[]> found = new ArrayList<>();
+    long[] bytes = {0};
+    visitSlot(
+        slot,
+        key -> {
+          bytes[0] += key.length + 64L;
+          keys.workspace().use(bytes[0]);
+          return found.size() < max && bytes[0] < DataLimits.REPLY_BYTES && found.add(key);
+        });
+    return found;
   }
 }

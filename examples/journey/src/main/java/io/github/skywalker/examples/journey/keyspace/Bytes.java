@@ -2,6 +2,9 @@ package io.github.skywalker.examples.journey.keyspace;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +17,23 @@ public record Bytes(byte[] array) implements Comparable<Bytes> {
   /** The empty byte string. */
   @SuppressWarnings("MutablePublicArray") // has no elements
   public static final byte[] EMPTY = {};
+
+  private static final VarHandle INTS =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+  private static final VarHandle LONGS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
+  static int getInt(byte[] from, int offset) {
+    return (int) INTS.get(from, offset);
+  }
+
+  static void putInt(byte[] to, int offset, int value) {
+    INTS.set(to, offset, value);
+  }
+
+  static long getLong(byte[] from, int offset) {
+    return (long) LONGS.get(from, offset);
+  }
 
   /** Converts each character to one byte. */
   public static byte[] of(String text) {

@@ -1,127 +1,146 @@
 package io.github.skywalker.examples.journey.keyspace;
 
-import java.util.HashSet;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.nio.ByteBuffer;
 
 /**
- * A hash, list, set or sorted set. It is in memory as a whole. Each element has a position and its
- * own record, so that a change writes only the changed elements.
+ * A hash, list, set, sorted set or string. Its body, of a few kilobytes at most, is loaded and
+ * written as a whole. The rest of a large container is in {@link Parts}, which are read as a
+ * command needs them.
+ *
+ * <p>An object is valid until the end of the command that has obtained it. A command that changes a
+ * container must use only one object for it.
  */
-public abstract sealed class Container permits ListValue, MemberTable {
+public abstract sealed class Container permits ListValue, MemberTable, StringValue {
+  private static final int HEAD_BYTES = 1 + 2 * Long.BYTES;
 
-  /** The range of the positions that may have a record. All elements outside of it are new. */
-  private long storedFrom;
+  final Parts parts;
 
-  private long storedTo;
+  /** Whether the container is the value of a key. Other ones are deleted after their command. */
+  boolean hasKey;
 
-  /** The changed positions within the stored range. */
-  private @Nullable Set<Long> changed;
+  /** 0 until the container needs a part. */
+  private long id;
 
-  private long changedBytes;
   private long bytes;
 
-  /**
-   * The last command that has counted this container toward {@link DataLimits#COMMAND_BYTES}. The
-   * number is local to this replica.
-   */
-  long countedBy = -1;
+  Container(Parts parts) {
+    this.parts = parts;
+  }
+
+  /** Creates a container without elements, with the {@link #endPosition} that it will have. */
+  static Container create(Parts parts, ValueType type, long endPosition) {
+    return switch (type) {
+      case LIST -> new ListValue(parts, endPosition, new Page(0));
+      case STRING -> new StringValue(parts, (int) endPosition);
+      default -> new MemberTable(parts, type, endPosition);
+    };
+  }
+
+  /** Decodes the result of {@link #encodeBody}. */
+  static Container decode(Parts parts, byte[] body) {
+    ByteBuffer from = ByteBuffer.wrap(body);
+    ValueType type = ValueType.of(from.get());
+    long id = from.getLong();
+    long bytes = from.getLong();
+    long end = from.getLong();
+    Container container =
+        switch (type) {
+          case LIST -> new ListValue(parts, end, Page.decode(from));
+          case STRING -> new StringValue(parts, (int) end);
+          default -> new MemberTable(parts, type, end, from);
+        };
+    container.hasKey = true;
+    container.id = id;
+    container.bytes = bytes;
+    return container;
+  }
+
+  final byte[] encodeBody() {
+    ByteBuffer to = ByteBuffer.allocate(HEAD_BYTES + Long.BYTES + contentBytes());
+    encodeContent(to.put(type().code).putLong(id).putLong(bytes).putLong(endPosition()));
+    return to.array();
+  }
 
   public abstract ValueType type();
 
-  /** Returns the number of elements. */
+  /** Returns the number of elements, or the length of a string. */
   public abstract int size();
 
-  abstract Container copy();
-
-  /** Returns a position above those of all elements. */
+  /** Returns a position above those of all elements, or the length of a string. */
   abstract long endPosition();
 
-  abstract long positionAt(int index);
+  /** Returns the length of {@link #encodeContent}. */
+  abstract int contentBytes();
 
-  /** Returns the index of the first element at or after a position. */
-  public abstract int indexOfPosition(long position);
+  abstract void encodeContent(ByteBuffer to);
 
-  abstract byte[] encode(int index);
+  abstract int heapBytes();
 
-  /** Adds a stored element. The positions must ascend. */
+  /** Receives an element in the form in which {@link PortableRecords} has it. */
+  interface ElementVisitor {
+    /** Returns whether to continue. */
+    boolean visit(long position, byte[] record);
+  }
+
+  /** Visits the elements from a position on. Returns false if the visitor has stopped. */
+  abstract boolean visit(long from, ElementVisitor visitor);
+
+  /** Adds an element that {@link #visit} has returned. The positions must ascend. */
   abstract void load(long position, byte[] record);
 
-  /** Returns the estimated size in memory. It depends only on the elements. */
+  Container copy() {
+    Container copy = create(parts, type(), endPosition());
+    visit(
+        0,
+        (position, record) -> {
+          copy.load(position, record);
+          return true;
+        });
+    return copy;
+  }
+
+  /** Returns the size that counts for limits: the data, and a fixed amount for each element. */
   public final long bytes() {
     return bytes;
-  }
-
-  /** Throws the error reply if the container may not grow. */
-  public final void requireRoom() {
-    DataLimits.check("collection", bytes, DataLimits.CONTAINER_BYTES);
-  }
-
-  /**
-   * Like {@link #requireRoom()}, and also checks that the key is short enough for {@code added}
-   * more elements.
-   */
-  public final void requireRoom(byte[] key, int added) {
-    requireRoom();
-    DataLimits.checkElements(key, (long) size() + added);
   }
 
   final void grow(long difference) {
     bytes += difference;
   }
 
-  /** Notes that a position has a new element of this size, or has lost its element. */
-  final void touch(long position, int recordBytes) {
-    changedBytes += recordBytes;
-    if (position >= storedFrom && position < storedTo) {
-      if (changed == null) {
-        changed = new HashSet<>();
-      }
-      changedBytes += changed.add(position) ? 64 : 0;
+  final byte[] partKey(byte kind, long number) {
+    return ByteBuffer.allocate(2 + 2 * Long.BYTES)
+        .put(Layout.PART)
+        .putLong(id())
+        .put(kind)
+        .putLong(number)
+        .array();
+  }
+
+  final byte[] partKey(byte kind, byte[] name) {
+    return ByteBuffer.allocate(2 + Long.BYTES + name.length)
+        .put(Layout.PART)
+        .putLong(id())
+        .put(kind)
+        .put(name)
+        .array();
+  }
+
+  final boolean hasParts() {
+    return id != 0;
+  }
+
+  private long id() {
+    if (id == 0) {
+      id = parts.idFor(this);
     }
+    return id;
   }
 
-  /** Returns the estimated size of the changes since the last call. */
-  final long takeChangedBytes() {
-    long taken = changedBytes;
-    changedBytes = 0;
-    return taken;
-  }
-
-  /** Notes that no element has a record, because the container has a new key. */
-  final void markNew() {
-    storedFrom = 0;
-    storedTo = 0;
-    changed = null;
-    changedBytes = bytes;
-  }
-
-  final void markStored() {
-    storedFrom = positionAt(0);
-    storedTo = endPosition();
-    changed = null;
-    changedBytes = 0;
-  }
-
-  final void writeChanges(byte[] key, Records records) {
-    if (changed != null) {
-      for (long position : changed) {
-        int index = indexOfPosition(position);
-        if (index < size() && positionAt(index) == position) {
-          write(key, index, index + 1, records);
-        } else {
-          records.delete(Layout.element(key, position));
-        }
-      }
-    }
-    write(key, 0, indexOfPosition(storedFrom), records);
-    write(key, indexOfPosition(storedTo), size(), records);
-    markStored();
-  }
-
-  private void write(byte[] key, int from, int to, Records records) {
-    for (int i = from; i < to; i++) {
-      records.put(Layout.element(key, positionAt(i)), encode(i));
+  /** Deletes the parts. The container must not be used afterwards. */
+  final void discard() {
+    if (id != 0) {
+      parts.deleteAll(id);
     }
   }
 }

@@ -1,46 +1,101 @@
 package io.github.skywalker.examples.journey.keyspace;
 
 /**
- * The limits of keys, values and replies. They affect the results of commands, so they must be the
- * same on all replicas.
+ * The limits of keys, values and replies in each format. They affect the results of commands, so
+ * they must be the same on all replicas. The constants are those of the newest format.
  */
-public final class DataLimits {
+public enum DataLimits {
+  /** The limits of version 0.2.0, which apply until an upgrade is finalized. */
+  FORMAT_2(1 << 20, 1 << 20),
+  FORMAT_3(DataLimits.VALUE_BYTES, DataLimits.STRING_BYTES);
 
   /** The longest key. */
   public static final int KEY_BYTES = 64 << 10;
 
-  /** The longest string, and the longest field, value or element in a container. */
-  public static final int VALUE_BYTES = 1 << 20;
+  /** The longest argument of a command. */
+  public static final int VALUE_BYTES = 15 << 20;
 
-  /** The longest field with its value. Resharding sends both and the key in one proposal. */
-  public static final int FIELD_BYTES = VALUE_BYTES + (128 << 10);
+  /** The longest string that can be built in steps. It has 2^32 bits. */
+  public static final int STRING_BYTES = 512 << 20;
 
-  /** The size in memory above which a hash, list, set or sorted set accepts no more elements. */
-  public static final long CONTAINER_BYTES = 256L << 20;
-
-  /** The limit for the total size in memory of the containers that one command uses. */
-  public static final long COMMAND_BYTES = 2 * CONTAINER_BYTES;
-
-  /**
-   * The limit for the length of a key times its number of elements. The record of each element
-   * contains a copy of the key.
-   */
-  public static final long REPEATED_KEY_BYTES = 256L << 20;
+  /** The longest script. */
+  public static final int SCRIPT_BYTES = 1 << 20;
 
   /** The longest reply. */
   public static final int REPLY_BYTES = 64 << 20;
 
-  private DataLimits() {}
+  /** The highest number of elements in a collection. */
+  public static final int ELEMENTS = 2_000_000_000;
 
-  /** Throws the error reply if a key is too long for this number of elements. */
-  static void checkElements(byte[] key, long elements) {
-    if (key.length * elements > REPEATED_KEY_BYTES) {
+  /** The limit for the collections and strings that one command copies, combines or sorts. */
+  public static final long PROCESSED_BYTES = 4L << 30;
+
+  /** In format 2, the limit for a collection, and for the length of its key times its elements. */
+  private static final long FORMAT_2_COLLECTION_BYTES = 256L << 20;
+
+  /** In format 2, the limit for all collections that one command uses. */
+  static final long FORMAT_2_COMMAND_BYTES = 2 * FORMAT_2_COLLECTION_BYTES;
+
+  private final int valueBytes;
+  private final int stringBytes;
+
+  DataLimits(int valueBytes, int stringBytes) {
+    this.valueBytes = valueBytes;
+    this.stringBytes = stringBytes;
+  }
+
+  /** The longest argument of a command. */
+  public int valueBytes() {
+    return valueBytes;
+  }
+
+  /** The longest string that can be built in steps. */
+  public int stringBytes() {
+    return stringBytes;
+  }
+
+  /** The longest field with its value. Resharding sends both and the key in one proposal. */
+  public int fieldBytes() {
+    return valueBytes + (128 << 10);
+  }
+
+  /** Throws the error reply if a collection may not grow. */
+  public void requireRoom(Container collection) {
+    checkCollection(collection.bytes());
+  }
+
+  /** Like {@link #requireRoom(Container)}, for a collection of this size. */
+  public void checkCollection(long bytes) {
+    if (this == FORMAT_2) {
+      check("collection", bytes, FORMAT_2_COLLECTION_BYTES);
+    }
+  }
+
+  /** Throws the error reply if the collection of a key may not get {@code added} more elements. */
+  public void requireRoom(Container collection, byte[] key, int added) {
+    requireRoom(collection);
+    checkElements(key, (long) collection.size() + added);
+  }
+
+  /** Throws the error reply if a key may not have this number of elements. */
+  void checkElements(byte[] key, long elements) {
+    if (this == FORMAT_2 && key.length * elements > FORMAT_2_COLLECTION_BYTES) {
       throw new CommandException(
           "ERR a key of "
               + key.length
               + " bytes can have at most "
-              + REPEATED_KEY_BYTES / key.length
+              + FORMAT_2_COLLECTION_BYTES / key.length
               + " elements; use a shorter key");
+    }
+    if (elements > ELEMENTS) {
+      throw new CommandException("ERR a collection can have at most " + ELEMENTS + " elements");
+    }
+  }
+
+  /** Throws the error reply if a command would copy, combine or sort too much data. */
+  public void checkProcessed(long bytes) {
+    if (this != FORMAT_2) {
+      check("input of the command", bytes, PROCESSED_BYTES);
     }
   }
 

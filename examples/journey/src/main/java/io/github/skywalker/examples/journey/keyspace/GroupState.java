@@ -3,6 +3,7 @@ package io.github.skywalker.examples.journey.keyspace;
 import com.google.common.io.ByteArrayDataInput;
 import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.io.ByteStreams;
+import java.io.ByteArrayInputStream;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,13 +13,15 @@ final class GroupState {
 
   Distribution distribution = Distribution.FORMAT_1;
 
+  DataLimits limits = DataLimits.FORMAT_2;
+
   /** Whether strings in format 1 remain. */
   boolean isConverting;
 
   /** The record at which the conversion or the move of the keys continues. */
   byte[] cursor = Bytes.EMPTY;
 
-  /** The number of executed proposals in format 2. */
+  /** The number of executed proposals since format 2. */
   long version;
 
   /** The time of the group at the last executed proposal, in milliseconds since 1970. */
@@ -37,7 +40,8 @@ final class GroupState {
     if (record == null) {
       return state;
     }
-    ByteArrayDataInput in = ByteStreams.newDataInput(record);
+    ByteArrayInputStream rest = new ByteArrayInputStream(record);
+    ByteArrayDataInput in = ByteStreams.newDataInput(rest);
     state.distribution = Distribution.valueOf(in.readUTF());
     state.isConverting = in.readBoolean();
     state.cursor = new byte[in.readInt()];
@@ -52,6 +56,9 @@ final class GroupState {
       notes.put(in.readUTF(), in.readUTF());
     }
     state.notes = Map.copyOf(notes);
+    if (rest.available() > 0) {
+      state.limits = DataLimits.valueOf(in.readUTF());
+    }
     return state;
   }
 
@@ -73,6 +80,9 @@ final class GroupState {
     for (Map.Entry<String, String> note : new TreeMap<>(notes).entrySet()) {
       out.writeUTF(note.getKey());
       out.writeUTF(note.getValue());
+    }
+    if (limits != DataLimits.FORMAT_2) {
+      out.writeUTF(limits.name());
     }
     records.put(Layout.start(Layout.STATE), out.toByteArray());
   }

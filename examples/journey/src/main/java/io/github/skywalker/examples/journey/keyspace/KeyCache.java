@@ -16,6 +16,7 @@ final class KeyCache {
 
   private final Records records;
   private final GroupState state;
+  private final Workspace workspace;
   private final long capacity;
   private final Map<Bytes, KeyEntry> entries = new LinkedHashMap<>();
   private final List<KeyEntry> dirty = new ArrayList<>();
@@ -28,16 +29,14 @@ final class KeyCache {
    */
   private long evictionBytes;
 
-  /** Whether an eviction had to skip the containers, because a command was running. */
-  private boolean isEvictionDue;
-
   /**
    * The number of existing keys in the cache. If the cache has all keys of the group, a miss needs
    * no disk read.
    */
   private long keys;
 
-  KeyCache(Records records, GroupState state, long capacity) {
+  KeyCache(Records records, GroupState state, Workspace workspace, long capacity) {
+    this.workspace = workspace;
     this.records = records;
     this.state = state;
     this.capacity = capacity;
@@ -52,10 +51,12 @@ final class KeyCache {
   }
 
   /**
-   * Returns the entry of a key, which may be expired or removed. The call can evict other entries,
-   * except those with a loaded container.
+   * Returns the entry of a key, which may be expired or removed. The call can evict any other
+   * entry, so an entry must not be changed after the next call.
    */
   @Nullable KeyEntry find(byte[] key) {
+    trim();
+
     KeyEntry entry = entries.get(new Bytes(key));
     if (entry != null) {
       entry.isUsed = true;
@@ -70,9 +71,7 @@ final class KeyCache {
   }
 
   private @Nullable KeyEntry load(byte[] key) {
-    if (bytes > evictionBytes) {
-      evict(false);
-    }
+
     byte[] record = records.get(Layout.entry(key));
     if (record != null) {
       return add(KeyEntry.decode(key, record));
@@ -88,10 +87,10 @@ final class KeyCache {
     return entry;
   }
 
-  Container containerOf(KeyEntry entry) {
+  Container containerOf(KeyEntry entry, Parts parts) {
     Container container = entry.container;
     if (container == null) {
-      container = entry.loadContainer(records);
+      container = entry.loadContainer(records, parts);
       weigh(entry);
     }
     return container;
@@ -101,7 +100,7 @@ final class KeyCache {
   void beginChange(KeyEntry entry) {
     state.count(entry, -1);
     keys -= entry.isCounted() ? 1 : 0;
-    dirtyBytes -= entry.isDirty ? entry.payload.length : 0;
+
     if (entry.isOld) {
       records.delete(Layout.named(Layout.OLD_STRING, entry.key));
       entry.isOld = false;
@@ -116,17 +115,20 @@ final class KeyCache {
     if (!entry.isDirty) {
       entry.isDirty = true;
       dirty.add(entry);
-      dirtyBytes += 64L + entry.key.length;
+      dirtyBytes += entry.countedBytes;
     }
-    dirtyBytes += entry.payload.length;
-    dirtyBytes += entry.container == null ? 0 : entry.container.takeChangedBytes();
     weigh(entry);
   }
 
   private void weigh(KeyEntry entry) {
-    int now = entry.bytes();
-    bytes += now - entry.countedBytes;
-    entry.countedBytes = now;
+    int growth = entry.bytes() - entry.countedBytes;
+    bytes += growth;
+    dirtyBytes += entry.isDirty ? growth : 0;
+    entry.countedBytes += growth;
+  }
+
+  long bytes() {
+    return bytes;
   }
 
   long dirtyBytes() {
@@ -162,33 +164,31 @@ final class KeyCache {
     keys = 0;
   }
 
-  /** Frees memory if the cache is too large. No command may be holding a container. */
+  /** Frees memory if the cache is too large. */
   void trim() {
-    if (dirtyBytes > capacity) {
+    if (dirtyBytes > capacity * 3 / 4 && workspace.mayWait()) {
       writeBack();
     }
-    if (bytes > evictionBytes || isEvictionDue) {
-      evict(true);
+    if (bytes > evictionBytes) {
+      evict();
     }
   }
 
   /** Removes the oldest keys that no command has used since the last eviction. */
-  private void evict(boolean includesContainers) {
+  private void evict() {
     long step = capacity / 8;
-    Iterator<KeyEntry> oldest = entries.values().iterator();
-    while (bytes > capacity - step && oldest.hasNext()) {
-      KeyEntry entry = oldest.next();
-      if (entry.container != null && !includesContainers) {
-        continue;
+    for (int pass = 0; pass < 2; pass++) {
+      Iterator<KeyEntry> oldest = entries.values().iterator();
+      while (bytes > capacity - step && oldest.hasNext()) {
+        KeyEntry entry = oldest.next();
+        if (!entry.isUsed && !entry.isDirty) {
+          oldest.remove();
+          subtract(entry);
+        }
+        entry.isUsed = false;
       }
-      if (!entry.isUsed && !entry.isDirty) {
-        oldest.remove();
-        subtract(entry);
-      }
-      entry.isUsed = false;
     }
     evictionBytes = Math.max(capacity, bytes + step);
-    isEvictionDue = !includesContainers;
   }
 
   private void subtract(KeyEntry entry) {

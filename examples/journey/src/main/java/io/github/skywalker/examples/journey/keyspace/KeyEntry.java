@@ -1,9 +1,10 @@
 package io.github.skywalker.examples.journey.keyspace;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.primitives.Longs;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +15,10 @@ final class KeyEntry {
 
   private static final int HEAD_BYTES = 1 + 2 * Long.BYTES;
   private static final int ENTRY_OVERHEAD = 176;
-  private static final int CONTAINER_OVERHEAD = 320;
+  private static final int CONTAINER_OVERHEAD = 192;
+
+  /** The code in place of the type, for a string that is a container. */
+  private static final byte LONG_STRING = 6;
 
   final byte[] key;
 
@@ -24,7 +28,10 @@ final class KeyEntry {
   /** The string, or the stored end position of a container. */
   byte[] payload = Bytes.EMPTY;
 
-  /** Null until a command needs the elements. */
+  /** Whether the value is a container. */
+  boolean hasBody;
+
+  /** Null until a command needs the container. */
   @Nullable Container container;
 
   /** The last millisecond in which the key exists, or {@link Keyspace#NEVER}. */
@@ -33,11 +40,9 @@ final class KeyEntry {
   /** The number of the proposal that changed the key last. */
   long version;
 
-  ValueType storedType = ValueType.NONE;
+  boolean isStored;
+  boolean isBodyStored;
   long storedExpiry;
-
-  /** Whether the stored elements belong to an earlier value. */
-  boolean isReplaced;
 
   /** Whether the key is still stored in format 1. Such keys are not counted. */
   boolean isOld;
@@ -57,11 +62,14 @@ final class KeyEntry {
   static KeyEntry decode(byte[] key, byte[] record) {
     ByteBuffer from = ByteBuffer.wrap(record);
     KeyEntry entry = new KeyEntry(key);
-    entry.type = ValueType.of(from.get());
+    byte code = from.get();
+    entry.type = code == LONG_STRING ? ValueType.STRING : ValueType.of(code);
+    entry.hasBody = code != ValueType.STRING.code;
     entry.expiry = from.getLong();
     entry.version = from.getLong();
     entry.payload = Arrays.copyOfRange(record, HEAD_BYTES, record.length);
-    entry.storedType = entry.type;
+    entry.isStored = true;
+    entry.isBodyStored = entry.hasBody;
     entry.storedExpiry = entry.expiry;
     return entry;
   }
@@ -81,7 +89,7 @@ final class KeyEntry {
   byte[] encode() {
     byte[] rest = container == null ? payload : Longs.toByteArray(container.endPosition());
     return ByteBuffer.allocate(HEAD_BYTES + rest.length)
-        .put(type.code)
+        .put(hasBody && type == ValueType.STRING ? LONG_STRING : type.code)
         .putLong(expiry)
         .putLong(version)
         .put(rest)
@@ -97,21 +105,21 @@ final class KeyEntry {
   }
 
   int bytes() {
-    int elements = container == null ? 0 : CONTAINER_OVERHEAD + (int) container.bytes();
+    int elements = container == null ? 0 : CONTAINER_OVERHEAD + container.heapBytes();
     return ENTRY_OVERHEAD + key.length + payload.length + elements;
   }
 
-  /** Writes the changes of this entry to the records: the key, its elements and its expiry. */
+  /** Writes the changes of this entry to the records: the key, its body and its expiry. */
   void writeTo(Records records) {
-    if (isReplaced && storedType.isContainer()) {
-      forEachElement(records, row -> records.delete(row.key()));
-    }
     if (container != null) {
-      container.writeChanges(key, records);
+      records.put(Layout.body(key), container.encodeBody());
+    } else if (isBodyStored && !hasBody) {
+      records.delete(Layout.body(key));
     }
+
     if (type != ValueType.NONE) {
       records.put(Layout.entry(key), encode());
-    } else if (storedType != ValueType.NONE) {
+    } else if (isStored) {
       records.delete(Layout.entry(key));
     }
     if (expiry != storedExpiry && storedExpiry != Keyspace.NEVER) {
@@ -120,24 +128,15 @@ final class KeyEntry {
     if (expiry != storedExpiry && expiry != Keyspace.NEVER) {
       records.put(Layout.numbered(Layout.EXPIRY, expiry, key), Bytes.EMPTY);
     }
-    storedType = type;
+    isStored = type != ValueType.NONE;
+    isBodyStored = hasBody;
     storedExpiry = expiry;
-    isReplaced = false;
     isDirty = false;
   }
 
-  Container loadContainer(Records records) {
-    Container loaded =
-        type == ValueType.LIST
-            ? new ListValue()
-            : new MemberTable(type, Longs.fromByteArray(payload));
-    forEachElement(records, row -> loaded.load(Layout.positionOfElement(row.key()), row.value()));
-    loaded.markStored();
-    container = loaded;
-    return loaded;
-  }
-
-  private void forEachElement(Records records, Consumer<Records.Row> action) {
-    records.forEach(Layout.element(key, 0), Layout.element(key, Long.MAX_VALUE), action);
+  Container loadContainer(Records records, Parts parts) {
+    container =
+        Container.decode(parts, requireNonNull(records.get(Layout.body(key)), "A body is missing"));
+    return container;
   }
 }

@@ -3,7 +3,10 @@ package io.github.skywalker.examples.journey.keyspace;
 import static java.util.Objects.requireNonNull;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,9 +24,13 @@ public final class Keyspace {
   final Records records;
   final GroupState state;
   final KeyCache cache;
+  final Parts parts;
   final Removals removals;
   final int group;
   final int groups;
+
+  private final Workspace workspace;
+  private final StoredScripts scripts;
 
   /** No key expires before this time. */
   long earliestExpiry;
@@ -31,23 +38,32 @@ public final class Keyspace {
   private KeyspaceListener listener = new KeyspaceListener() {};
   private long now;
   private long work;
-  private long command;
-  private long commandBytes;
+
+  /** In format 2, the keys of the collections that the command has used, and their total size. */
+  private Set<Bytes> usedKeys = new HashSet<>();
+
+  private long usedBytes;
+
   private boolean sawUnloggedExpiry;
 
   /** Opens the keys of a group, with a cache of about the given size. */
-  public Keyspace(Records records, int group, int groups, long cacheBytes) {
+  public Keyspace(Records records, Workspace workspace, int group, int groups, long cacheBytes) {
+    this.workspace = workspace;
+    this.scripts = new StoredScripts(records);
     this.records = records;
     this.group = group;
     this.groups = groups;
     this.state = GroupState.read(records);
-    this.cache = new KeyCache(records, state, cacheBytes);
+    KeyCache keys = new KeyCache(records, state, workspace, cacheBytes / 8 * 7);
+    this.cache = keys;
+    this.parts = new Parts(records, () -> Math.max(cacheBytes / 8, cacheBytes - keys.bytes()));
     this.removals = new Removals(records);
   }
 
   /** The state and key counts of a group. Expired keys are counted until they are removed. */
   public record Summary(
       Distribution distribution,
+      DataLimits limits,
       boolean isConverting,
       long keys,
       long expiringKeys,
@@ -57,6 +73,7 @@ public final class Keyspace {
   public Summary summary() {
     return new Summary(
         state.distribution,
+        state.limits,
         state.isConverting,
         state.keys,
         state.expiringKeys,
@@ -66,6 +83,23 @@ public final class Keyspace {
 
   public Distribution distribution() {
     return state.distribution;
+  }
+
+  public DataLimits limits() {
+    return state.limits;
+  }
+
+  /** Switches to the limits of format 3, for good. */
+  public void useFormat3() {
+    state.limits = DataLimits.FORMAT_3;
+  }
+
+  public Workspace workspace() {
+    return workspace;
+  }
+
+  public StoredScripts scripts() {
+    return scripts;
   }
 
   /** Returns whether a key belongs to this group. */
@@ -101,10 +135,14 @@ public final class Keyspace {
     return sawUnloggedExpiry;
   }
 
-  /** Ends a command. Its containers may be evicted, and must not be used any more. */
+  /** Ends a command. Its containers must not be used any more. */
   public void endCommand() {
     nextCommand();
-    cache.trim();
+    parts.endCommand();
+    if (workspace.mayWait()) {
+      cache.trim();
+      parts.trim();
+    }
   }
 
   /**
@@ -127,12 +165,13 @@ public final class Keyspace {
 
   /** Returns the estimated size of the changes that {@link #writeBack} would write. */
   public long dirtyBytes() {
-    return cache.dirtyBytes();
+    return cache.dirtyBytes() + parts.dirtyBytes();
   }
 
   /** Writes all changes to the records. */
   public void writeBack() {
     cache.writeBack();
+    parts.writeBack();
     removals.writeTo(records);
     state.writeTo(records);
   }
@@ -173,37 +212,56 @@ public final class Keyspace {
     return entry == null ? NEVER : entry.expiry;
   }
 
-  /** Returns a string, or null. After modifying the array, call {@link #updateString}. */
-  public byte @Nullable [] string(byte[] key) {
+  /** Returns a string, or null. After a change, call {@link #updateString}. */
+  public @Nullable StringValue string(byte[] key) {
     KeyEntry entry = live(key, ValueType.STRING);
-    return entry == null ? null : entry.payload;
+    if (entry == null) {
+      return null;
+    }
+    return entry.hasBody ? (StringValue) use(entry) : newString(entry.payload);
   }
 
   /** Returns a list, which is empty for a missing key. After a change, call {@link #update}. */
   public ListValue list(byte[] key) {
     KeyEntry entry = live(key, ValueType.LIST);
-    return entry == null ? new ListValue() : (ListValue) use(entry);
+    return entry == null ? newList() : (ListValue) use(entry);
   }
 
   /** Like {@link #list}, for a hash, set or sorted set. */
   public MemberTable table(byte[] key, ValueType type) {
     KeyEntry entry = live(key, type);
-    return entry == null ? new MemberTable(type) : (MemberTable) use(entry);
+    return entry == null ? newTable(type) : (MemberTable) use(entry);
   }
 
-  /**
-   * Loads a container, and counts its size toward {@link DataLimits#COMMAND_BYTES}. The size is
-   * counted once for each command, whether the container was cached or not.
-   */
+  /** Returns a string without a key. The array belongs to it afterwards. */
+  public StringValue newString(byte[] value) {
+    return new StringValue(parts, value);
+  }
+
+  /** Returns an empty list. It is deleted after the command, unless {@link #update} stores it. */
+  public ListValue newList() {
+    return new ListValue(parts, ListValue.FIRST_POSITION, new Page(0));
+  }
+
+  /** Like {@link #newList}, for a hash, set or sorted set. */
+  public MemberTable newTable(ValueType type) {
+    return new MemberTable(parts, type, 1);
+  }
+
+  /** Returns an empty order, which is deleted after the command. */
+  public ScoreOrder newOrder(LongFunction<byte[]> names) {
+    return new ScoreOrder(newList(), new Page(0), names);
+  }
+
+  /** Loads the body of a container. In format 2, its size counts once for each command. */
   private Container use(KeyEntry entry) {
-    Container container = cache.containerOf(entry);
-    if (container.countedBy != command) {
-      container.countedBy = command;
-      commandBytes += container.bytes();
-      if (commandBytes > DataLimits.COMMAND_BYTES) {
+    Container container = cache.containerOf(entry, parts);
+    if (state.limits == DataLimits.FORMAT_2 && usedKeys.add(new Bytes(entry.key))) {
+      usedBytes += container.bytes();
+      if (usedBytes > DataLimits.FORMAT_2_COMMAND_BYTES) {
         throw new CommandException(
             "ERR the collections of one command can have at most "
-                + DataLimits.COMMAND_BYTES
+                + DataLimits.FORMAT_2_COMMAND_BYTES
                 + " bytes together; use fewer keys at a time");
       }
     }
@@ -211,44 +269,55 @@ public final class Keyspace {
   }
 
   private void nextCommand() {
-    command++;
-    commandBytes = 0;
+    if (!usedKeys.isEmpty()) {
+      usedKeys = new HashSet<>();
+      usedBytes = 0;
+    }
   }
 
   /** Replaces any value with a string. The array belongs to the key afterwards. */
   public void setString(byte[] key, byte[] value, long expiry) {
-    replace(cache.findOrAdd(key), ValueType.STRING, value, null, expiry);
+    setString(key, newString(value), expiry);
   }
 
-  /** Like {@link #setString}, and keeps the expiry time. */
-  public void updateString(byte[] key, byte[] value) {
+  /** Replaces any value with a string that has no key. */
+  public void setString(byte[] key, StringValue value, long expiry) {
+    replace(cache.findOrAdd(key), value, expiry);
+  }
+
+  /** Stores a changed or new string, and keeps the expiry time. */
+  public void updateString(byte[] key, StringValue value) {
     KeyEntry entry = cache.findOrAdd(key);
-    replace(entry, ValueType.STRING, value, null, isLive(entry) ? entry.expiry : NEVER);
+    if (value.hasKey) {
+      changed(entry, value);
+    } else {
+      replace(entry, value, isLive(entry) ? entry.expiry : NEVER);
+    }
   }
 
   /**
-   * Stores a changed container. A new one replaces the value and the expiry time of the key, and an
-   * empty one removes the key.
+   * Stores a changed collection. A new one replaces the value and the expiry time of the key, and
+   * an empty one removes the key.
    */
-  @SuppressWarnings("ReferenceEquality") // An equal container would still be a new one.
-  public void update(byte[] key, Container container) {
-    if (container.size() == 0) {
-      remove(key);
-      return;
-    }
-    KeyEntry entry = cache.find(key);
-    if (entry != null && entry.container == container) {
-      cache.beginChange(entry);
-      cache.endChange(entry);
+  public void update(byte[] key, Container collection) {
+    if (collection.size() == 0) {
+      KeyEntry entry = live(key);
+      if (entry != null) {
+        entry.container = collection.hasKey ? collection : entry.container;
+        drop(entry);
+      }
+    } else if (collection.hasKey) {
+      changed(cache.findOrAdd(key), collection);
     } else {
-      DataLimits.checkElements(key, container.size());
-      replace(
-          entry == null ? cache.findOrAdd(key) : entry,
-          container.type(),
-          Bytes.EMPTY,
-          container,
-          NEVER);
+      state.limits.checkElements(key, collection.size());
+      replace(cache.findOrAdd(key), collection, NEVER);
     }
+  }
+
+  private void changed(KeyEntry entry, Container container) {
+    cache.beginChange(entry);
+    entry.container = container; // The entry may have been evicted and loaded again.
+    cache.endChange(entry);
   }
 
   /** Sets the expiry time of an existing key. */
@@ -279,38 +348,49 @@ public final class Keyspace {
   /** Copies or moves the value and the expiry time of an existing key to another key. */
   public void transfer(byte[] from, byte[] to, boolean keepsSource) {
     KeyEntry source = requireNonNull(live(from));
-    ValueType type = source.type;
     long expiry = source.expiry;
-    Container container = type.isContainer() ? use(source) : null;
-    byte[] payload = container == null ? source.payload.clone() : Bytes.EMPTY;
-    countWork((container == null ? payload.length : container.bytes()) / BYTES_PER_STEP);
-    DataLimits.checkElements(to, container == null ? 0 : container.size());
-    if (!keepsSource) {
-      drop(source);
-    } else if (container != null) {
-      container = container.copy();
+    Container value = source.hasBody ? use(source) : newString(source.payload.clone());
+    boolean isString = source.type == ValueType.STRING;
+    if (keepsSource || !source.hasBody || state.limits == DataLimits.FORMAT_2) {
+      state.limits.checkProcessed(value.bytes());
+      countWork((isString ? value.size() : value.bytes()) / BYTES_PER_STEP);
     }
-    replace(cache.findOrAdd(to), type, payload, container, expiry);
+    state.limits.checkElements(to, isString ? 0 : value.size());
+    if (!keepsSource) {
+      removals.add(source);
+      assign(source, null, NEVER);
+    } else if (source.hasBody) {
+      value = value.copy();
+    }
+    replace(cache.findOrAdd(to), value, expiry);
   }
 
   private void drop(KeyEntry entry) {
     removals.add(entry);
-    replace(entry, ValueType.NONE, Bytes.EMPTY, null, NEVER);
+    replace(entry, null, NEVER);
   }
 
-  private void replace(
-      KeyEntry entry, ValueType type, byte[] payload, @Nullable Container container, long expiry) {
-    cache.beginChange(entry);
-    entry.type = type;
-    entry.payload = payload;
-    entry.container = container;
-    entry.isReplaced = true;
-    expire(entry, expiry);
-    if (container != null) {
-      container.markNew();
+  /** Deletes the old value of an entry, and assigns another one. */
+  private void replace(KeyEntry entry, @Nullable Container value, long expiry) {
+    if (entry.hasBody) {
+      cache.containerOf(entry, parts).discard();
     }
+    assign(entry, value, expiry);
+  }
+
+  private void assign(KeyEntry entry, @Nullable Container value, long expiry) {
+    byte[] whole = value instanceof StringValue string ? string.whole() : null;
+    cache.beginChange(entry);
+    entry.type = value == null ? ValueType.NONE : value.type();
+    entry.payload = whole == null ? Bytes.EMPTY : whole;
+    entry.container = whole == null ? value : null;
+    entry.hasBody = entry.container != null;
+    if (entry.container != null) {
+      entry.container.hasKey = true;
+    }
+    expire(entry, expiry);
     cache.endChange(entry);
-    if (type == ValueType.LIST || type == ValueType.ZSET) {
+    if (entry.type == ValueType.LIST || entry.type == ValueType.ZSET) {
       listener.keyReady(entry.key);
     }
   }
@@ -352,20 +432,7 @@ public final class Keyspace {
     state.notes = Map.copyOf(notes);
   }
 
-  /** Returns the text of a stored script, or null. */
-  public byte @Nullable [] script(String sha) {
-    return records.get(Layout.named(Layout.SCRIPT, Bytes.of(sha)));
-  }
-
-  public void addScript(String sha, byte[] text) {
-    records.put(Layout.named(Layout.SCRIPT, Bytes.of(sha)), text);
-  }
-
-  public void removeScripts() {
-    deleteRecords(Layout.SCRIPT);
-  }
-
   void deleteRecords(byte type) {
-    records.forEach(Layout.start(type), Layout.end(type), row -> records.delete(row.key()));
+    records.deleteRange(Layout.start(type), Layout.end(type));
   }
 }

@@ -7,10 +7,17 @@ import java.util.zip.CRC32C;
 /** The format of the keys of the records. The first byte is a letter for the type of the record. */
 final class Layout {
 
+  /** The last id that {@link Parts} has given out. */
+  static final byte LAST_ID = 'b';
+
   /** A string in format 1. The key of the client follows. */
   static final byte OLD_STRING = 'd';
 
-  /** An element of a container. The length of the key, the key and a position follow. */
+  /**
+   * The body of a {@link Container}. The length of the key and the key follow. If a position
+   * follows as well, the record is an element in the form of {@link PortableRecords}. Elements are
+   * stored in this form only until the entry of their key arrives.
+   */
   static final byte ELEMENT = 'e';
 
   /** A {@link KeyEntry}. Its {@link #position} and its key follow. */
@@ -27,6 +34,24 @@ final class Layout {
 
   /** An empty record for a key that expires. The time and the key follow. */
   static final byte EXPIRY = 'x';
+
+  /** One of the {@link Parts}. The id of its container follows, then one of the kinds below. */
+  static final byte PART = 'z';
+
+  /** A page of a tree. Its number follows. */
+  static final byte PAGE = 'p';
+
+  /** A long element, a long value of a field, or a piece of a string. A number follows. */
+  static final byte VALUE = 'v';
+
+  /** A long name of a member. Its position follows. */
+  static final byte NAME = 'n';
+
+  /** The position of a member. Its name follows. */
+  static final byte NAME_INDEX = 'i';
+
+  /** The position of a member with a long name. The SHA-256 of the name follows. */
+  static final byte HASH_INDEX = 'h';
 
   static final int CHECKSUM_BITS = 28;
   static final int POSITION_BITS = 14 + CHECKSUM_BITS;
@@ -66,11 +91,39 @@ final class Layout {
   }
 
   static long numberOf(byte[] numbered) {
-    return ByteBuffer.wrap(numbered).getLong(1);
+    return Bytes.getLong(numbered, 1);
   }
 
   static byte[] entry(byte[] key) {
     return numbered(ENTRY, position(key), key);
+  }
+
+  static byte[] body(byte[] key) {
+    return ByteBuffer.allocate(5 + key.length).put(ELEMENT).putInt(key.length).put(key).array();
+  }
+
+  static boolean isBody(byte[] record) {
+    return record[0] == ELEMENT && record.length == bodyLength(record);
+  }
+
+  /** Returns the body in which a cursor points to an element, otherwise the cursor itself. */
+  static byte[] bodyAt(byte[] cursor) {
+    return cursor[0] == ELEMENT && cursor.length > 1
+        ? Arrays.copyOf(cursor, bodyLength(cursor))
+        : cursor;
+  }
+
+  /** Returns the first position in a body whose element is at or after a cursor. */
+  static long firstPosition(byte[] body, byte[] cursor) {
+    if (Arrays.compareUnsigned(body, cursor) >= 0) {
+      return 0;
+    }
+    boolean isAfterElement = cursor.length > body.length + Long.BYTES;
+    return Bytes.getLong(cursor, body.length) + (isAfterElement ? 1 : 0);
+  }
+
+  private static int bodyLength(byte[] record) {
+    return 5 + Bytes.getInt(record, 1);
   }
 
   static byte[] element(byte[] key, long position) {
@@ -90,7 +143,7 @@ final class Layout {
   static byte[] keyOf(byte[] record) {
     return switch (record[0]) {
       case OLD_STRING -> Arrays.copyOfRange(record, 1, record.length);
-      case ELEMENT -> Arrays.copyOfRange(record, 5, record.length - Long.BYTES);
+      case ELEMENT -> Arrays.copyOfRange(record, 5, bodyLength(record));
       case ENTRY, EXPIRY -> Arrays.copyOfRange(record, 9, record.length);
       default ->
           throw new IllegalArgumentException("A record of type " + record[0] + " has no key");

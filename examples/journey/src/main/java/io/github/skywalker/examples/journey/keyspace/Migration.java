@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,11 +20,13 @@ public final class Migration {
   private final Keyspace keys;
   private final GroupState state;
   private final Records records;
+  private final PortableRecords portable;
 
   public Migration(Keyspace keys) {
     this.keys = keys;
     this.state = keys.state;
     this.records = keys.records;
+    this.portable = new PortableRecords(records, keys.parts);
   }
 
   /** Switches to format 2, and converts the next strings of format 1. */
@@ -75,19 +78,27 @@ public final class Migration {
       return null;
     }
     Map<Integer, List<Records.Row>> byGroup = new TreeMap<>();
-    byte[] end = null;
-    long bytes = 0;
-    for (Records.Row row : records.page(state.cursor, Layout.end(Layout.ENTRY), STEP_RECORDS)) {
-      bytes += row.key().length + row.value().length;
-      if (end != null && bytes > STEP_BYTES) {
-        break;
-      }
-      end = Layout.after(row.key());
-      if (ownerOf(row) != keys.group) {
-        byGroup.computeIfAbsent(ownerOf(row), group -> new ArrayList<>()).add(row);
-      }
-    }
-    return end == null ? null : new Export(byGroup, end);
+    var batch =
+        new Predicate<Records.Row>() {
+          byte @Nullable [] end;
+          long bytes;
+          int count;
+
+          @Override
+          public boolean test(Records.Row row) {
+            bytes += row.key().length + row.value().length;
+            if (end != null && bytes > STEP_BYTES) {
+              return false;
+            }
+            end = Layout.after(row.key());
+            if (ownerOf(row) != keys.group) {
+              byGroup.computeIfAbsent(ownerOf(row), group -> new ArrayList<>()).add(row);
+            }
+            return ++count < STEP_RECORDS;
+          }
+        };
+    portable.visit(state.cursor, Layout.end(Layout.ENTRY), batch);
+    return batch.end == null ? null : new Export(byGroup, batch.end);
   }
 
   /** Stores a record from another group. */
@@ -95,16 +106,32 @@ public final class Migration {
     if (state.distribution != Distribution.MOVING) {
       return;
     }
+    if (records.get(Layout.entry(Layout.keyOf(row.key()))) != null) {
+      return; // The record is repeated: the entry of a key arrives after its elements.
+    }
     if (row.key()[0] == Layout.ELEMENT) {
       records.put(row.key(), row.value());
-    } else if (records.get(row.key()) == null) {
+    } else {
       KeyEntry entry = KeyEntry.decode(row);
+      portable.assemble(entry);
+
       entry.version = 0; // The versions of different groups are not comparable.
       entry.storedExpiry = Keyspace.NEVER;
       entry.writeTo(records);
       state.count(entry, 1);
       keys.earliestExpiry = 0;
     }
+  }
+
+  /**
+   * Returns whether a record is an element that its new group has received. It counts as deleted,
+   * although its container is deleted only with the entry of the key.
+   */
+  static boolean isReleased(byte[] record, GroupState state, int group, int groups) {
+    return state.distribution == Distribution.MOVING
+        && record[0] == Layout.ELEMENT
+        && Arrays.compareUnsigned(record, state.cursor) < 0
+        && Distribution.SLOTS.groupOf(Layout.keyOf(record), groups) != group;
   }
 
   /** Deletes the exported records before {@code end}. Their new groups must have received them. */
@@ -114,7 +141,7 @@ public final class Migration {
       return;
     }
     records.forEach(
-        state.cursor,
+        state.cursor[0] < Layout.ENTRY ? Layout.start(Layout.ENTRY) : state.cursor,
         end,
         row -> {
           if (ownerOf(row) != keys.group) {
@@ -133,16 +160,18 @@ public final class Migration {
   }
 
   private void delete(Records.Row row) {
+    KeyEntry entry = KeyEntry.decode(row);
+    keys.cache.forget(entry.key);
     records.delete(row.key());
-    if (row.key()[0] == Layout.ENTRY) {
-      KeyEntry entry = KeyEntry.decode(row);
-      keys.cache.forget(entry.key);
-      if (entry.expiry != Keyspace.NEVER) {
-        records.delete(Layout.numbered(Layout.EXPIRY, entry.expiry, entry.key));
-      }
-      state.count(entry, -1);
-      state.movedKeys++;
+    if (entry.hasBody) {
+      entry.loadContainer(records, keys.parts).discard();
+      records.delete(Layout.body(entry.key));
     }
+    if (entry.expiry != Keyspace.NEVER) {
+      records.delete(Layout.numbered(Layout.EXPIRY, entry.expiry, entry.key));
+    }
+    state.count(entry, -1);
+    state.movedKeys++;
   }
 
   private int ownerOf(Records.Row row) {

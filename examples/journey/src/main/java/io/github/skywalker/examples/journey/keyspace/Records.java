@@ -21,6 +21,14 @@ public interface Records {
 
   void delete(byte[] key);
 
+  /** Deletes the records from one key up to another, which is excluded. */
+  void deleteRange(byte[] from, byte[] to);
+
+  /**
+   * Throws {@link Workspace.MustWait} if the thread must not wait for the disk, as all reads do.
+   */
+  void beforeDiskAccess();
+
   /**
    * Returns the first records from one key up to another, which is excluded. The page ends early
    * when it has about a megabyte. It is empty only if the range is empty.

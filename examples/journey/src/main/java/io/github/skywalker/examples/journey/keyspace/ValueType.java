@@ -31,8 +31,4 @@ public enum ValueType {
   public String label() {
     return name().toLowerCase(Locale.ROOT);
   }
-
-  boolean isContainer() {
-    return this != NONE && this != STRING;
-  }
 }

@@ -2,8 +2,8 @@ package io.github.skywalker.examples.journey.script;
 
 import static io.github.skywalker.examples.journey.script.Values.Nil.NIL;
 
+import io.github.skywalker.examples.journey.keyspace.ByteChunks;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
-import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,10 +62,10 @@ final class RedisLibrary {
     }
     long before = run.host.work();
     run.isInCommand = true;
-    ByteBuffer reply = run.host.execute(words, run.resp3);
+    ByteChunks reply = run.host.execute(words, run.resp3, run.freeBytes());
     run.isInCommand = false;
     run.step(COMMAND_STEPS + 10L * words.length + run.host.work() - before);
-    return ReplyConversion.read(run, reply);
+    return new ReplyReader(run, reply).next();
   }
 
   private static Object errorReply(Arguments in) {

@@ -2,69 +2,26 @@ package io.github.skywalker.examples.journey.script;
 
 import static io.github.skywalker.examples.journey.script.Values.Nil.NIL;
 
-import io.github.skywalker.examples.journey.keyspace.Bytes;
-import io.github.skywalker.examples.journey.keyspace.Decimals;
-import java.nio.ByteBuffer;
+import io.github.skywalker.examples.journey.keyspace.ByteChunks;
 import java.util.List;
 
-/**
- * Converts between replies and the values of Lua, by the rules of Redis. An object of this class
- * writes one reply.
- */
+/** Converts the result of a script to a reply, by the rules of Redis. */
 final class ReplyConversion {
 
   private final Run run;
   private final boolean resp3;
-  private final StringBuilder reply = new StringBuilder();
+  private final ByteChunks reply = new ByteChunks();
 
   private ReplyConversion(Run run, boolean resp3) {
     this.run = run;
     this.resp3 = resp3;
   }
 
-  /** Converts the reply of a command. */
-  static Object read(Run run, ByteBuffer from) {
-    char type = (char) from.get();
-    StringBuilder letters = new StringBuilder();
-    for (byte next = from.get(); next != '\r'; next = from.get()) {
-      letters.append((char) (next & 0xff));
-    }
-    from.get();
-    run.step(4);
-    String line = letters.toString();
-    return switch (type) {
-      case '+' -> Table.of(run, "ok", line);
-      case '-' -> Table.of(run, "err", run.string(line));
-      case ':' -> (double) Long.parseLong(line);
-      case ',' -> Table.of(run, "double", Decimals.parse(line));
-      case '_' -> NIL;
-      default ->
-          line.equals("-1") ? (Object) false : readContent(run, from, type, Integer.parseInt(line));
-    };
-  }
-
-  private static Object readContent(Run run, ByteBuffer from, char type, int size) {
-    if (type == '$') {
-      byte[] bytes = new byte[size];
-      from.get(bytes).getShort();
-      return run.string(Bytes.text(bytes));
-    }
-    Table table = new Table(run);
-    for (int i = 1; i <= size; i++) {
-      switch (type) {
-        case '%' -> table.set(run, read(run, from), read(run, from));
-        case '~' -> table.set(run, read(run, from), true);
-        default -> table.setAt(run, i, read(run, from));
-      }
-    }
-    return type == '*' ? table : Table.of(run, type == '%' ? "map" : "set", table);
-  }
-
   /** Converts the result of a script for a client. */
-  static byte[] write(Run run, Object result, boolean resp3) {
+  static ByteChunks write(Run run, Object result, boolean resp3) {
     ReplyConversion conversion = new ReplyConversion(run, resp3);
     conversion.writeValue(result, 0);
-    return Bytes.of(conversion.reply.toString());
+    return conversion.reply;
   }
 
   private void writeValue(Object value, int depth) {
@@ -138,11 +95,16 @@ final class ReplyConversion {
 
   private void bulk(char type, String text) {
     line(type + Integer.toString(text.length()));
-    run.append(reply, text);
+    append(text);
     line("");
   }
 
   private void line(String text) {
-    run.append(reply, text.replace('\r', ' ').replace('\n', ' ') + "\r\n");
+    append(text.replace('\r', ' ').replace('\n', ' ') + "\r\n");
+  }
+
+  private void append(String text) {
+    run.countAppended(text);
+    reply.put(text);
   }
 }

@@ -11,7 +11,6 @@ final class Run {
 
   static final String EXCEEDED = "the script has exceeded the limit of ";
   static final long MAX_STEPS = 20_000_000;
-  static final long MAX_BYTES = 64L << 20;
 
   /**
    * The limit for nested calls. It is low enough that the Java stack never overflows, which would
@@ -62,14 +61,23 @@ final class Run {
   /** Counts memory before it is allocated. Freed memory is not subtracted. */
   void allocate(long count) {
     bytes += count;
-    if (bytes > MAX_BYTES) {
-      throw new ScriptError(EXCEEDED + MAX_BYTES + " allocated bytes", true);
+    if (bytes > host.maxBytes()) {
+      throw new ScriptError(EXCEEDED + host.maxBytes() + " allocated bytes", true);
     }
+    host.uses(bytes);
+  }
+
+  long freeBytes() {
+    return host.maxBytes() - bytes;
+  }
+
+  void allocateString(int length) {
+    allocate((long) STRING_BYTES + length);
   }
 
   /** Counts the memory of a new string, and returns the string. */
   String string(CharSequence text) {
-    allocate((long) STRING_BYTES + text.length());
+    allocateString(text.length());
     return text.toString();
   }
 
@@ -78,9 +86,13 @@ final class Run {
    * it grows.
    */
   void append(StringBuilder to, String part) {
+    countAppended(part);
+    to.append(part);
+  }
+
+  void countAppended(String part) {
     step(1);
     allocate(2L * part.length());
-    to.append(part);
   }
 
   ScriptError error(String message) {

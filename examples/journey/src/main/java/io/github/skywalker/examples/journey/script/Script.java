@@ -2,9 +2,9 @@ package io.github.skywalker.examples.journey.script;
 
 import com.google.common.base.Splitter;
 import com.google.common.hash.Hashing;
+import io.github.skywalker.examples.journey.keyspace.ByteChunks;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.CommandException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -15,6 +15,9 @@ import org.slf4j.LoggerFactory;
 
 /** A compiled script. Immutable: executions share no state. */
 public final class Script {
+
+  /** The most memory that a script may allocate. */
+  public static final long MAX_BYTES = 64L << 20;
 
   /** The name of the script in error messages. */
   static final String NAME = "user_script";
@@ -27,8 +30,19 @@ public final class Script {
   /** The group in which a script runs. All results must be the same on every replica. */
   public interface Host {
 
-    /** Executes a command, and returns its encoded reply, which is valid until the next call. */
-    ByteBuffer execute(byte[][] words, boolean resp3);
+    /**
+     * Executes a command for a script that may allocate {@code freeBytes} more. Returns its reply.
+     */
+    ByteChunks execute(byte[][] words, boolean resp3, long freeBytes);
+
+    /** Returns the memory that the script may allocate. */
+    long maxBytes();
+
+    /** Returns whether the strings in KEYS and ARGV count as allocations. */
+    boolean countsArguments();
+
+    /** Announces the memory that the script has allocated so far. */
+    void uses(long bytes);
 
     /** Returns the total number of steps that commands have counted so far. */
     long work();
@@ -108,7 +122,7 @@ public final class Script {
    *
    * @throws CommandException if the script fails; its earlier commands keep their effects
    */
-  public byte[] run(Host host, List<byte[]> keys, List<byte[]> arguments, boolean resp3) {
+  public ByteChunks run(Host host, List<byte[]> keys, List<byte[]> arguments, boolean resp3) {
     Run run = new Run(host);
     try {
       Object[] globals = {BaseLibrary.globals(table(run, keys), table(run, arguments))};
@@ -146,6 +160,9 @@ public final class Script {
   }
 
   private static Table table(Run run, List<byte[]> words) {
+    if (run.host.countsArguments()) {
+      words.forEach(word -> run.allocateString(word.length));
+    }
     Table table = new Table(run);
     table.setAll(run, 0, words.stream().map(Bytes::text).toArray());
     return table;

@@ -2,7 +2,6 @@ package io.github.skywalker.examples.journey.server;
 
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ReadConsistency;
-import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.Distribution;
 import io.github.skywalker.examples.journey.protocol.BackupRules;
 import io.github.skywalker.examples.journey.protocol.Fields;
@@ -25,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: any. A connection runs one of these commands at a time.
  */
 final class BackupCommands {
+
+  private static final int PIECE_BYTES = 1 << 20;
 
   private final Node node;
   private final Store store;
@@ -82,7 +83,7 @@ final class BackupCommands {
             number(words.get(1), Long.MAX_VALUE),
             integer(words.get(2)),
             number(words.get(3), Long.MAX_VALUE),
-            (int) Math.min(number(words.get(4), Long.MAX_VALUE), DataLimits.VALUE_BYTES))
+            (int) Math.min(number(words.get(4), Long.MAX_VALUE), PIECE_BYTES))
         .handle((piece, failure) -> failure == null ? Reply.bulk(piece) : error(failure));
   }
 

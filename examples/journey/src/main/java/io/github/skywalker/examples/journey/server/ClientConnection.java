@@ -1,6 +1,5 @@
 package io.github.skywalker.examples.journey.server;
 
-import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.server.groups.GroupAccess;
 import io.github.skywalker.examples.journey.server.pubsub.Subscriber;
 import io.github.skywalker.examples.journey.server.session.ClientState;
@@ -171,7 +170,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Sub
 
   private ByteBuf output() {
     if (output == null) {
-      output = channel.alloc().ioBuffer(2048, DataLimits.REPLY_BYTES + Limits.PIPELINED_BYTES);
+      output = channel.alloc().ioBuffer(2048);
     }
     return output;
   }
@@ -215,7 +214,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Sub
       return;
     }
     if (parser.unreadBytes()
-        > (client.isAuthenticated() ? Limits.INPUT_BYTES : Limits.REQUEST_BYTES)) {
+        > (client.isAuthenticated() ? Limits.INPUT_BYTES : Limits.UNAUTHENTICATED_BYTES)) {
       disconnect(
           "it has sent " + parser.unreadBytes() + " bytes while it is blocked or reads no replies");
     }

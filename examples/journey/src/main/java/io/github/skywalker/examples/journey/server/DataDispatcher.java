@@ -6,13 +6,12 @@ import io.github.skywalker.examples.journey.server.groups.FanOut;
 import io.github.skywalker.examples.journey.server.groups.Format1Commands;
 import io.github.skywalker.examples.journey.server.groups.GroupAccess;
 import io.github.skywalker.examples.journey.server.groups.Groups;
+import io.github.skywalker.examples.journey.server.groups.LocalRead;
 import io.github.skywalker.examples.journey.server.session.ClientState;
 import io.github.skywalker.examples.journey.server.wire.EncodedReply;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.Request;
-import java.io.IOException;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -29,8 +28,15 @@ final class DataDispatcher {
   private final GroupAccess access;
   private final ClientState client;
   private final Pipeline pipeline;
+  private final ScriptFinder scripts;
 
-  DataDispatcher(Services services, GroupAccess access, ClientState client, Pipeline pipeline) {
+  DataDispatcher(
+      Services services,
+      GroupAccess access,
+      ClientState client,
+      Pipeline pipeline,
+      ScriptFinder scripts) {
+    this.scripts = scripts;
     this.services = services;
     this.groups = services.groups;
     this.access = access;
@@ -39,7 +45,7 @@ final class DataDispatcher {
   }
 
   /** Begins a command; returns false if it must wait for earlier ones. */
-  boolean start(CommandSpec spec, Request.Call call) throws IOException {
+  boolean start(CommandSpec spec, Request.Call call) {
     String refusal = groups.usesFormat1() ? Format1Commands.refusal(spec, call) : null;
     if (refusal != null) {
       return refuse(refusal);
@@ -83,11 +89,14 @@ final class DataDispatcher {
     return client.isReadOnly() && !groups.node().isMaster(group);
   }
 
-  private boolean startIn(int group, CommandSpec spec, Request.Call sent) throws IOException {
+  private boolean startIn(int group, CommandSpec spec, Request.Call sent) {
     if (spec.isBlocking()) {
       return pipeline.runAlone(() -> block(group, spec, sent));
     }
-    Request.Call call = groups.withScript(group, spec, sent);
+    Request.Call call = scripts.complete(group, spec, sent);
+    if (call == null) {
+      return false;
+    }
     // Scripts can run long, so even those that only read stay off the event loop.
     if (!spec.isReadOnly() || spec.name().startsWith("eval")) {
       return propose(group, call, 0);
@@ -102,11 +111,15 @@ final class DataDispatcher {
   /**
    * Proposes a read behind undecided writes, so that a pipeline which alternates between both needs
    * few round trips. The reply of a proposed read is kept in memory, so this method returns false
-   * for a read with a long reply, which then waits.
+   * for a read with a long reply or with data that is not cached, which then waits.
    */
   private boolean proposeRead(int group, CommandSpec spec, Request.Call call) {
-    EncodedReply present = access.read(group, spec, call, client.usesResp3(), false);
-    int expected = Objects.requireNonNull(present).length() + pipeline.writeBytes(group);
+    EncodedReply present =
+        access.readNow(group, new LocalRead(spec, call, client.usesResp3(), false));
+    if (present == null) {
+      return false;
+    }
+    int expected = present.length() + pipeline.writeBytes(group);
     return expected <= PROPOSED_READ_BYTES && propose(group, call, expected);
   }
 

@@ -11,10 +11,10 @@ import io.github.skywalker.examples.journey.server.session.ClientState;
 import io.github.skywalker.examples.journey.server.session.CommandTable;
 import io.github.skywalker.examples.journey.server.session.ServerCommands;
 import io.github.skywalker.examples.journey.server.wire.ErrorMessages;
+import io.github.skywalker.examples.journey.server.wire.Limits;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.Request;
 import io.github.skywalker.examples.journey.store.Store;
-import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -58,8 +58,9 @@ final class Dispatcher {
     this.pipeline = pipeline;
     this.journeyCommands = new JourneyCommands(services.groups.node(), services.groups.store());
     this.subscriber = new Subscriber(services.subscriptions, access.loop(), output);
-    this.transaction = new Transaction(services, access, pipeline, client.id());
-    this.data = new DataDispatcher(services, access, client, pipeline);
+    ScriptFinder scripts = new ScriptFinder(access, pipeline);
+    this.transaction = new Transaction(services, access, pipeline, scripts, client);
+    this.data = new DataDispatcher(services, access, client, pipeline, scripts);
   }
 
   /** Whether no further request may begin: after QUIT, a protocol error or {@link #close}. */
@@ -87,12 +88,12 @@ final class Dispatcher {
     }
     try {
       return startCall((Request.Call) request);
-    } catch (IOException | NodeException failure) {
+    } catch (NodeException failure) {
       return refuse("ERR " + failure.getMessage());
     }
   }
 
-  private boolean startCall(Request.Call call) throws IOException {
+  private boolean startCall(Request.Call call) {
     CommandTable.Entry entry = CommandTable.find(call.words()[0]);
     if (entry == null) {
       return refuse(ErrorMessages.unknownCommand(call));
@@ -112,10 +113,12 @@ final class Dispatcher {
       pipeline.runAlone(() -> store.started().thenApply(started -> Reply.NONE));
       return false;
     }
+    if (!store.hasFormat3() && !Limits.fitsFormat2(call)) {
+      return refuse(ErrorMessages.tooLongBeforeUpgrade("command", Limits.FORMAT_2_REQUEST_BYTES));
+    }
     client.began(name);
     if (transaction.isOpen() && !NEVER_QUEUED.contains(name)) {
-      pipeline.answer(transaction.queue(entry, call), 0);
-      return true;
+      return transaction.queue(entry, call);
     }
     CommandSpec spec = entry.data();
     return spec == null ? startOwn(name, call) : data.start(spec, call);
@@ -154,7 +157,7 @@ final class Dispatcher {
 
   private boolean startOwn(String name, Request.Call call) {
     return switch (name) {
-      case "exec" -> transaction.exec(client.usesResp3(), this::answer);
+      case "exec" -> transaction.exec(this::answer);
       case "watch" -> pipeline.runAlone(() -> transaction.watch(call));
       case "wait" -> pipeline.runAlone(() -> awaitReplicas(call));
       case "cluster" -> pipeline.runAlone(() -> services.clusterCommands.answer(call, access));

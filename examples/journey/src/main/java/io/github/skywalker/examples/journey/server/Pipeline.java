@@ -1,18 +1,23 @@
 package io.github.skywalker.examples.journey.server;
 
 import com.google.common.base.Throwables;
+import com.google.common.collect.Iterables;
 import io.github.skywalker.examples.journey.commands.CommandSpec;
 import io.github.skywalker.examples.journey.server.groups.BarrierBatcher;
 import io.github.skywalker.examples.journey.server.groups.GroupAccess;
+import io.github.skywalker.examples.journey.server.groups.LocalRead;
 import io.github.skywalker.examples.journey.server.groups.Outcome;
 import io.github.skywalker.examples.journey.server.session.ClientState;
+import io.github.skywalker.examples.journey.server.wire.EncodedReply;
 import io.github.skywalker.examples.journey.server.wire.Limits;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.ReplyWriter;
 import io.github.skywalker.examples.journey.server.wire.Request;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -38,6 +43,9 @@ final class Pipeline {
    */
   private static final int COUNTERS = 32;
 
+  /** The number of commands among which reads are collected that wait for the disk together. */
+  private static final int READ_AHEAD = 64;
+
   /** A command whose reply has not been written. */
   private class Pending {
     final int protocol = client.protocol();
@@ -60,7 +68,7 @@ final class Pipeline {
       return reply != null;
     }
 
-    /** Returns the reply for writing; null if a read had to be proposed and is not ready yet. */
+    /** Returns the reply for writing; null if a read has to wait and is not ready yet. */
     @Nullable Reply take() {
       return reply;
     }
@@ -68,18 +76,16 @@ final class Pipeline {
 
   private final class Read extends Pending implements BarrierBatcher.Reader {
     private final int group;
-    private final CommandSpec spec;
-    private final Request.Call call;
-    private final boolean isLocal;
+    private final LocalRead command;
+
+    /** Whether the read may be executed, and has not begun. */
     private boolean mayRead;
 
-    Read(int group, CommandSpec spec, Request.Call call, boolean isLocal) {
-      super(call.bytes());
+    Read(int group, LocalRead command) {
+      super(command.call().bytes());
       this.group = group;
-      this.spec = spec;
-      this.call = call;
-      this.isLocal = isLocal;
-      this.mayRead = isLocal;
+      this.command = command;
+      this.mayRead = !command.isLinearizable();
     }
 
     @Override
@@ -96,17 +102,49 @@ final class Pipeline {
 
     @Override
     @Nullable Reply take() {
-      boolean resp3 = protocol == ReplyWriter.RESP3;
-      Reply result = mayRead ? access.read(group, spec, call, resp3, !isLocal) : reply;
+      Reply result = mayRead ? access.readNow(group, command) : reply;
       if (result == null) {
-        mayRead = false;
-        access
-            .proposals(group)
-            .add(client.id(), call, resp3, outcome -> complete(outcome.reply(0), 0));
+        readLater();
       } else {
         reads[group % COUNTERS]--;
       }
       return result;
+    }
+
+    /** Passes this read to another thread, with the following ones of its group that may begin. */
+    private void readLater() {
+      List<Read> batch = new ArrayList<>();
+      for (Pending next : Iterables.limit(pending, READ_AHEAD)) {
+        if (next instanceof Read read && read.group == group) {
+          if (!read.mayRead) {
+            break;
+          }
+          read.mayRead = false;
+          batch.add(read);
+        }
+      }
+      var unused =
+          access
+              .readLater(group, batch.stream().map(read -> read.command).toList())
+              .thenAccept(replies -> answered(batch, replies));
+    }
+
+    private void answered(List<Read> batch, List<EncodedReply> replies) {
+      for (int i = 0; i < batch.size(); i++) {
+        if (i < replies.size()) {
+          batch.get(i).complete(replies.get(i), replies.get(i).length());
+        } else if (i > 0) {
+          batch.get(i).mayRead = true;
+        } else {
+          access
+              .proposals(group)
+              .add(
+                  client.id(),
+                  command.call(),
+                  command.resp3(),
+                  outcome -> complete(outcome.reply(0), 0));
+        }
+      }
     }
   }
 
@@ -214,7 +252,7 @@ final class Pipeline {
 
   /** Begins a read. The group must have no undecided commands of this connection. */
   void read(int group, CommandSpec spec, Request.Call call, boolean isLocal) {
-    Read read = new Read(group, spec, call, isLocal);
+    Read read = new Read(group, new LocalRead(spec, call, client.usesResp3(), !isLocal));
     reads[group % COUNTERS]++;
     add(read);
     if (!isLocal) {

@@ -8,7 +8,8 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.examples.journey.server.session.ClientOptions;
 import io.github.skywalker.examples.journey.server.wire.Limits;
 import io.github.skywalker.examples.journey.store.Database;
-import io.github.skywalker.examples.journey.store.Engine;
+import io.github.skywalker.examples.journey.store.DatabaseDirectory;
+import io.github.skywalker.examples.journey.store.MemoryBudget;
 import io.github.skywalker.examples.service.files.DataLock;
 import io.github.skywalker.examples.service.net.ClientPort;
 import io.github.skywalker.examples.service.net.ClientTls;
@@ -23,6 +24,9 @@ import java.util.List;
  * and the client port.
  */
 public final class Server implements AutoCloseable {
+
+  /** The smallest queue for messages in which the longest proposal fits beside the votes. */
+  private static final long QUEUE_BYTES = Limits.PROPOSAL_BYTES / 2L * 3;
 
   /** Closes the opened resources in reverse order. */
   private final Closer closer;
@@ -58,17 +62,17 @@ public final class Server implements AutoCloseable {
       Path directory = options.data().resolve("journey");
       DataLock lock = DataLock.take(directory);
       closer.register(lock::close);
-      Engine engine = Engine.best(directory.resolve("native"));
+      DatabaseDirectory files = new DatabaseDirectory(directory, options.groups());
       List<Database> databases = new ArrayList<>();
       for (int group = 0; group < options.groups(); group++) {
-        Database database =
-            Database.open(
-                directory.resolve(Integer.toString(group)), engine, group, options.groups());
+        Database database = files.open(group);
         closer.register(database::close);
         databases.add(database);
       }
       Node node = starter.start(nodeOptions(options, databases));
-      return new Server(closer, node, openPort(closer, node, databases, options, clientOptions));
+      Services services =
+          Services.start(node, files, databases, clientOptions, options.clientPort());
+      return new Server(closer, node, openPort(closer, node, services, options, clientOptions));
     } catch (IOException | RuntimeException failure) {
       closer.close();
       throw failure;
@@ -82,11 +86,11 @@ public final class Server implements AutoCloseable {
   private static ClientPort openPort(
       Closer closer,
       Node node,
-      List<Database> databases,
+      Services services,
       ServerOptions options,
       ClientOptions clientOptions)
       throws IOException {
-    Services services = Services.start(node, databases, clientOptions, options.clientPort());
+
     ClientPort clients;
     try {
       ClientTls tls =
@@ -117,7 +121,14 @@ public final class Server implements AutoCloseable {
 
             // Callbacks only hand a result to another thread, so they need no thread of their own.
             .callbackExecutor(Runnable::run)
-            .lease(options.lease());
+            .lease(options.lease())
+            .segmentBytes(
+                (int) MemoryBudget.share(16, 2L * Limits.PROPOSAL_BYTES + (1 << 20), 64 << 20)
+                    / 8
+                    * 8)
+            .maxPendingBytes(MemoryBudget.share(8, 2L * Limits.PROPOSAL_BYTES, 256 << 20))
+            .maxIncomingBytes(MemoryBudget.share(16, QUEUE_BYTES, 64 << 20))
+            .maxOutgoingBytes(MemoryBudget.share(16, QUEUE_BYTES, 64 << 20));
     if (options.listen() != null) {
       builder.listen(options.listen());
     }
@@ -129,8 +140,11 @@ public final class Server implements AutoCloseable {
           GroupOptions.builder(group)
               .machine(databases.get(group))
               .maxProposalBytes(Limits.PROPOSAL_BYTES)
+              .maxUnappliedBytes(
+                  MemoryBudget.share(8 * databases.size(), Limits.PROPOSAL_BYTES, 64 << 20))
               .checkpointInstances(options.retention().checkpointInstances())
-              .keptInstances(options.retention().keptInstances());
+              .keptInstances(options.retention().keptInstances())
+              .digestInstances(options.retention().digestInstances());
       if (options.followed().isEmpty()) {
         each.membership(Membership.founding(options.members()));
       } else {

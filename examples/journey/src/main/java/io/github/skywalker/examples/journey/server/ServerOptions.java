@@ -46,14 +46,15 @@ public record ServerOptions(
     String name) {
 
   /**
-   * When checkpoints are taken, and how much of the log is kept after them.
+   * When checkpoints and digests are taken, and how much of the log is kept.
    *
    * @param checkpointInstances the number of instances between two checkpoints
    * @param keptInstances the number of instances before the newest checkpoint that stay in the log,
    *     for other nodes to learn
+   * @param digestInstances the number of instances between two comparisons of the replicas
    */
-  public record LogRetention(long checkpointInstances, long keptInstances) {
-    static final LogRetention DEFAULT = new LogRetention(100_000, 10_000);
+  public record LogRetention(long checkpointInstances, long keptInstances, long digestInstances) {
+    static final LogRetention DEFAULT = new LogRetention(100_000, 10_000, 100_000);
   }
 
   /** The highest number of groups on a server. */

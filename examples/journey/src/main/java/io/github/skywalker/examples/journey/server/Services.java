@@ -7,6 +7,7 @@ import io.github.skywalker.examples.journey.server.cluster.KeyRouter;
 import io.github.skywalker.examples.journey.server.cluster.Topology;
 import io.github.skywalker.examples.journey.server.groups.Availability;
 import io.github.skywalker.examples.journey.server.groups.BlockedClients;
+import io.github.skywalker.examples.journey.server.groups.DiskReaders;
 import io.github.skywalker.examples.journey.server.groups.Groups;
 import io.github.skywalker.examples.journey.server.pubsub.Subscriptions;
 import io.github.skywalker.examples.journey.server.session.ClientOptions;
@@ -14,6 +15,7 @@ import io.github.skywalker.examples.journey.server.session.Clients;
 import io.github.skywalker.examples.journey.server.session.ConnectionCommands;
 import io.github.skywalker.examples.journey.server.session.ServerCommands;
 import io.github.skywalker.examples.journey.store.Database;
+import io.github.skywalker.examples.journey.store.DatabaseDirectory;
 import io.github.skywalker.examples.journey.store.Store;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.List;
@@ -59,10 +61,19 @@ final class Services implements KeyspaceListener, AutoCloseable {
   }
 
   /** Starts to observe the databases and the other nodes. Close the result before the node. */
-  static Services start(Node node, List<Database> databases, ClientOptions options, int port) {
+  static Services start(
+      Node node,
+      DatabaseDirectory files,
+      List<Database> databases,
+      ClientOptions options,
+      int port) {
     Groups groups =
         new Groups(
-            node, List.copyOf(databases), Store.start(node, databases), new Availability(node));
+            node,
+            List.copyOf(databases),
+            Store.start(node, files, databases),
+            new Availability(node),
+            new DiskReaders(databases));
     Services services = new Services(groups, options, port);
     databases.forEach(database -> database.listen(services));
     var unused =
@@ -102,5 +113,6 @@ final class Services implements KeyspaceListener, AutoCloseable {
   public void close() {
     monitor.shutdownNow();
     groups.store().close();
+    groups.readers().close();
   }
 }

@@ -4,20 +4,17 @@ import io.github.skywalker.examples.journey.commands.CommandSpec;
 import io.github.skywalker.examples.journey.server.groups.FanOut;
 import io.github.skywalker.examples.journey.server.groups.GroupAccess;
 import io.github.skywalker.examples.journey.server.groups.Outcome;
+import io.github.skywalker.examples.journey.server.session.ClientState;
 import io.github.skywalker.examples.journey.server.session.CommandTable;
+import io.github.skywalker.examples.journey.server.wire.ErrorMessages;
 import io.github.skywalker.examples.journey.server.wire.Limits;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.ReplyWriter;
 import io.github.skywalker.examples.journey.server.wire.Request;
 import io.github.skywalker.examples.journey.store.Proposal;
 import io.github.skywalker.examples.journey.store.Store;
-import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -31,33 +28,59 @@ import org.jspecify.annotations.Nullable;
 final class Transaction {
 
   private static final Reply QUEUED = Reply.simple("QUEUED");
+
+  /** The room for the steps of a proposal, without its format and its connection. */
+  private static final int MAX_BYTES = Limits.PROPOSAL_BYTES - 16;
+
+  private static final int FORMAT_2_BYTES = Limits.FORMAT_2_PROPOSAL_BYTES - 16;
+
+  /** The bytes that a watched key needs in a proposal besides its name. */
+  private static final int WATCH_BYTES = 11;
+
   private static final String TOO_LONG =
       "ERR a transaction with its watched keys may have at most "
-          + Limits.PROPOSAL_BYTES
-          + " bytes";
+          + MAX_BYTES
+          + " bytes and "
+          + Limits.REQUEST_WORDS
+          + " words";
 
-  private record Queued(CommandTable.Entry entry, Request.Call call) {}
+  /** A command that needs no database, with the number of other commands before it. */
+  private record Local(int position, String name, Request.Call call) {}
 
   private final Services services;
   private final GroupAccess access;
   private final Pipeline pipeline;
-  private final long connection;
-  private final List<Queued> queued = new ArrayList<>();
+  private final ScriptFinder scripts;
+  private final ClientState client;
+
+  /** The watched keys and the commands for the database, encoded. */
+  private Proposal steps = new Proposal();
+
+  private List<Local> locals = new ArrayList<>();
+
+  /** The first key, and then another one that is not together with it, if there is any. */
   private final List<byte[]> keys = new ArrayList<>();
 
-  /** The token of each watched key, for {@link Proposal#watch}. */
-  private final Map<ByteBuffer, Long> watched = new HashMap<>();
+  /** The memory of the local commands. */
+  private int localBytes;
 
-  private int bytes;
+  private int words;
+  private boolean isWatching;
   private boolean isOpen;
   private boolean hasError;
   private boolean hasFailedWatch;
 
-  Transaction(Services services, GroupAccess access, Pipeline pipeline, long connection) {
+  Transaction(
+      Services services,
+      GroupAccess access,
+      Pipeline pipeline,
+      ScriptFinder scripts,
+      ClientState client) {
     this.services = services;
     this.access = access;
     this.pipeline = pipeline;
-    this.connection = connection;
+    this.scripts = scripts;
+    this.client = client;
   }
 
   /** Whether the client has sent MULTI. */
@@ -66,7 +89,7 @@ final class Transaction {
   }
 
   int heldBytes() {
-    return bytes;
+    return steps.size() + localBytes;
   }
 
   Reply multi() {
@@ -83,10 +106,12 @@ final class Transaction {
 
   /** Forgets the commands and the watched keys. */
   Reply clear() {
-    queued.clear();
+    steps = new Proposal();
+    locals = new ArrayList<>();
     keys.clear();
-    watched.clear();
-    bytes = 0;
+    localBytes = 0;
+    words = 0;
+    isWatching = false;
     isOpen = false;
     hasError = false;
     hasFailedWatch = false;
@@ -99,12 +124,15 @@ final class Transaction {
   }
 
   /** Returns the reason why a command cannot be added; otherwise null. */
-  private @Nullable String refusal(Request.Call call, List<byte[]> ownKeys) {
+  private @Nullable String refusal(Request.Call call, int bytes, List<byte[]> ownKeys) {
     if (services.groups.usesFormat1()) {
       return Store.NOT_FINALIZED;
     }
-    if (bytes + call.bytes() > Limits.PROPOSAL_BYTES) {
+    if (heldBytes() + bytes > MAX_BYTES || words + call.size() > Limits.REQUEST_WORDS) {
       return TOO_LONG;
+    }
+    if (!services.groups.store().hasFormat3() && heldBytes() + bytes > FORMAT_2_BYTES) {
+      return ErrorMessages.tooLongBeforeUpgrade("transaction", FORMAT_2_BYTES);
     }
     if (!services.router.areTogether(ownKeys)) {
       return services.router.crossSlot();
@@ -127,32 +155,52 @@ final class Transaction {
     }
     boolean hadFailed = hasFailedWatch;
     hasFailedWatch = true;
-    String refusal = refusal(call, call.from(1));
+    String refusal =
+        refusal(call, Proposal.sizeOf(call.words()) + WATCH_BYTES * call.size(), call.from(1));
     if (refusal != null) {
       return CompletableFuture.completedFuture(Reply.error(refusal));
     }
     return access.query(
         groupOf(call.from(1)),
         database -> {
+          Proposal watches = new Proposal();
           for (byte[] key : call.from(1)) {
-            if (watched.putIfAbsent(ByteBuffer.wrap(key), database.watch(key)) == null) {
-              keys.add(key);
-              bytes += key.length + Limits.ARRAY_OVERHEAD;
-            }
+            watches.watch(key, database.watch(key));
           }
+          return watches;
+        },
+        watches -> {
+          steps.addAll(watches);
+          added(call, call.from(1));
+          isWatching = true;
           hasFailedWatch = hadFailed;
           return Reply.OK;
         });
   }
 
-  /** Adds a command to the open transaction. */
-  Reply queue(CommandTable.Entry entry, Request.Call sent) throws IOException {
+  private void added(Request.Call call, List<byte[]> ownKeys) {
+    words += call.size();
+    if (!ownKeys.isEmpty() && keys.size() < 2) {
+      keys.add(ownKeys.get(0));
+      if (keys.size() == 2 && services.router.areTogether(keys)) {
+        keys.remove(1);
+      }
+    }
+  }
+
+  /** Adds a command to the open transaction; returns false if it must be passed again later. */
+  boolean queue(CommandTable.Entry entry, Request.Call sent) {
     CommandSpec spec = entry.data();
     List<byte[]> ownKeys = spec == null ? List.of() : spec.keys(sent.words());
     Request.Call call =
         spec == null
             ? sent
-            : services.groups.withScript(groupOf(ownKeys.isEmpty() ? keys : ownKeys), spec, sent);
+            : scripts.complete(groupOf(ownKeys.isEmpty() ? keys : ownKeys), spec, sent);
+    if (call == null) {
+      return false;
+    }
+    int bytes =
+        spec == null ? call.bytes() + 3 * Limits.ARRAY_OVERHEAD : Proposal.sizeOf(call.words());
     String refusal;
     if (entry.flags().contains("no_multi")) {
       refusal = "ERR Command not allowed inside a transaction";
@@ -160,16 +208,22 @@ final class Transaction {
       refusal =
           "CROSSSLOT '" + entry.name() + "' concerns all slots; send it outside the transaction";
     } else {
-      refusal = refusal(call, ownKeys);
+      refusal = refusal(call, bytes, ownKeys);
     }
     if (refusal != null) {
       commandRefused();
-      return Reply.error(refusal);
+      pipeline.refuse(refusal);
+      return true;
     }
-    queued.add(new Queued(entry, call));
-    keys.addAll(ownKeys);
-    bytes += call.bytes();
-    return QUEUED;
+    if (spec == null) {
+      locals.add(new Local(steps.count(), entry.name(), call));
+      localBytes += bytes;
+    } else {
+      steps.add(call.words(), client.usesResp3());
+    }
+    added(call, ownKeys);
+    pipeline.answer(QUEUED, 0);
+    return true;
   }
 
   /**
@@ -177,7 +231,7 @@ final class Transaction {
    *
    * @param local executes a queued command that needs no database; takes the name and the call
    */
-  boolean exec(boolean resp3, BiFunction<String, Request.Call, Reply> local) {
+  boolean exec(BiFunction<String, Request.Call, Reply> local) {
     if (!isOpen) {
       pipeline.refuse("ERR EXEC without MULTI");
       return true;
@@ -193,36 +247,33 @@ final class Transaction {
     } else if (pipeline.hasReads(groupOf(keys))) {
       return false;
     } else {
-      propose(groupOf(keys), resp3, local);
+      propose(groupOf(keys), local);
     }
     clear();
     return true;
   }
 
-  private void propose(int group, boolean resp3, BiFunction<String, Request.Call, Reply> local) {
-    List<Queued> all = List.copyOf(queued);
-    List<Request.Call> calls =
-        all.stream().filter(each -> each.entry().data() != null).map(Queued::call).toList();
+  private void propose(int group, BiFunction<String, Request.Call, Reply> local) {
+    List<Local> own = locals;
+    int count = steps.count();
     Consumer<Outcome> receiver =
-        pipeline.write(group, bytes + 1, 0, outcome -> reply(outcome, all, local));
-    if (calls.size() < all.size()) {
+        pipeline.write(group, heldBytes(), 0, outcome -> reply(outcome, count, own, local));
+    if (!own.isEmpty()) {
       pipeline.holdLater();
     }
-    if (watched.isEmpty()) {
-      access.proposals(group).addAll(connection, calls, resp3, receiver);
-      return;
+    if (isWatching) {
+      byte[] value = new Proposal().from(client.id()).addAll(steps).encode();
+      access.proposals(group).addAlone(value, count, receiver);
+    } else {
+      access.proposals(group).addAll(client.id(), steps, receiver);
     }
-    Proposal proposal = new Proposal().from(connection);
-    // The watched keys come first, because WATCH is not allowed after MULTI.
-    for (byte[] key : keys.subList(0, watched.size())) {
-      proposal.watch(key, Objects.requireNonNull(watched.get(ByteBuffer.wrap(key))));
-    }
-    calls.forEach(call -> proposal.add(call.words(), resp3));
-    access.proposals(group).addAlone(proposal.encode(), calls.size(), receiver);
   }
 
   private static Reply reply(
-      Outcome outcome, List<Queued> all, BiFunction<String, Request.Call, Reply> local) {
+      Outcome outcome,
+      int count,
+      List<Local> locals,
+      BiFunction<String, Request.Call, Reply> local) {
     if (!(outcome instanceof Outcome.Executed executed)) {
       return outcome.reply(0);
     }
@@ -230,15 +281,14 @@ final class Transaction {
       return ReplyWriter::noArray;
     }
     return to -> {
-      to.array(all.size());
+      to.array(count + locals.size());
       int next = 0;
-      for (Queued each : all) {
-        Reply reply =
-            each.entry().data() == null
-                ? local.apply(each.entry().name(), each.call())
-                : outcome.reply(next++);
-        reply.write(to);
+      for (Local each : locals) {
+        executed.replies(next, each.position()).write(to);
+        next = each.position();
+        local.apply(each.name(), each.call()).write(to);
       }
+      executed.replies(next, count).write(to);
     };
   }
 }

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A change of the keys of one group, in format 1 of the log. {@link Proposal} has format 2.
+ * A change of the keys of one group, in format 1 of the log. {@link Proposal} has the later ones.
  *
  * <p>The format is one byte for the version, one byte for the kind, and then the fields. Lengths
  * are varints. If a node does not know the version or the kind of a command, the group halts there.
@@ -92,7 +92,7 @@ public sealed interface Command {
             "The command has format "
                 + format
                 + "; this version reads formats up to "
-                + Proposal.FORMAT
+                + Proposal.FORMAT_3
                 + ". Run the version that wrote it, or a later one.");
       }
       byte kind = from.get();

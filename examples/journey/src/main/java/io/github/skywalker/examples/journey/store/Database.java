@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.store;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.StateDigest;
@@ -14,19 +15,23 @@ import io.github.skywalker.examples.journey.keyspace.Distribution;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.KeyspaceListener;
 import io.github.skywalker.examples.journey.keyspace.Migration;
+import io.github.skywalker.examples.journey.keyspace.Workspace;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.Snapshot;
 
 /**
- * The state machine of one group on one node: keys and values in LevelDB, behind a cache.
+ * The state machine of one group on one node: keys and values in RocksDB, behind a cache.
  *
  * <p>The log of the group makes each change durable. So the database collects the changes of many
  * instances in memory before it writes them. After a crash it is at an earlier instance, and the
@@ -43,67 +48,92 @@ public final class Database implements StateMachine, AutoCloseable {
 
   private static final long MAX_COMMIT_BYTES = 32L << 20;
 
+  /** The longest wait for the lock on a thread that must not wait for the disk. */
+  private static final long LOCK_MICROS = 500;
+
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Workspace workspace = new Workspace(MemoryBudget.LARGE_COMMANDS);
   private final DatabaseFiles files;
-  private final LevelRecords records;
   private final int group;
   private final int groups;
   private final long cacheBytes;
 
-  /** The size of the unwritten changes above which they are written to LevelDB. */
+  /** The size of the unwritten changes above which they are written to RocksDB. */
   private final long commitBytes;
 
-  private Keyspace keys;
+  private volatile RocksRecords records;
+  private volatile Keyspace keys;
   private Interpreter interpreter;
+  private KeyspaceListener listener = new KeyspaceListener() {};
   private volatile Keyspace.Summary summary;
   private volatile long executedUpTo;
 
   /** Opens a database with a cache of the given size. */
-  Database(Path directory, Engine engine, int group, int groups, long cacheBytes)
-      throws IOException {
-    this.files = new DatabaseFiles(directory, engine);
+  Database(Path directory, int group, int groups, long cacheBytes) throws IOException {
+    this.files = new DatabaseFiles(directory, Rocks.shared(null), groups);
     this.group = group;
     this.groups = groups;
     this.cacheBytes = cacheBytes;
     this.commitBytes = Math.min(cacheBytes / 3, MAX_COMMIT_BYTES);
-    this.records = new LevelRecords(files, 2 * commitBytes + (8 << 20));
+    this.records = recordsOf(files.open());
+    Keyspace opened;
     try {
-      this.keys = new Keyspace(records, group, groups, cacheBytes);
+      opened = openKeys();
     } catch (UncheckedIOException unreadable) {
       records.close();
       throw unwrap(unreadable);
     }
-    this.interpreter = new Interpreter(keys, records);
-    this.summary = keys.summary();
-    this.executedUpTo = records.committedInstance();
+    use(opened);
   }
 
   /** Opens the database of a server that has a single group. */
-  public static Database open(Path directory, Engine engine) throws IOException {
-    return open(directory, engine, 0, 1);
+  public static Database open(Path directory) throws IOException {
+    return open(directory, 0, 1);
   }
 
   /**
    * Opens the database in a directory, and creates it if it does not exist. No other process may
-   * open it at the same time. The caches of all groups share a quarter of the heap.
+   * open it at the same time.
    *
    * @throws IOException if the database can be neither opened nor rebuilt
    */
-  public static Database open(Path directory, Engine engine, int group, int groups)
-      throws IOException {
-    long cacheBytes = Runtime.getRuntime().maxMemory() / 4 / groups;
+  static Database open(Path directory, int group, int groups) throws IOException {
+    long cacheBytes = MemoryBudget.CACHE_BYTES / groups;
     try {
-      return new Database(directory, engine, group, groups, cacheBytes);
+      return new Database(directory, group, groups, cacheBytes);
     } catch (IOException failure) {
       if (failure.getCause() instanceof DamageException) {
-        return new Database(directory, engine, group, groups, cacheBytes); // Rebuilds it.
+        return new Database(directory, group, groups, cacheBytes); // Rebuilds it.
       }
       throw failure;
     }
   }
 
-  /** Sets the receiver of the events that clients wait for. */
-  public synchronized void listen(KeyspaceListener listener) {
+  private RocksRecords recordsOf(RocksFiles db) throws IOException {
+    return new RocksRecords(files, db, workspace, 2 * commitBytes + (8 << 20));
+  }
+
+  private Keyspace openKeys() {
+    return new Keyspace(records, workspace, group, groups, cacheBytes);
+  }
+
+  private void use(Keyspace opened) {
+    keys = opened;
     keys.listen(listener);
+    interpreter = new Interpreter(keys, records);
+    summary = keys.summary();
+    executedUpTo = records.committedInstance();
+  }
+
+  /** Sets the receiver of the events that clients wait for. */
+  public void listen(KeyspaceListener events) {
+    lock.lock();
+    try {
+      listener = events;
+      keys.listen(events);
+    } finally {
+      lock.unlock();
+    }
   }
 
   @Override
@@ -113,7 +143,7 @@ public final class Database implements StateMachine, AutoCloseable {
 
   @Override
   @SuppressWarnings("NullAway") // does not see the annotation of the elements in another module
-  public synchronized @Nullable Object[] executeAll(List<Execution> executions) throws IOException {
+  public @Nullable Object[] executeAll(List<Execution> executions) throws IOException {
     @Nullable Object[] outputs = new @Nullable Object[executions.size()];
     if (outputs.length == 0) {
       return outputs;
@@ -135,13 +165,13 @@ public final class Database implements StateMachine, AutoCloseable {
             outputs[i] = interpreter.execute(executions.get(i));
           }
           executedUpTo = instance;
-          // Write a new distribution at once, because a restarted server routes keys by the stored
-          // one. Format 1 uses no cache, and writes every instance.
-          boolean isUrgent = isFormat1() || keys.distribution() != summary.distribution();
-          if (isUrgent
-              || records.isIncomplete()
+          // A restarted server routes keys by the stored distribution, so a new one is stored at
+          // once.
+          if (keys.distribution() != summary.distribution()) {
+            store();
+          } else if (records.isIncomplete()
               || keys.dirtyBytes() + records.pendingBytes() > commitBytes) {
-            commit(isUrgent);
+            commit();
           }
         });
     return outputs;
@@ -150,6 +180,53 @@ public final class Database implements StateMachine, AutoCloseable {
   @Override
   public long executedUpTo() {
     return executedUpTo;
+  }
+
+  /** Calls reading methods of a database. */
+  public interface Query<T> {
+    T ask(Database database) throws IOException;
+  }
+
+  /** Runs a query if it has to wait neither for the disk nor for another thread; otherwise null. */
+  public <T> @Nullable T askWithoutWaiting(Query<T> query) throws IOException {
+    if (!lock.tryLock()
+        && !Uninterruptibles.tryLockUninterruptibly(lock, LOCK_MICROS, TimeUnit.MICROSECONDS)) {
+      return null;
+    }
+    try {
+      workspace.allowWaiting(false);
+      return query.ask(this);
+    } catch (Workspace.MustWait mustWait) {
+      return null;
+    } finally {
+      workspace.allowWaiting(true);
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Runs a query, and passes its result on. After a large result, other large commands wait until
+   * the future of {@code deliver} completes.
+   */
+  public <T> void ask(Query<T> query, Function<T, CompletableFuture<?>> deliver)
+      throws IOException {
+    boolean hasPermit = false;
+    try {
+      T result;
+      lock.lock();
+      try {
+        result = query.ask(this);
+      } finally {
+        hasPermit = workspace.end();
+        lock.unlock();
+      }
+      CompletableFuture<?> delivered = deliver.apply(result);
+      if (hasPermit) {
+        delivered.join();
+      }
+    } finally {
+      MemoryBudget.LARGE_COMMANDS.release(hasPermit ? 1 : 0);
+    }
   }
 
   /**
@@ -171,12 +248,6 @@ public final class Database implements StateMachine, AutoCloseable {
           }
           return true;
         });
-  }
-
-  /** Returns a copy of the string of a key; null if the key does not exist. */
-  public byte @Nullable [] get(byte[] key) throws IOException {
-    return query(() -> Optional.ofNullable(interpreter.string(key)).map(byte[]::clone))
-        .orElse(null);
   }
 
   /** Returns the token of a key for {@link Proposal#watch}. */
@@ -201,36 +272,22 @@ public final class Database implements StateMachine, AutoCloseable {
 
   /** Counts the keys of a slot. The group must use slots. */
   public long countKeysInSlot(int slot) throws IOException {
-    return query(
-        () -> {
-          long[] count = {0};
-          new AllKeys(keys).visitSlot(slot, key -> ++count[0] > 0);
-          return count[0];
-        });
+    return query(() -> new AllKeys(keys).countInSlot(slot));
   }
 
   /** Returns the first keys of a slot, as far as they fit in a reply. The group must use slots. */
   public List<byte[]> keysInSlot(int slot, int max) throws IOException {
-    return query(
-        () -> {
-          List<byte[]> found = new ArrayList<>();
-          long[] bytes = {0};
-          new AllKeys(keys)
-              .visitSlot(
-                  slot,
-                  key -> {
-                    bytes[0] += key.length + 32L;
-                    return found.size() < max
-                        && bytes[0] < DataLimits.REPLY_BYTES
-                        && found.add(key);
-                  });
-          return found;
-        });
+    return query(() -> new AllKeys(keys).firstInSlot(slot, max));
   }
 
   /** Returns the text of a script that this group has stored, or null. */
   public byte @Nullable [] script(String sha) throws IOException {
-    return query(() -> Optional.ofNullable(keys.script(sha.toLowerCase(Locale.ROOT)))).orElse(null);
+    return query(() -> Optional.ofNullable(keys.scripts().get(sha))).orElse(null);
+  }
+
+  /** Returns true if this group is known to have a script. It takes no lock. */
+  public boolean knowsScript(String sha) {
+    return keys.scripts().isKnown(sha);
   }
 
   Keyspace.Summary summary() {
@@ -251,15 +308,26 @@ public final class Database implements StateMachine, AutoCloseable {
     return query(() -> Optional.ofNullable(new Migration(keys).export()));
   }
 
-  /** Starts to write all changes, so that less of the log is executed after a crash. */
+  /** Starts to write all changes to files, so that less of the log is executed after a crash. */
   void flush() throws IOException {
-    change(() -> commit(false));
+    change(this::store);
   }
 
-  private void commit(boolean waits) {
-    if (records.committedInstance() != executedUpTo) {
+  private void store() {
+    commit();
+    var unused =
+        records.afterCommit(
+            db -> {
+              db.startFlush();
+              return true;
+            });
+  }
+
+  private void commit() {
+    if (executedUpTo > 0
+        && (records.committedInstance() != executedUpTo || records.pendingBytes() > 0)) {
       keys.writeBack();
-      records.commit(executedUpTo, waits);
+      records.commit(executedUpTo, records.isIncomplete());
     }
   }
 
@@ -269,48 +337,92 @@ public final class Database implements StateMachine, AutoCloseable {
         new Checkpoint() {
           @Override
           public Snapshot capture() throws IOException {
-            return snapshot();
+            Path links = files.newLinks();
+            return query(
+                () -> {
+                  store();
+                  return keys.limits() == DataLimits.FORMAT_2
+                      ? portableSnapshot()
+                      : new FileSnapshot(records, links);
+                });
           }
 
           @Override
           public void restore(long instance, Path directory) throws IOException {
-            change(() -> load(instance, directory));
+            Path copied = FileSnapshot.filesIn(directory);
+            change(
+                () ->
+                    replace(
+                        instance,
+                        copied,
+                        copied == null ? to -> PortableSnapshot.read(directory, to) : to -> {}));
           }
         });
   }
 
   @Override
   public Optional<StateDigest> stateDigest() throws IOException {
-    return Optional.of(snapshot());
+    return Optional.of(query(this::portableSnapshot));
   }
 
-  private synchronized DatabaseSnapshot snapshot() throws IOException {
-    flush();
-    return query(() -> new DatabaseSnapshot(records.view(), isFormat1()));
+  private PortableSnapshot portableSnapshot() {
+    commit();
+    return new PortableSnapshot(
+        records, group, groups, keys.distribution() == Distribution.FORMAT_1);
   }
 
-  private void load(long instance, Path directory) throws IOException {
-    DatabaseSnapshot.load(directory, records);
+  /**
+   * Replaces the state with that of a source, durably.
+   *
+   * @throws DamageException if the source is damaged or lacks keys; the database is then empty
+   */
+  void importRecords(long instance, RecordSource source) throws IOException {
+    try {
+      if (replace(instance, null, source) != 0) {
+        throw new DamageException("it lacks keys that it has counted");
+      }
+      records.db().flush();
+    } catch (IOException | RuntimeException failure) {
+      reopen(null);
+      use(openKeys());
+      throw failure;
+    }
+  }
+
+  /** Replaces the state with copied files and the records of a source. Returns its missing keys. */
+  private long replace(long instance, @Nullable Path copied, RecordSource source)
+      throws IOException {
+    reopen(copied);
+    long missing = copied == null ? source.loadInto(records, cacheBytes / 8, files) : 0;
     records.commit(instance, true);
-    KeyspaceListener listener = keys.listener();
-    keys = new Keyspace(records, group, groups, cacheBytes);
-    keys.listen(listener);
-    interpreter = new Interpreter(keys, records);
-    executedUpTo = instance;
+    records.db().startFlush();
+    use(openKeys());
     listener.restored();
+    return missing;
   }
 
-  private boolean isFormat1() {
-    return keys.distribution() == Distribution.FORMAT_1;
+  private void reopen(@Nullable Path copied) throws IOException {
+    records.close();
+    records = recordsOf(files.replace(copied));
   }
 
-  private synchronized <T> T query(Supplier<T> function) throws IOException {
+  private <T> T query(Supplier<T> function) throws IOException {
+    lock.lock();
     try {
       records.requireUsable();
       keys.beginRead(System.currentTimeMillis());
-      return function.get();
+      T result = function.get();
+      if (records.isIncomplete()) {
+        commit(); // The read has needed temporary records.
+      }
+      return result;
     } catch (UncheckedIOException failure) {
       throw unwrap(failure);
+    } catch (Error failure) {
+      records.abandon(failure); // It may have interrupted the writing of cached changes.
+      throw failure;
+    } finally {
+      unlock();
     }
   }
 
@@ -322,7 +434,8 @@ public final class Database implements StateMachine, AutoCloseable {
    * Changes the state. A failure makes the database unusable, so that a partial change is neither
    * read nor stored.
    */
-  private synchronized void change(Modification modification) throws IOException {
+  private void change(Modification modification) throws IOException {
+    lock.lock();
     try {
       records.requireUsable();
       modification.run();
@@ -333,22 +446,39 @@ public final class Database implements StateMachine, AutoCloseable {
     } catch (IOException | RuntimeException | Error failure) {
       records.abandon(failure);
       throw failure;
+    } finally {
+      unlock();
     }
+  }
+
+  private void unlock() {
+    if (lock.getHoldCount() == 1 && workspace.end()) {
+      MemoryBudget.LARGE_COMMANDS.release();
+    }
+    lock.unlock();
   }
 
   private static IOException unwrap(UncheckedIOException failure) {
     return requireNonNull(failure.getCause());
   }
 
+  /** Makes executions fail instead of waiting for disk space, so that the node can close. */
+  public void stopWaitingForSpace() {
+    records.db().stopWaitingForSpace();
+  }
+
   /** Writes all changes, and closes the files. A second call does nothing. */
   @Override
-  public synchronized void close() throws IOException {
+  public void close() throws IOException {
+    stopWaitingForSpace();
+    lock.lock();
     try {
       if (records.isUsable()) {
-        change(() -> commit(true));
+        change(this::commit);
       }
     } finally {
       records.close();
+      lock.unlock();
     }
   }
 

@@ -1,133 +1,143 @@
 package io.github.skywalker.examples.journey.store;
 
+import com.google.common.io.ByteStreams;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.github.skywalker.storage.disk.Directories;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.iq80.leveldb.DB;
-import org.iq80.leveldb.DBIterator;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The directory of one database. Opens and checks the database, and replaces it if it is damaged.
- */
+/** The directory of one database. Opens the database, and replaces it if it is damaged. */
 final class DatabaseFiles {
-
-  /** The free disk space below which nothing is written. */
-  static final long RESERVE_BYTES = 128L << 20;
-
   private static final Logger log = LoggerFactory.getLogger(DatabaseFiles.class);
 
   private final Path directory;
-  private final Engine engine;
+  private final Rocks rocks;
+  private final int groups;
+  private final AtomicLong links = new AtomicLong();
 
-  DatabaseFiles(Path directory, Engine engine) {
+  DatabaseFiles(Path directory, Rocks rocks, int groups) {
     this.directory = directory;
-    this.engine = engine;
+    this.rocks = rocks;
+    this.groups = groups;
   }
-
-  /** An open database that has been checked. */
-  record Opened(DB db, AppliedRecord applied, BatchMarkers markers) {}
 
   /**
    * Opens the database. Creates a new one if there is none, if it is damaged, or if it was marked
    * for a rebuild.
    */
-  Opened open() throws IOException {
-    Files.createDirectories(directory);
-    delete(damagedDirectory());
-    requireFreeSpace();
-    if (Files.exists(rebuildMark())) {
+  RocksFiles open() throws IOException {
+    Directories.create(directory);
+    delete(sibling(".damaged"));
+    delete(sibling(".new"));
+    delete(sibling(".links"));
+    if (Files.exists(sibling(".rebuild"))) {
       return rebuild("a damaged record was found in it");
     }
     try {
       return load();
-    } catch (IOException | RuntimeException unusable) {
+    } catch (IOException unusable) {
+      if (RocksFiles.isDiskFull(unusable)) {
+        throw new IOException(
+            this + " cannot be opened, because its disk is full; free some space", unusable);
+      }
       return rebuild(String.valueOf(unusable.getMessage()));
     }
   }
 
   /** Marks the database for a rebuild at the next start. */
   void markForRebuild() throws IOException {
-    if (!Files.exists(rebuildMark())) {
-      Files.createFile(rebuildMark());
-    }
+    Files.write(sibling(".rebuild"), new byte[0]);
   }
 
-  void requireFreeSpace() throws IOException {
-    long free = Files.getFileStore(directory).getUsableSpace();
-    if (free < RESERVE_BYTES) {
-      throw new IOException(
-          "the disk of "
-              + directory
-              + " has only "
-              + (free >> 20)
-              + " MiB of free space; it needs at least "
-              + (RESERVE_BYTES >> 20)
-              + " MiB");
+  /**
+   * Replaces the closed database, and opens the new one.
+   *
+   * @param copied a directory with the files of the new database; null for an empty database
+   */
+  RocksFiles replace(@Nullable Path copied) throws IOException {
+    Files.move(directory, sibling(".damaged"));
+    delete(sibling(".damaged"));
+    Path next = Files.createDirectory(sibling(".new"));
+    if (copied != null) {
+      for (Path file : copy(copied, next)) {
+        try (FileChannel written = FileChannel.open(file, StandardOpenOption.WRITE)) {
+          written.force(true);
+        }
+      }
     }
+    Files.move(next, directory);
+    Files.deleteIfExists(sibling(".rebuild"));
+    return load();
+  }
+
+  /** Returns a new path for the hard links of a checkpoint. */
+  Path newLinks() throws IOException {
+    return Files.createDirectories(sibling(".links"))
+        .resolve(Long.toString(links.incrementAndGet()));
   }
 
   /**
    * Replaces the database with an empty one. The old one is kept until the new one is open: if the
    * new one cannot be opened either, the old one was not the cause.
    */
-  private Opened rebuild(String reason) throws IOException {
+  private RocksFiles rebuild(String reason) throws IOException {
     log.warn("{} is deleted, and will be rebuilt from the log: {}", this, reason);
-    Files.move(directory, damagedDirectory());
-    Opened opened;
+    Files.move(directory, sibling(".damaged"));
+    RocksFiles opened;
     try {
       Files.createDirectories(directory);
       opened = load();
-    } catch (IOException | RuntimeException failure) {
+    } catch (IOException failure) {
       delete(directory);
-      Files.move(damagedDirectory(), directory);
+      Files.move(sibling(".damaged"), directory);
       throw new IOException(this + " cannot be created: " + failure.getMessage(), failure);
     }
-    delete(damagedDirectory());
-    Files.deleteIfExists(rebuildMark());
+    delete(sibling(".damaged"));
+    Files.deleteIfExists(sibling(".rebuild"));
     return opened;
   }
 
-  private Opened load() throws IOException {
-    DB db = engine.open(directory);
+  private RocksFiles load() throws IOException {
+    RocksFiles db = new RocksFiles(directory, rocks, groups);
     try {
-      AppliedRecord applied = applied(db);
-      if (applied.instance() == 0 && applied.newestMarker() > 0) {
-        throw new DamageException("the server has stopped in the middle of a large change");
-      }
-      return new Opened(db, applied, BatchMarkers.open(db, applied, BatchMarkers.WINDOW_BYTES));
-    } catch (IOException | RuntimeException damaged) {
+      var unused = db.storedInstance();
+      return db;
+    } catch (IOException damaged) {
       db.close();
       throw damaged;
     }
   }
 
-  private static AppliedRecord applied(DB db) throws IOException {
-    byte[] record = db.get(RecordKeys.APPLIED, Engine.verified());
-    if (record != null) {
-      return AppliedRecord.decode(ChecksummedRecord.decode(RecordKeys.APPLIED, record));
-    }
-    try (DBIterator all = db.iterator(Engine.verified())) {
-      all.seekToFirst();
-      if (all.hasNext()) {
-        throw new DamageException("the record of its last instance is missing");
+  private Path sibling(String suffix) {
+    return directory.resolveSibling(directory.getFileName() + suffix);
+  }
+
+  /** Copies the files of a directory into another one, and returns the copies. */
+  static List<Path> copy(Path from, Path to) throws IOException {
+    List<Path> copies = new ArrayList<>();
+    for (Path file : MoreFiles.listFiles(from)) {
+      Path copy = to.resolve(file.getFileName().toString());
+      try (FileChannel in = FileChannel.open(file);
+          FileChannel out =
+              FileChannel.open(copy, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+        ByteStreams.copy(in, out);
       }
-      return AppliedRecord.NOTHING;
+      copies.add(copy);
     }
+    return copies;
   }
 
-  private Path damagedDirectory() {
-    return directory.resolveSibling(directory.getFileName() + ".damaged");
-  }
-
-  private Path rebuildMark() {
-    return directory.resolveSibling(directory.getFileName() + ".rebuild");
-  }
-
-  private static void delete(Path tree) throws IOException {
+  static void delete(Path tree) throws IOException {
     if (Files.exists(tree)) {
       MoreFiles.deleteRecursively(tree, RecursiveDeleteOption.ALLOW_INSECURE);
     }

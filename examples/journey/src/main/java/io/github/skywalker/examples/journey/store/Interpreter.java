@@ -1,5 +1,7 @@
 package io.github.skywalker.examples.journey.store;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.primitives.Longs;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.examples.journey.commands.CommandRunner;
@@ -14,7 +16,6 @@ import io.github.skywalker.examples.journey.keyspace.Migration;
 import io.github.skywalker.examples.journey.keyspace.Records;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -57,32 +58,38 @@ final class Interpreter implements Command.Handler<Object> {
   Object execute(Execution execution) throws IOException {
     ByteBuffer value = execution.value();
     long time = execution.time().toEpochMilli();
-    if (!value.hasRemaining() || value.get(value.position()) != Proposal.FORMAT) {
+    byte format = value.hasRemaining() ? value.get(value.position()) : 0;
+    if (format != Proposal.FORMAT_2 && format != Proposal.FORMAT_3) {
       if (!isFormat1()) {
         keys.beginProposal(time);
       }
       return Command.decode(value).handle(this);
     }
-    List<Proposal.Step> steps = Proposal.decode(value);
+    keys.workspace().use(4L * value.remaining());
+    Iterable<Proposal.Step> steps = Proposal.decode(value);
     if (time == 0) {
       return Replies.refused(NO_TIME);
     }
     if (isFormat1()) {
       new Migration(keys).convert();
     }
+    if (format == Proposal.FORMAT_3) {
+      keys.useFormat3();
+    }
     runner.begin(keys.beginProposal(time) ^ (time << 20));
-    if (!steps.isEmpty() && Maintenance.includes(steps.get(0))) {
+    if (value.remaining() > 1 && Maintenance.includes(value.get(value.position() + 1))) {
       steps.forEach(step -> Maintenance.execute(step, keys));
       return keys.summary();
     }
-    return executeCommands(steps, execution.origin());
+    Replies refused = check(steps);
+    return refused == null ? run(steps, execution.origin()) : refused;
   }
 
-  private Replies executeCommands(List<Proposal.Step> steps, int origin) {
-    List<CommandSpec> commands = new ArrayList<>(steps.size());
+  /** Returns the output of commands that must not be executed; otherwise null. */
+  private @Nullable Replies check(Iterable<Proposal.Step> steps) {
     for (Proposal.Step step : steps) {
       byte[][] words = step.words();
-      if (Maintenance.includes(step)) {
+      if (Maintenance.includes(step.kind())) {
         throw unknown("kind " + step.kind());
       } else if (step.kind() == Proposal.WATCH) {
         if (!keys.owns(words[0]) || !keys.isUnchanged(words[0], Longs.fromByteArray(words[1]))) {
@@ -97,13 +104,12 @@ final class Interpreter implements Command.Handler<Object> {
         if (refusal != null) {
           return Replies.refused(refusal);
         }
-        commands.add(command);
       }
     }
-    return run(steps, commands, origin);
+    return null;
   }
 
-  private Replies run(List<Proposal.Step> steps, List<CommandSpec> commands, int origin) {
+  private Replies run(Iterable<Proposal.Step> steps, int origin) {
     Replies out = new Replies();
     ReplyBudget.Share share = budget.shareOf(origin, Proposal.ANONYMOUS);
     for (Proposal.Step step : steps) {
@@ -111,10 +117,11 @@ final class Interpreter implements Command.Handler<Object> {
         share = budget.shareOf(origin, Longs.fromByteArray(step.words()[0]));
       } else if (step.kind() != Proposal.WATCH) {
         int before = out.countedBytes();
-        out.allow(share.room());
-        runner.run(
-            commands.get(out.count()), step.words(), step.kind() == Proposal.RESP3_COMMAND, out);
+        out.allow(share.room(keys.limits()));
+        CommandSpec command = requireNonNull(DataCommands.find(step.words()[0]));
+        runner.run(command, step.words(), step.kind() == Proposal.RESP3_COMMAND, out);
         share.use(out.countedBytes() - before);
+        keys.workspace().use(budget.usedBytes());
       }
     }
     out.trim();
@@ -136,8 +143,8 @@ final class Interpreter implements Command.Handler<Object> {
       if (refusal != null) {
         out.error(refusal);
       } else if (command.name().equals("get")) {
-        command.check(words);
-        out.bulk(string(words[1]));
+        command.check(words, keys.limits());
+        out.bulk(oldString(words[1]));
       } else {
         out.error(Store.NOT_FINALIZED);
       }
@@ -147,8 +154,8 @@ final class Interpreter implements Command.Handler<Object> {
     out.finish();
   }
 
-  byte @Nullable [] string(byte[] key) {
-    return isFormat1() ? records.get(RecordKeys.data(key)) : keys.string(key);
+  private byte @Nullable [] oldString(byte[] key) {
+    return records.get(RecordKeys.data(key));
   }
 
   /**
@@ -192,7 +199,7 @@ final class Interpreter implements Command.Handler<Object> {
     for (byte[] key : delete.keys()) {
       if (!isFormat1()) {
         removed += keys.remove(key) ? 1 : 0;
-      } else if (string(key) != null) {
+      } else if (oldString(key) != null) {
         records.delete(RecordKeys.data(key));
         removed++;
       }

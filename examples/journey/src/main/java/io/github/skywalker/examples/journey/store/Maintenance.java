@@ -9,8 +9,8 @@ import io.github.skywalker.examples.journey.keyspace.Records;
 import java.util.Arrays;
 
 /**
- * The proposals for background work: upgrade, resharding, expiry and notes. All have format 2.
- * Their output is the {@link Keyspace.Summary} after the execution.
+ * The proposals for background work: upgrade, resharding, expiry and notes. Their output is the
+ * {@link Keyspace.Summary} after the execution.
  */
 public final class Maintenance {
 
@@ -44,8 +44,8 @@ public final class Maintenance {
     return new Proposal().step(kind, words).encode();
   }
 
-  static boolean includes(Proposal.Step step) {
-    return step.kind() < Proposal.RESP2_COMMAND || step.kind() > Proposal.CONNECTION;
+  static boolean includes(byte kind) {
+    return kind < Proposal.RESP2_COMMAND || kind > Proposal.CONNECTION;
   }
 
   static void execute(Proposal.Step step, Keyspace keys) {

@@ -1,24 +1,29 @@
 package io.github.skywalker.examples.journey.store;
 
+import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.ImmutableList;
 import com.google.common.primitives.Longs;
+import io.github.skywalker.examples.journey.keyspace.ByteChunks;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a value of the log in format 2: commands that are executed together, with no other command
- * between them.
+ * Builds a value of the log: commands that are executed together, with no other command between
+ * them.
  *
  * <p>The value has one byte for the format, and then its steps. A step has one byte for its kind,
- * the number of its words, and each word after its length. Numbers are varints.
+ * the number of its words, and each word after its length. Numbers are varints. Formats 2 and 3
+ * have the same steps. The first value in format 3 switches its group to the {@link DataLimits} and
+ * the checkpoints of that format.
  */
 public final class Proposal {
 
   /** The id to use for a connection that has no other undecided commands in the group. */
   public static final long ANONYMOUS = 0;
 
-  static final byte FORMAT = 2;
+  static final byte FORMAT_2 = 2;
+  static final byte FORMAT_3 = 3;
 
   static final byte RESP2_COMMAND = 1;
   static final byte RESP3_COMMAND = 2;
@@ -28,8 +33,10 @@ public final class Proposal {
   /** A command, a watched key, the id of a connection, or a step of {@link Maintenance}. */
   record Step(byte kind, byte[][] words) {}
 
-  private final List<Step> steps = new ArrayList<>();
-  private int size = 1;
+  /** A longer value is decoded step by step, each time that it is read. */
+  private static final int DECODED_BYTES = 256 << 10;
+
+  private final ByteChunks steps = new ByteChunks();
   private int count;
   private long connection = ANONYMOUS;
 
@@ -40,7 +47,7 @@ public final class Proposal {
     return continues ? this : step(CONNECTION, Longs.toByteArray(id));
   }
 
-  /** Adds a command. Its arrays must not change before {@link #encode}. */
+  /** Adds a command. */
   public Proposal add(byte[][] words, boolean resp3) {
     count++;
     return step(resp3 ? RESP3_COMMAND : RESP2_COMMAND, words);
@@ -54,13 +61,30 @@ public final class Proposal {
     return step(WATCH, key, Longs.toByteArray(token));
   }
 
+  /** Adds the commands and watched keys of another proposal. */
+  public Proposal addAll(Proposal other) {
+    count += other.count;
+    other.steps.copy(0, other.steps.size(), steps::put);
+    return this;
+  }
+
   Proposal step(byte kind, byte[]... words) {
-    steps.add(new Step(kind, words));
-    size += 1 + Varint.length(words.length);
+    steps.put(kind);
+    Varint.put(steps, words.length);
+    for (byte[] word : words) {
+      Varint.put(steps, word.length);
+      steps.put(word, 0, word.length);
+    }
+    return this;
+  }
+
+  /** Returns the bytes that a command adds to a proposal. */
+  public static int sizeOf(byte[]... words) {
+    int size = 1 + Varint.length(words.length);
     for (byte[] word : words) {
       size += Varint.length(word.length) + word.length;
     }
-    return this;
+    return size;
   }
 
   /** Returns the number of commands. */
@@ -70,43 +94,52 @@ public final class Proposal {
 
   /** Returns the length of {@link #encode}. */
   public int size() {
-    return size;
-  }
-
-  /** Returns the bytes to propose. The output of their execution is a {@code Replies}. */
-  public byte[] encode() {
-    byte[] bytes = new byte[size];
-    ByteBuffer to = ByteBuffer.wrap(bytes).put(FORMAT);
-    for (Step step : steps) {
-      to.put(step.kind());
-      Varint.put(to, step.words().length);
-      for (byte[] word : step.words()) {
-        Varint.put(to, word.length);
-        to.put(word);
-      }
-    }
-    return bytes;
+    return 1 + steps.size();
   }
 
   /**
-   * Decodes the result of {@link #encode}.
-   *
-   * @throws IllegalArgumentException if it is incomplete
+   * Returns the bytes to propose, in format 2. The output of their execution is a {@code Replies}.
    */
-  static List<Step> decode(ByteBuffer from) {
+  public byte[] encode() {
+    ByteBuffer to = ByteBuffer.allocate(size()).put(FORMAT_2);
+    steps.copy(0, steps.size(), to::put);
+    return to.array();
+  }
+
+  /** Changes the result of {@link #encode} to format 3. Leaves a {@link Command} as it is. */
+  static void raiseFormat(byte[] value) {
+    if (value[0] == FORMAT_2) {
+      value[0] = FORMAT_3;
+    }
+  }
+
+  /**
+   * Decodes the result of {@link #encode}. The method or the iterator throws {@link
+   * IllegalArgumentException} if it is incomplete.
+   */
+  static Iterable<Step> decode(ByteBuffer value) {
+    Iterable<Step> steps =
+        () ->
+            new AbstractIterator<Step>() {
+              private final ByteBuffer from = value.duplicate().position(value.position() + 1);
+
+              @Override
+              protected @Nullable Step computeNext() {
+                return from.hasRemaining() ? nextStep(from) : endOfData();
+              }
+            };
+    return value.remaining() > DECODED_BYTES ? steps : ImmutableList.copyOf(steps);
+  }
+
+  private static Step nextStep(ByteBuffer from) {
     try {
-      from.get();
-      List<Step> steps = new ArrayList<>();
-      while (from.hasRemaining()) {
-        byte kind = from.get();
-        byte[][] words = new byte[length(from)][];
-        for (int i = 0; i < words.length; i++) {
-          words[i] = new byte[length(from)];
-          from.get(words[i]);
-        }
-        steps.add(new Step(kind, words));
+      byte kind = from.get();
+      byte[][] words = new byte[length(from)][];
+      for (int i = 0; i < words.length; i++) {
+        words[i] = new byte[length(from)];
+        from.get(words[i]);
       }
-      return steps;
+      return new Step(kind, words);
     } catch (BufferUnderflowException incomplete) {
       throw new IllegalArgumentException("The command is incomplete", incomplete);
     }

@@ -6,12 +6,13 @@ import java.util.Map;
 
 /**
  * Divides the memory for the replies of one Paxos instance among the connections. These replies are
- * all in memory at the same time. A connection may use half of the memory that the others have
- * left, so one connection cannot take all the memory.
+ * all in memory at the same time. A connection may use a fixed part of the memory that the others
+ * have left, so one connection cannot take all the memory.
  */
 final class ReplyBudget {
 
-  private static final long TOTAL_BYTES = 2L * DataLimits.REPLY_BYTES;
+  private static final long TOTAL_BYTES = DataLimits.REPLY_BYTES / 4L * 5;
+  private static final long FORMAT_2_TOTAL_BYTES = 2L * DataLimits.REPLY_BYTES;
 
   private record Connection(int node, long id) {}
 
@@ -20,8 +21,11 @@ final class ReplyBudget {
     private long ownBytes;
 
     /** Returns the size that the next reply may have. It can be negative. */
-    long room() {
-      return (TOTAL_BYTES - (usedBytes - ownBytes)) / 2 - ownBytes;
+    long room(DataLimits limits) {
+      long others = usedBytes - ownBytes;
+      return limits == DataLimits.FORMAT_2
+          ? (FORMAT_2_TOTAL_BYTES - others) / 2 - ownBytes
+          : (TOTAL_BYTES - others) / 5 * 4 - ownBytes;
     }
 
     void use(int bytes) {
@@ -32,6 +36,10 @@ final class ReplyBudget {
 
   private final Map<Connection, Share> shares = new HashMap<>();
   private long usedBytes;
+
+  long usedBytes() {
+    return usedBytes;
+  }
 
   /** Returns the share of a connection of a node; a new one for {@link Proposal#ANONYMOUS}. */
   Share shareOf(int node, long connection) {

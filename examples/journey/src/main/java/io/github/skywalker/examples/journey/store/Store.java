@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.store;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.Distribution;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import java.io.IOException;
@@ -48,11 +49,13 @@ public final class Store implements AutoCloseable {
 
   private final Node node;
   private final List<Database> databases;
+  private final DatabaseDirectory directory;
   private final Coordinator coordinator;
 
   private final Thread thread = new Thread(this::run, "journey-store");
   private final Set<CompletableFuture<?>> waiting = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
+  private boolean hasDeletedOldDatabases;
   private volatile CompletableFuture<Void> started = new CompletableFuture<>();
 
   /**
@@ -61,15 +64,16 @@ public final class Store implements AutoCloseable {
    */
   private int stage = -1;
 
-  private Store(Node node, List<Database> databases) {
+  private Store(Node node, DatabaseDirectory directory, List<Database> databases) {
+    this.directory = directory;
     this.node = node;
     this.databases = List.copyOf(databases);
     this.coordinator = new Coordinator(this.databases, this::propose);
   }
 
   /** Starts the background work for the groups 0, 1, 2, … of a node. */
-  public static Store start(Node node, List<Database> databases) {
-    Store store = new Store(node, databases);
+  public static Store start(Node node, DatabaseDirectory directory, List<Database> databases) {
+    Store store = new Store(node, directory, databases);
     store.checkStarted();
 
     store.thread.setDaemon(true);
@@ -117,6 +121,19 @@ public final class Store implements AutoCloseable {
           String.format(Locale.ROOT, "Indexing the keys: %,d are done", keyCount()));
     }
     return propose(0, Maintenance.of(Maintenance.BEGIN_MOVE)).thenApply(first -> progress());
+  }
+
+  /** Returns whether all servers understand format 3, so that its limits apply. */
+  public boolean hasFormat3() {
+    return databases.get(0).summary().limits() != DataLimits.FORMAT_2
+        || node.formats().enabled() >= 3;
+  }
+
+  /** Changes an encoded proposal to the newest format that all servers understand. */
+  public void raiseFormat(byte[] value) {
+    if (hasFormat3()) {
+      Proposal.raiseFormat(value);
+    }
   }
 
   private boolean hasFormat2() {
@@ -208,6 +225,10 @@ public final class Store implements AutoCloseable {
       coordinator.move();
       log.info("{}", progress());
     }
+    if (!hasDeletedOldDatabases && node.formats().enabled() >= 3) {
+      hasDeletedOldDatabases = true;
+      directory.deleteOldDatabases();
+    }
     boolean hasMore = false;
     List<CompletableFuture<Boolean>> results = new ArrayList<>();
     for (int group = 0; group < databases.size(); group++) {
@@ -244,6 +265,7 @@ public final class Store implements AutoCloseable {
       answer.cancel(false);
       return answer;
     }
+    raiseFormat(value);
     node.propose(
         group,
         value,
@@ -270,8 +292,7 @@ public final class Store implements AutoCloseable {
   /** Ends the background work. The databases stay open. */
   @Override
   public void close() {
-    // Do not interrupt the thread: that would close the files of the Java implementation of
-    // LevelDB.
+    databases.forEach(Database::stopWaitingForSpace);
     closed = true;
     waiting.forEach(answer -> answer.cancel(false));
     LockSupport.unpark(thread);

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.store;
 
+import io.github.skywalker.examples.journey.keyspace.ByteChunks;
 import java.nio.ByteBuffer;
 
 /** Encodes non-negative integers with seven bits in each byte, the lowest bits first. */
@@ -12,6 +13,15 @@ final class Varint {
   }
 
   static void put(ByteBuffer to, int value) {
+    int rest = value;
+    while (rest >= 0x80) {
+      to.put((byte) (rest | 0x80));
+      rest >>>= 7;
+    }
+    to.put((byte) rest);
+  }
+
+  static void put(ByteChunks to, int value) {
     int rest = value;
     while (rest >= 0x80) {
       to.put((byte) (rest | 0x80));

@@ -7,10 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,17 +76,6 @@ class BadClientsTest {
     start();
     client.send("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$500000000\r\n");
     client.expectStartOfLine("-ERR the command has at least 500000004 bytes; at most");
-  }
-
-  @Test
-  void aCommandMayHaveTenThousandArguments() throws IOException {
-    start();
-    for (String name : List.of("SADD", "DEL")) {
-      client.sendWords(
-          Stream.concat(Stream.of(name), IntStream.range(0, 10_000).mapToObj(i -> "k" + i))
-              .toArray(String[]::new));
-    }
-    client.expect(":9999\r\n:1\r\n");
   }
 
   @Test
@@ -178,8 +164,8 @@ class BadClientsTest {
   void aTransactionThatIsTooLongIsDiscarded() throws IOException {
     start();
     client.send("MULTI\r\n");
-    client.sendWords("SET", "k", MEGABYTE);
-    client.sendWords("SET", "k", MEGABYTE);
+    client.sendWords("SET", "k", MEGABYTE.repeat(8));
+    client.sendWords("SET", "k", MEGABYTE.repeat(8));
     client.send("EXEC\r\n");
     client.expectStartOfLine("+OK\r\n+QUEUED\r\n-ERR a transaction with its watched keys may have");
     client.expectStartOfLine("-EXECABORT");

@@ -193,7 +193,7 @@ class ClientPortTest {
     client.send("*2\r\n$3\r\nGET\r\n$" + key.length() + "\r\n" + key + "\r\n");
     client.expectStartOfLine("-ERR the key has 65537 bytes; at most 65536");
     client.send("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$" + value.length() + "\r\n" + value + "\r\n");
-    client.expectStartOfLine("-ERR the value has 1048577 bytes; at most 1048576");
+    client.expectStartOfLine("-ERR the value has 15728641 bytes; at most 15728640");
   }
 
   @Test

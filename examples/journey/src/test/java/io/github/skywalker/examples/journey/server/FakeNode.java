@@ -24,6 +24,7 @@ import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.examples.journey.store.Command;
+import io.github.skywalker.examples.journey.store.Database;
 import io.github.skywalker.examples.journey.store.Maintenance;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -75,7 +76,7 @@ public final class FakeNode implements Node {
 
   @Override
   public Formats formats() {
-    return new Formats(isFinalized ? 2 : 1, 2, isFinalized);
+    return new Formats(isFinalized ? 3 : 1, 3, isFinalized);
   }
 
   @Override
@@ -100,6 +101,10 @@ public final class FakeNode implements Node {
 
   Checkpoint checkpointOf(int group) {
     return machines.get(group).checkpoint().orElseThrow();
+  }
+
+  Database databaseOf(int group) {
+    return (Database) machines.get(group);
   }
 
   synchronized void hold() {

@@ -9,18 +9,27 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.time.Duration;
+import java.util.regex.Pattern;
 
 /** A client that sends bytes to a server, and compares the bytes of the answer. */
 public final class RawClient implements AutoCloseable {
 
   private static final int TIMEOUT_MILLIS = 20_000;
 
+  private static final Pattern LENGTH = Pattern.compile("[$*][0-9]+");
+
   private final Socket socket = new Socket();
   private final InputStream input;
 
   public RawClient(InetSocketAddress address) throws IOException {
+    this(address, Duration.ofMillis(TIMEOUT_MILLIS));
+  }
+
+  /** Connects a client that waits the given time for each part of an answer. */
+  public RawClient(InetSocketAddress address, Duration patience) throws IOException {
     socket.connect(address, TIMEOUT_MILLIS);
-    socket.setSoTimeout(TIMEOUT_MILLIS);
+    socket.setSoTimeout((int) patience.toMillis());
     input = new BufferedInputStream(socket.getInputStream());
   }
 
@@ -71,7 +80,7 @@ public final class RawClient implements AutoCloseable {
   /** Reads a reply in RESP2, and returns its lines with blanks between them. */
   public String read() throws IOException {
     String header = readLine();
-    int length = header.matches("[$*][0-9]+") ? Integer.parseInt(header.substring(1)) : -1;
+    int length = LENGTH.matcher(header).matches() ? Integer.parseInt(header.substring(1)) : -1;
     if (length >= 0 && header.startsWith("$")) {
       return header + " " + new String(input.readNBytes(length + 2), 0, length, ISO_8859_1);
     }

@@ -37,13 +37,42 @@ final class CommandGenerator {
           Map.entry("W", "4102444800|4102444900|4102445000|1"),
           Map.entry("P", "*|a*|*1|[a-h]*|[^s]?|\\a|*[12|s?"));
 
+  /** Commands, each with the part that is repeated in it. */
+  private static final List<String> FILLS =
+      List.of(
+          "hset,H M,V",
+          "rpush,L M",
+          "lpush,L M",
+          "sadd,E M",
+          "zadd,Z I,M",
+          "zadd,X 0,M",
+          "hset,h1 M,V",
+          "zadd,z1 I,M",
+          "hdel,H M",
+          "srem,E M",
+          "zrem,Z M");
+
   private static final List<String> TEMPLATES = lines("command-templates.txt");
 
+  /** Choices that reach the pages, the long names and the long values of large collections. */
+  private static final Map<String, String> LARGE_CHOICES =
+      Map.of(
+          "M", "@name|@name|@name|a|1",
+          "V", "@name|@name|12|",
+          "I", "0|1|2|-1|-2|@index|@index|@index",
+          "A", "-|+|[@name|(@name");
+
   private final Random random;
+  private final boolean isLarge;
 
   CommandGenerator(long seed) {
+    this(seed, false);
+  }
 
+  /** If {@code isLarge} is set, collections get thousands of elements, some of which are long. */
+  CommandGenerator(long seed, boolean isLarge) {
     this.random = new Random(seed);
+    this.isLarge = isLarge;
   }
 
   /** Returns the lines of a resource, without comments. */
@@ -59,6 +88,14 @@ final class CommandGenerator {
 
   String[] next() {
     List<String> words = new ArrayList<>();
+    if (isLarge && random.nextInt(12) == 0) {
+      List<String> fill = Splitter.on(' ').splitToList(pick(FILLS));
+      expand(fill.get(0), words);
+      for (int i = random.nextInt(600); i >= 0; i--) {
+        expand(fill.get(1), words);
+      }
+      return words.toArray(String[]::new);
+    }
     for (String part : Splitter.on(' ').split(pick(TEMPLATES))) {
       if (!part.startsWith("?")) {
         expand(part, words);
@@ -83,7 +120,13 @@ final class CommandGenerator {
 
   private void expand(String choices, List<String> words) {
     for (String word : Splitter.on(',').split(pick(Splitter.on('|').splitToList(choices)))) {
-      if (!CHOICES.containsKey(word)) {
+      if (word.equals("@index")) {
+        words.add(Integer.toString(random.nextInt(900) - 300));
+      } else if (word.endsWith("@name")) {
+        words.add(word.replace("@name", name(random.nextInt(2000))));
+      } else if (isLarge && LARGE_CHOICES.containsKey(word)) {
+        expand(LARGE_CHOICES.get(word), words);
+      } else if (!CHOICES.containsKey(word)) {
         words.add(word);
       } else if ("SHLEZ".contains(word) && random.nextInt(15) == 0) {
         words.add("other"); // This key has changing types.
@@ -91,6 +134,14 @@ final class CommandGenerator {
         expand(CHOICES.get(word), words);
       }
     }
+  }
+
+  /**
+   * Returns a name. Long names differ only at their ends, and have lengths around the thresholds.
+   */
+  private static String name(int number) {
+    int[] lengths = {0, 0, 0, 0, 0, 40, 125, 126, 300, 509, 700};
+    return "n".repeat(lengths[number % lengths.length]) + number;
   }
 
   private String pick(List<String> choices) {

@@ -3,23 +3,49 @@ package io.github.skywalker.examples.journey.store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.common.reflect.Reflection;
 import io.github.skywalker.examples.journey.commands.CommandRunner;
 import io.github.skywalker.examples.journey.commands.DataCommands;
 import io.github.skywalker.examples.journey.commands.Replies;
+import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
-import io.github.skywalker.examples.journey.keyspace.Records;
+import io.github.skywalker.examples.journey.keyspace.ListValue;
+import io.github.skywalker.examples.journey.keyspace.MemberTable;
+import io.github.skywalker.examples.journey.keyspace.ValueType;
+import io.github.skywalker.examples.journey.keyspace.Workspace;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the limits of expensive commands, on keys that stay in the cache. */
+/**
+ * Tests the limits of expensive commands. Until a test switches to format 3, those of 0.2.0 apply.
+ */
 class CommandLimitsTest {
+  private static final int MEBIBYTE = 1 << 20;
 
-  private final Records empty =
-      Reflection.newProxy(Records.class, (proxy, method, arguments) -> null);
-  private final Keyspace keys = new Keyspace(empty, 0, 1, Long.MAX_VALUE);
-  private final CommandRunner runner = new CommandRunner(keys);
+  @TempDir Path directory;
+  private RocksRecords records;
+  private Keyspace keys;
+  private CommandRunner runner;
+
+  @BeforeEach
+  void open() throws IOException {
+    Workspace workspace = new Workspace(new Semaphore(1));
+    DatabaseFiles files = new DatabaseFiles(directory.resolve("0"), Rocks.shared(null), 1);
+    records = new RocksRecords(files, files.open(), workspace, Long.MAX_VALUE);
+    keys = new Keyspace(records, workspace, 0, 1, Replica.LARGE_CACHE);
+    runner = new CommandRunner(keys);
+  }
+
+  @AfterEach
+  void close() {
+    records.close();
+  }
 
   private String run(String line) {
     byte[][] words = Replica.words(line.split(" ", -1));
@@ -55,20 +81,57 @@ class CommandLimitsTest {
     assertEquals("1", run("rpoplpush " + key + " " + key));
     assertEquals("4096", run("llen " + key));
     assertEquals("4097", run("llen short"));
+    keys.useFormat3();
+    assertEquals("OK", run("rename short " + key));
+  }
+
+  /** Stores a list whose elements share one array. */
+  private void fill(String key, int mebibytes) {
+    ListValue list = keys.newList();
+    byte[] element = new byte[MEBIBYTE];
+    for (int i = 0; i < mebibytes; i++) {
+      list.push(true, element);
+    }
+    keys.update(Bytes.of(key), list);
+  }
+
+  @Test
+  void aFullListTakesMoreElementsOnlyInFormat3() {
+    fill("list", 255);
+    assertEquals("256", run("rpush list " + "x".repeat(MEBIBYTE)));
+    assertRefused("rpush list x");
+    keys.useFormat3();
+    assertEquals("257", run("rpush list x"));
+  }
+
+  @Test
+  void aCommandCopiesOrSortsAtMostFourGibibytes() {
+    keys.useFormat3();
+    fill("list", 4096);
+    assertRefused("copy list other");
+    assertRefused("sort list alpha limit 0 1");
+    run("setbit bits 4294967295 1");
+    assertRefused("bitop or other" + " bits".repeat(9));
+    assertEquals("0", run("exists other"));
+    assertEquals("OK", run("rename list other"));
   }
 
   @Test
   void theCollectionsOfACommandShareALimit() {
-    run("sadd s " + "x".repeat(DataLimits.VALUE_BYTES));
+    run("sadd s " + "x".repeat(MEBIBYTE));
+    byte[] member = new byte[MEBIBYTE];
     StringBuilder copies = new StringBuilder();
     for (int i = 0; i < 512; i++) {
-      run("copy s " + i); // The copies share the memory of the member.
+      MemberTable set = keys.newTable(ValueType.SET);
+      set.add(member); // The sets share the memory of the member.
+      keys.update(Bytes.of("" + i), set);
       copies.append(' ').append(i);
     }
+
     assertRefused("sunionstore target" + copies);
     assertRefused("zunionstore target 512" + copies);
     assertEquals("0", run("exists target"));
-    assertEquals("1", run("sunionstore target 0" + " s".repeat(512)));
+    assertEquals("1", run("sinterstore target" + " s".repeat(513)));
   }
 
   @Test

@@ -1,125 +1,42 @@
 package io.github.skywalker.examples.journey.store;
 
-import static io.github.skywalker.examples.journey.store.DatabaseTest.bytes;
-import static io.github.skywalker.examples.journey.store.DatabaseTest.delete;
-import static io.github.skywalker.examples.journey.store.DatabaseTest.execute;
-import static io.github.skywalker.examples.journey.store.DatabaseTest.set;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.io.MoreFiles;
+import io.github.skywalker.examples.journey.keyspace.Bytes;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.PrintStream;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assertions;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests that a database holds what it reports after a crash.
- *
- * <p>A copy of the files of an open database is what remains after the process is killed. Damage to
- * the log of LevelDB in this copy, a page of zeros or a flipped bit, simulates a power failure or a
- * defective disk.
+ * Tests that a database holds what it reports after a crash. A copy of the files of an open
+ * database is what remains after the process is killed.
  */
 class DatabaseCrashTest {
-
-  private static final int INSTANCES = 600;
-  private static final int TRIALS = 60;
+  private static final int INSTANCES = 300;
+  private static final int TRIALS = 40;
 
   @TempDir Path directory;
 
-  private final PrintStream out = System.out;
-
-  /** Hides the output of the LevelDB in Java, which prints each damaged record. */
-  @BeforeEach
-  void hideOutput() {
-    System.setOut(new PrintStream(OutputStream.nullOutputStream(), false, UTF_8));
-  }
-
-  @AfterEach
-  void showOutput() {
-    System.setOut(out);
-  }
-
-  @ParameterizedTest
-  @EnumSource(Engine.class)
-  void aKilledProcessLosesNothing(Engine engine) throws Exception {
-    List<Map<String, String>> history = fill(engine);
-    try (Database database = Database.open(copy(0), engine)) {
-      assertEquals(INSTANCES, database.executedUpTo());
-      assertHolds(history.get(INSTANCES), database);
-    }
-  }
-
-  @ParameterizedTest
-  @EnumSource(Engine.class)
-  void aDamagedPageInTheLogIsDetected(Engine engine) throws Exception {
-    List<Map<String, String>> history = fill(engine);
-    Random random = new Random(1);
-    int rebuilt = 0;
-    for (int trial = 0; trial < TRIALS; trial++) {
-      Path copy = copy(trial);
-      boolean flip = trial % 2 == 0;
-      damageLog(copy, random, flip);
-      try (Database database = Database.open(copy, engine)) {
-        long upTo = database.executedUpTo();
-        rebuilt += upTo == 0 ? 1 : 0;
-        assertHolds(history.get((int) upTo), database);
-      }
-    }
-    assertTrue(rebuilt > 0, "no trial damaged the middle of the log");
-  }
-
-  /**
-   * Fills a database, and copies its files while it is open. Returns its contents at each instance.
-   */
-  private List<Map<String, String>> fill(Engine engine) throws IOException {
-    List<Map<String, String>> history = new ArrayList<>();
-    history.add(Map.of());
-    Path live = directory.resolve("live");
-    try (Database database = Database.open(live, engine)) {
-      Map<String, String> state = new HashMap<>();
-      for (int instance = 1; instance <= INSTANCES; instance++) {
-        String key = "k" + instance % 97;
-        if (instance % 7 == 0) {
-          execute(database, instance, delete(key));
-          state.remove(key);
-        } else {
-          String value = ("v" + instance).repeat(20);
-          execute(database, instance, set(key, value));
-          state.put(key, value);
-        }
-        history.add(Map.copyOf(state));
-      }
-      copyFiles(live, directory.resolve("killed"));
-    }
-    return history;
-  }
-
   @Test
-  void aKilledProcessInFormat2ContinuesFromItsLastWrite() throws IOException {
+  void aKilledProcessContinuesFromItsLastFlush() throws IOException {
     try (Replica live = new Replica(directory.resolve("live"), Replica.LARGE_CACHE)) {
       live.run("rpush list a b");
       String written = live.digest();
+      live.restart();
       live.run("lpop list");
       live.read(false, "keys", "*");
-      copyFiles(directory.resolve("live"), directory.resolve("killed"));
-      try (Replica killed = new Replica(copy(0), Replica.LARGE_CACHE)) {
+      try (Replica killed = new Replica(copyOfLive("killed"), Replica.LARGE_CACHE)) {
         assertEquals(1, killed.database.executedUpTo());
         assertEquals(written, killed.digest());
         assertEquals("a", killed.run("lpop list"));
@@ -128,53 +45,92 @@ class DatabaseCrashTest {
     }
   }
 
-  private Path copy(int trial) throws IOException {
-    Path copy = directory.resolve("copy-" + trial);
-    copyFiles(directory.resolve("killed"), copy);
+  @Test
+  void aDamagedFileLeadsToAnEarlierStateOrARebuildButNeverToAWrongState() throws IOException {
+    Map<Long, String> digests = new HashMap<>();
+    try (Replica live = new Replica(directory.resolve("live"), Replica.LARGE_CACHE)) {
+      CommandGenerator generator = new CommandGenerator(1);
+      for (int i = 0; i <= INSTANCES; i++) {
+        digests.put(live.database.executedUpTo(), live.digest());
+        live.raw(generator.next());
+        if (i % 120 == 119) {
+          live.restart();
+        }
+      }
+      digests.put(live.database.executedUpTo(), live.digest());
+    }
+    Random random = new Random(1);
+    int rebuilt = 0;
+    for (int trial = 0; trial < TRIALS; trial++) {
+      Path copy = copyOfLive("copy-" + trial);
+      damage(copy, random);
+      try (Replica damaged = openAndRead(copy)) {
+        rebuilt += damaged.database.executedUpTo() == 0 ? 1 : 0;
+        assertEquals(digests.get(damaged.database.executedUpTo()), damaged.digest());
+      }
+    }
+    assertTrue(rebuilt > 0, "no damage had an effect");
+  }
+
+  @Test
+  void aDamagedFileDoesNotGetIntoACheckpoint() throws IOException {
+    byte[] noise = new byte[200_000];
+    new Random(1).nextBytes(noise);
+    try (Replica live = new Replica(directory.resolve("live"), Replica.LARGE_CACHE)) {
+      live.call("hset", "h", "a", "a".repeat(10_000), "b", Bytes.text(noise), "c", "c");
+      live.restart();
+      Path table = files(directory.resolve("live"), ".*\\.sst").get(0);
+      try (RandomAccessFile file = new RandomAccessFile(table.toFile(), "rw")) {
+        file.seek(file.length() / 2);
+        file.write(new byte[8]);
+      }
+      IOException refused = assertThrows(IOException.class, () -> live.transferTo(live, directory));
+      assertTrue(refused.getMessage().contains("rebuilt from the log"), refused::getMessage);
+      live.restart();
+      assertEquals(0, live.database.executedUpTo());
+    }
+  }
+
+  /** Opens a database, and starts it again if reading all of it finds damage. */
+  private static Replica openAndRead(Path copy) throws IOException {
+    Replica replica = null;
+    try {
+      replica = new Replica(copy, Replica.LARGE_CACHE);
+      replica.digest();
+      return replica;
+    } catch (IOException found) {
+      assertTrue(found.getMessage().contains("rebuilt from the log"), found::getMessage);
+      if (replica != null) {
+        replica.close();
+      }
+      return new Replica(copy, Replica.LARGE_CACHE);
+    }
+  }
+
+  private Path copyOfLive(String name) throws IOException {
+    Path copy = Files.createDirectory(directory.resolve(name));
+    DatabaseFiles.copy(directory.resolve("live"), copy);
     return copy;
   }
 
-  private static void copyFiles(Path from, Path to) throws IOException {
-    Files.createDirectories(to);
-    try (var files = Files.list(from)) {
-      for (Path file : files.toList()) {
-        if (!file.getFileName().toString().equals("LOCK")) {
-          Files.copy(file, to.resolve(file.getFileName()));
-        }
-      }
-    }
+  private static List<Path> files(Path database, String pattern) throws IOException {
+    return MoreFiles.listFiles(database).stream()
+        .filter(file -> file.getFileName().toString().matches(pattern))
+        .sorted()
+        .toList();
   }
 
-  private static void damageLog(Path copy, Random random, boolean flip) throws IOException {
-    try (var files = Files.list(copy)) {
-      Path log = files.filter(file -> file.toString().endsWith(".log")).findFirst().orElseThrow();
-      try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "rw")) {
-        int written = 130_000;
-        int at = random.nextInt((int) Math.min(file.length(), written));
-        file.seek(at);
-        int old = file.read();
-        file.seek(at);
-        if (flip) {
-          file.write(old ^ (1 << random.nextInt(8)));
-        } else {
-          file.seek(at / 4096 * 4096L);
-          file.write(new byte[4096]);
-        }
-      }
-    }
-  }
-
-  private static void assertHolds(Map<String, String> state, Database database) throws IOException {
-    for (int i = 0; i < 97; i++) {
-      String key = "k" + i;
-      byte[] value = database.get(bytes(key));
-      if (state.containsKey(key)) {
-        assertNotNull(value, () -> key + " is missing at instance " + database.executedUpTo());
-        Assertions.assertArrayEquals(bytes(state.get(key)), value);
-      } else {
-        assertNull(
-            value, () -> key + " was deleted, but exists at instance " + database.executedUpTo());
-      }
+  /** Flips a bit in a file, cuts it, or deletes it. */
+  private static void damage(Path database, Random random) throws IOException {
+    List<Path> files = files(database, ".*\\.sst|MANIFEST.*|CURRENT");
+    Path file = files.get(random.nextInt(files.size()));
+    byte[] content = Files.readAllBytes(file);
+    int at = random.nextInt(content.length);
+    content[at] ^= (byte) (1 << random.nextInt(8));
+    switch (random.nextInt(4)) {
+      case 0 -> Files.delete(file);
+      case 1 -> Files.write(file, Arrays.copyOf(content, at));
+      default -> Files.write(file, content);
     }
   }
 }

@@ -18,7 +18,7 @@ class DatabaseSimulationTest {
 
   private static final SimulationOptions OPTIONS =
       SimulationOptions.builder(
-              directory -> Database.open(directory, Engine.best()), DatabaseSimulationTest::draw)
+              directory -> Database.open(directory.resolve("0")), DatabaseSimulationTest::draw)
           .outputCheck(
               (command, output) ->
                   assertTrue(
@@ -38,10 +38,16 @@ class DatabaseSimulationTest {
 
   private static byte[] draw(RandomGenerator random) {
     if (random.nextBoolean()) {
-      return new Proposal()
-          .add(Replica.words(new CommandGenerator(random.nextLong()).next()), false)
-          .encode();
+      byte[] value =
+          new Proposal()
+              .add(Replica.words(new CommandGenerator(random.nextLong()).next()), false)
+              .encode();
+      if (random.nextInt(100) == 0) {
+        Proposal.raiseFormat(value); // So that the checkpoints have all formats.
+      }
+      return value;
     }
+
     byte[] key = ("key " + random.nextInt(50)).getBytes(UTF_8);
     Command command =
         random.nextInt(4) == 0

@@ -8,101 +8,102 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.io.MoreFiles;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.StateDigest;
+import io.github.skywalker.examples.journey.commands.DataCommands;
+import io.github.skywalker.examples.journey.commands.Replies;
+import io.github.skywalker.examples.journey.server.wire.EncodedReply;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
-import org.iq80.leveldb.DB;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.rocksdb.RocksDB;
 
 /** Tests the outputs of a database, and its contents after it is opened again. */
 class DatabaseTest {
 
   @TempDir Path directory;
 
-  @ParameterizedTest
-  @EnumSource(Engine.class)
-  void commandsReturnTheirOutputs(Engine engine) throws Exception {
-    try (Database database = open(engine)) {
+  @Test
+  void commandsReturnTheirOutputs() throws Exception {
+    try (Database database = open()) {
       assertArrayEquals(
           new Object[] {Command.OK, 1L, 0L, Command.OK},
           execute(database, 1, set("k", "1"), delete("k", "none"), delete("k"), set("k", "2")));
       assertArrayEquals(new Object[] {1L}, execute(database, 2, delete("k", "k")));
-      assertNull(database.get(bytes("k")));
+      assertNull(get(database, bytes("k")));
     }
   }
 
-  @ParameterizedTest
-  @EnumSource(Engine.class)
-  void aKeyAndAValueMayBeEmpty(Engine engine) throws Exception {
-    try (Database database = open(engine)) {
+  @Test
+  void aKeyAndAValueMayBeEmpty() throws Exception {
+    try (Database database = open()) {
       execute(database, 1, set("", "v"), set("k", ""));
-      assertArrayEquals(bytes("v"), database.get(bytes("")));
-      assertArrayEquals(bytes(""), database.get(bytes("k")));
+      assertArrayEquals(bytes("v"), get(database, bytes("")));
+      assertArrayEquals(bytes(""), get(database, bytes("k")));
     }
   }
 
-  @ParameterizedTest
-  @EnumSource(Engine.class)
-  void aDatabaseKeepsItsContentsWhenItIsOpenedAgain(Engine engine) throws Exception {
-    try (Database database = open(engine)) {
+  @Test
+  void aDatabaseKeepsItsContentsWhenItIsOpenedAgain() throws Exception {
+    try (Database database = open()) {
       execute(database, 3, set("a", "1"));
       execute(database, 8, set("b", "2"));
     }
-    try (Database database = open(engine)) {
+    try (Database database = open()) {
       assertEquals(8, database.executedUpTo());
-      assertArrayEquals(bytes("1"), database.get(bytes("a")));
+      assertArrayEquals(bytes("1"), get(database, bytes("a")));
       execute(database, 9, delete("a"));
     }
-    try (Database database = open(engine)) {
+    try (Database database = open()) {
       assertEquals(9, database.executedUpTo());
-      assertNull(database.get(bytes("a")));
+      assertNull(get(database, bytes("a")));
     }
   }
 
-  @ParameterizedTest
-  @EnumSource(Engine.class)
-  void aCheckpointHoldsOneMomentAndReplacesTheWholeDatabase(Engine engine) throws Exception {
+  @Test
+  void aCheckpointHoldsOneMomentAndReplacesTheWholeDatabase() throws Exception {
     Path files = Files.createDirectory(directory.resolve("checkpoint"));
-    try (Database database = open(engine)) {
+    try (Database database = open()) {
       execute(database, 5, set("a", "1"), set("b", "2"));
       Checkpoint checkpoint = database.checkpoint().orElseThrow();
       try (Checkpoint.Snapshot moment = checkpoint.capture()) {
         execute(database, 6, set("a", "later"), set("c", "later"), delete("b"));
         moment.writeTo(files);
       }
-      assertArrayEquals(bytes("later"), database.get(bytes("a")));
+      assertArrayEquals(bytes("later"), get(database, bytes("a")));
     }
-    try (Database other = Database.open(directory.resolve("other"), engine)) {
+    try (Database other = Database.open(directory.resolve("other"))) {
       execute(other, 2, set("z", "old"), set("a", "old"));
       other.checkpoint().orElseThrow().restore(5, files);
       assertEquals(5, other.executedUpTo());
-      assertArrayEquals(bytes("1"), other.get(bytes("a")));
-      assertArrayEquals(bytes("2"), other.get(bytes("b")));
-      assertNull(other.get(bytes("c")));
-      assertNull(other.get(bytes("z")));
+      assertArrayEquals(bytes("1"), get(other, bytes("a")));
+      assertArrayEquals(bytes("2"), get(other, bytes("b")));
+      assertNull(get(other, bytes("c")));
+      assertNull(get(other, bytes("z")));
       execute(other, 7, set("z", "new"));
     }
-    try (Database again = Database.open(directory.resolve("other"), engine)) {
+    try (Database again = Database.open(directory.resolve("other"))) {
       assertEquals(7, again.executedUpTo());
-      assertArrayEquals(bytes("1"), again.get(bytes("a")));
-      assertArrayEquals(bytes("new"), again.get(bytes("z")));
+      assertArrayEquals(bytes("1"), get(again, bytes("a")));
+      assertArrayEquals(bytes("new"), get(again, bytes("z")));
     }
   }
 
-  @ParameterizedTest
-  @EnumSource(Engine.class)
-  void theDigestDependsOnlyOnTheContentsAtItsMoment(Engine engine) throws Exception {
-    try (Database database = open(engine);
-        Database other = Database.open(directory.resolve("other"), engine)) {
+  @Test
+  void theDigestDependsOnlyOnTheContentsAtItsMoment() throws Exception {
+    try (Database database = open();
+        Database other = Database.open(directory.resolve("other"))) {
       execute(database, 5, set("a", "1"), set("b", "2"));
       execute(other, 3, set("b", "2"), set("c", "3"));
       execute(other, 4, set("a", "1"), delete("c"));
@@ -120,108 +121,97 @@ class DatabaseTest {
     }
   }
 
-  @ParameterizedTest
-  @EnumSource(Engine.class)
-  void anInstanceIsNotExecutedTwice(Engine engine) throws Exception {
-    try (Database database = open(engine)) {
+  @Test
+  void anInstanceIsNotExecutedTwice() throws Exception {
+    try (Database database = open()) {
       execute(database, 5, set("a", "1"));
       assertThrows(IllegalStateException.class, () -> execute(database, 5, set("a", "2")));
-      assertArrayEquals(bytes("1"), database.get(bytes("a")));
+      assertArrayEquals(bytes("1"), get(database, bytes("a")));
     }
   }
 
-  @ParameterizedTest
-  @EnumSource(Engine.class)
-  void aDatabaseWithAMissingBatchIsRebuilt(Engine engine) throws Exception {
-    fill(engine, 10);
-    try (DB db = engine.open(directory.resolve("0"))) {
-      db.delete(RecordKeys.marker(4));
+  @Test
+  void aDatabaseWithoutItsLastInstanceIsRebuilt() throws Exception {
+    fill(10);
+    try (RocksDB db = RocksDB.open(directory.resolve("0").toString())) {
+      db.delete(new byte[] {'a'});
     }
-    assertIsRebuilt(engine);
+    assertIsRebuilt();
   }
 
-  @ParameterizedTest
-  @EnumSource(Engine.class)
-  void aDatabaseWithAnUnexpectedMarkerIsRebuilt(Engine engine) throws Exception {
-    fill(engine, 10);
-    try (DB db = engine.open(directory.resolve("0"))) {
-      db.put(RecordKeys.marker(11), new byte[0]);
-    }
-    assertIsRebuilt(engine);
-  }
-
-  @ParameterizedTest
-  @EnumSource(Engine.class)
-  void aDatabaseWithoutItsLastInstanceIsRebuilt(Engine engine) throws Exception {
-    fill(engine, 10);
-    try (DB db = engine.open(directory.resolve("0"))) {
-      db.delete(RecordKeys.APPLIED);
-    }
-    assertIsRebuilt(engine);
-  }
-
-  @ParameterizedTest
-  @EnumSource(Engine.class)
-  void aDatabaseThatCannotBeOpenedIsRebuilt(Engine engine) throws Exception {
-    fill(engine, 10);
+  @Test
+  void aDatabaseThatCannotBeOpenedIsRebuilt() throws Exception {
+    fill(10);
     Files.writeString(directory.resolve("0").resolve("CURRENT"), "nonsense");
-    assertIsRebuilt(engine);
+    assertIsRebuilt();
   }
 
-  @ParameterizedTest
-  @EnumSource(Engine.class)
-  void aDamagedValueIsNotReturnedAndTheNextStartRebuildsTheDatabase(Engine engine)
-      throws Exception {
-    fill(engine, 10);
-    try (DB db = engine.open(directory.resolve("0"))) {
-      byte[] record = db.get(RecordKeys.data(bytes("k3")));
-      record[record.length - 1] ^= 1;
-      db.put(RecordKeys.data(bytes("k3")), record);
-    }
-    try (Database database = open(engine)) {
-      IOException damage = assertThrows(IOException.class, () -> database.get(bytes("k3")));
+  @Test
+  void aDamagedValueIsNotReturnedAndTheNextStartRebuildsTheDatabase() throws Exception {
+    fill(10);
+    try (Database database = openDamaged()) {
+
+      IOException damage = assertThrows(IOException.class, () -> get(database, bytes("k3")));
       assertTrue(damage.getMessage().contains("rebuilt from the log"), damage.getMessage());
       assertThrows(
           IOException.class,
-          () -> database.get(bytes("k4")),
+          () -> get(database, bytes("k4")),
           "the damaged database is still in use");
-      assertThrows(IOException.class, () -> execute(database, 11, set("k", "v")));
+      assertThrows(IOException.class, () -> execute(database, 12, set("k", "v")));
     }
-    assertIsRebuilt(engine);
+    assertIsRebuilt();
   }
 
-  @ParameterizedTest
-  @EnumSource(Engine.class)
-  void aDamagedDatabaseThatWasBeingDeletedAtACrashIsDeletedAtTheNextStart(Engine engine)
-      throws Exception {
-    fill(engine, 3);
+  @Test
+  void aDamagedDatabaseThatWasBeingDeletedAtACrashIsDeletedAtTheNextStart() throws Exception {
+    fill(3);
     Files.move(directory.resolve("0"), directory.resolve("0.damaged"));
-    assertIsRebuilt(engine);
+    assertIsRebuilt();
   }
 
-  @ParameterizedTest
-  @EnumSource(Engine.class)
-  void aClosedDatabaseRefusesCommandsWithoutACrash(Engine engine) throws Exception {
-    Database database = open(engine);
+  @Test
+  void aClosedDatabaseRefusesCommandsWithoutACrash() throws Exception {
+    Database database = open();
     database.close();
     database.close();
-    assertThrows(IOException.class, () -> database.get(bytes("k")));
+    assertThrows(IOException.class, () -> get(database, bytes("k")));
     assertThrows(IOException.class, () -> execute(database, 1, set("k", "v")));
   }
 
-  @ParameterizedTest
-  @EnumSource(Engine.class)
-  void aDatabaseThatCannotBeUsedGivesItsReasonOnce(Engine engine) throws Exception {
-    fill(engine, 10);
-    try (DB db = engine.open(directory.resolve("0"))) {
-      db.put(RecordKeys.data(bytes("k3")), new byte[9]);
-    }
-    Database database = open(engine);
-    IOException damage = assertThrows(IOException.class, () -> database.get(bytes("k3")));
+  @Test
+  void aDatabaseThatCannotBeUsedGivesItsReasonOnce() throws Exception {
+    fill(10);
+    Database database = openDamaged();
+
+    IOException damage = assertThrows(IOException.class, () -> get(database, bytes("k3")));
     assertEquals(damage.getMessage(), reasonOfRestore(database));
     assertEquals(damage.getMessage(), reasonOfRestore(database));
     database.close();
     assertEquals(database + " is closed", reasonOfRestore(database));
+  }
+
+  /** Opens the database with an additional file, in which the value of k3 is damaged. */
+  private Database openDamaged() throws IOException {
+    byte[] value = new byte[100_000];
+    new Random(1).nextBytes(value);
+    try (Database database = open()) {
+      execute(
+          database,
+          11,
+          set("k2", "v".repeat(10_000)),
+          new Command.Set(bytes("k3"), value),
+          set("k4", "v".repeat(10_000)),
+          set("k9", "v".repeat(10_000)));
+    }
+    Path table =
+        Collections.max(
+            MoreFiles.listFiles(directory.resolve("0")),
+            Comparator.comparing(
+                file -> file.toString().endsWith(".sst") ? file.toFile().length() : 0));
+    byte[] content = Files.readAllBytes(table);
+    content[content.length / 2] ^= 1;
+    Files.write(table, content);
+    return open();
   }
 
   private String reasonOfRestore(Database database) {
@@ -229,31 +219,31 @@ class DatabaseTest {
     return assertThrows(IOException.class, () -> checkpoint.restore(11, directory)).getMessage();
   }
 
-  private void fill(Engine engine, int instances) throws Exception {
-    try (Database database = open(engine)) {
+  private void fill(int instances) throws Exception {
+    try (Database database = open()) {
       for (int instance = 1; instance <= instances; instance++) {
         execute(database, instance, set("k" + instance, "v" + instance));
       }
     }
   }
 
-  private void assertIsRebuilt(Engine engine) throws Exception {
-    try (Database database = open(engine)) {
+  private void assertIsRebuilt() throws Exception {
+    try (Database database = open()) {
       assertEquals(0, database.executedUpTo());
-      assertNull(database.get(bytes("k1")));
+      assertNull(get(database, bytes("k1")));
       execute(database, 1, set("k1", "again"));
     }
-    try (Database database = open(engine)) {
+    try (Database database = open()) {
       assertEquals(1, database.executedUpTo());
-      assertArrayEquals(bytes("again"), database.get(bytes("k1")));
+      assertArrayEquals(bytes("again"), get(database, bytes("k1")));
     }
     try (var files = Files.list(directory)) {
       assertEquals(List.of(directory.resolve("0")), files.toList());
     }
   }
 
-  private Database open(Engine engine) throws IOException {
-    return Database.open(directory.resolve("0"), engine);
+  private Database open() throws IOException {
+    return Database.open(directory.resolve("0"));
   }
 
   static Object[] execute(Database database, long instance, Command... commands)
@@ -264,6 +254,15 @@ class DatabaseTest {
           new Execution(0, instance, 1, ByteBuffer.wrap(command.encode()).asReadOnlyBuffer()));
     }
     return database.executeAll(executions);
+  }
+
+  /** Returns the string of a key; null if the key does not exist. */
+  static byte[] get(Database database, byte[] key) throws IOException {
+    Replies out = new Replies();
+    byte[][] words = {bytes("get"), key};
+    database.read(DataCommands.find(words[0]), words, false, false, out);
+    EncodedReply reply = EncodedReply.of(out, 0);
+    return reply.isNull() ? null : reply.string();
   }
 
   static Command set(String key, String value) {

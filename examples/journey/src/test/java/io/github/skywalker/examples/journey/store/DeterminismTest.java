@@ -3,13 +3,11 @@ package io.github.skywalker.examples.journey.store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.examples.journey.commands.DataCommands;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,6 +16,8 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that replies and states do not depend on the cache, on local reads, or on restarts. */
 class DeterminismTest {
@@ -35,13 +35,17 @@ class DeterminismTest {
 
   @TempDir Path directory;
 
-  @Test
-  void replicasWithDifferentCachesAndHistoriesStayEqual() throws IOException {
-    CommandGenerator generator = new CommandGenerator(7);
+  @ParameterizedTest
+  @CsvSource({"false, false", "true, false", "true, true"})
+  void replicasWithDifferentCachesAndHistoriesStayEqual(boolean usesFormat3, boolean isLarge)
+      throws IOException {
+    CommandGenerator generator = new CommandGenerator(7, isLarge);
     Random random = new Random(7);
     try (Replica steady = new Replica(directory.resolve("a"), Replica.LARGE_CACHE);
         Replica restless = new Replica(directory.resolve("b"), 3 * Replica.TINY_CACHE)) {
-      for (int i = 1; i <= COMMANDS; i++) {
+      steady.usesFormat3 = usesFormat3;
+      restless.usesFormat3 = usesFormat3;
+      for (int i = 1; i <= (isLarge ? COMMANDS / 3 : COMMANDS); i++) {
         restless.time = ++steady.time;
         String[] words =
             i % 10 == 0
@@ -63,18 +67,10 @@ class DeterminismTest {
         if (i % 500 == 0) {
           assertEquals(steady.digest(), restless.digest());
           restless.run("rpush stray element");
-          transfer(steady, restless);
+          steady.transferTo(restless, directory);
         }
       }
     }
-  }
-
-  private void transfer(Replica from, Replica to) throws IOException {
-    Path files = Files.createTempDirectory(directory, "checkpoint");
-    try (Checkpoint.Snapshot snapshot = from.database.checkpoint().orElseThrow().capture()) {
-      snapshot.writeTo(files);
-    }
-    to.database.checkpoint().orElseThrow().restore(from.database.executedUpTo(), files);
   }
 
   @Test

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Splitter;
@@ -12,9 +11,7 @@ import io.github.skywalker.api.Execution;
 import io.github.skywalker.examples.journey.commands.DataCommands;
 import io.github.skywalker.examples.journey.commands.Replies;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
-import io.github.skywalker.examples.journey.keyspace.CommandException;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
-import io.github.skywalker.examples.journey.keyspace.ListValue;
 import io.github.skywalker.examples.journey.keyspace.Slots;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -195,7 +192,8 @@ class KeyspaceTest {
     String longest = "x".repeat(DataLimits.VALUE_BYTES);
     assertTrue(replica.call("mset", "a", "b", longest, "v").startsWith("ERR the key has"));
     assertTrue(replica.call("rpush", "a", longest + "x").startsWith("ERR the value has"));
-    assertTrue(replica.run("setbit a 8388608 1").startsWith("ERR string exceeds"));
+    assertTrue(replica.run("setbit a 4294967296 1").startsWith("ERR bit offset"));
+    assertTrue(replica.run("setrange a 536870912 x").startsWith("ERR string exceeds"));
     assertTrue(replica.run("setrange a 9223372036854775807 x").startsWith("ERR string exceeds"));
     assertEquals("0", replica.run("dbsize"));
     replica.run("sadd s a");
@@ -206,10 +204,10 @@ class KeyspaceTest {
 
     Proposal both =
         new Proposal()
-            .add(Replica.words(("mget" + " a".repeat(63)).split(" ", 0)), false)
+            .add(Replica.words(("mget" + " a".repeat(4)).split(" ", 0)), false)
             .add(Replica.words("getdel", "a"), false);
     Replies replies = (Replies) replica.execute(both.encode());
-    assertEquals('-', replies.array()[replies.start(1)]);
+    assertEquals('-', replies.bytes().get(replies.start(1)));
     assertEquals("1", replica.run("exists a"));
   }
 
@@ -223,9 +221,9 @@ class KeyspaceTest {
           new Execution(0, 2, 1, ByteBuffer.wrap(read), Instant.ofEpochMilli(replica.time)));
     }
     assertEquals(
-        133,
+        83,
         Arrays.stream(replica.database.executeAll(executions))
-            .filter(output -> ((Replies) output).array()[0] == '$')
+            .filter(output -> ((Replies) output).bytes().get(0) == '$')
             .count());
     assertEquals(1_000_001, replica.run("getex a").length());
   }
@@ -242,10 +240,10 @@ class KeyspaceTest {
     }
     StringBuilder types = new StringBuilder();
     for (Object output : replica.database.executeAll(executions)) {
-      types.append((char) ((Replies) output).array()[0]);
+      types.append((char) ((Replies) output).bytes().get(0));
     }
     assertEquals(
-        "$".repeat(67) + "-".repeat(133) + "$".repeat(33) + "-".repeat(167), types.toString());
+        "$".repeat(67) + "-".repeat(133) + "$".repeat(13) + "-".repeat(187), types.toString());
   }
 
   @Test
@@ -254,20 +252,7 @@ class KeyspaceTest {
     byte[][] words = Replica.words(("mget" + " a".repeat(70)).split(" ", 0));
     Replies replies = (Replies) replica.execute(new Proposal().add(words, false).encode());
     assertTrue(replies.toString().startsWith("-ERR the reply exceeds"));
-    assertTrue(replies.array().length < 4096, "keeps " + replies.array().length);
-  }
-
-  @Test
-  void aFullListTakesNoMoreElements() {
-    ListValue list = new ListValue();
-    byte[] element = new byte[DataLimits.VALUE_BYTES];
-    for (int i = 0; i < 256; i++) {
-      list.requireRoom();
-      list.push(true, element);
-    }
-    assertThrows(CommandException.class, list::requireRoom);
-    list.pop(false);
-    list.requireRoom();
+    assertTrue(replies.bytes().capacity() < 4096, "keeps " + replies.bytes().capacity());
   }
 
   @Test

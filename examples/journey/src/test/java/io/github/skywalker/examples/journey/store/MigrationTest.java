@@ -19,6 +19,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the way from format 1 to hash slots, with failures at any step. */
 class MigrationTest {
@@ -59,7 +61,11 @@ class MigrationTest {
     return new Coordinator(
         replicas.stream().map(replica -> replica.database).toList(),
         (group, value) -> {
-          assertTrue(value.length <= Limits.PROPOSAL_BYTES, "proposes " + value.length);
+          int limit =
+              replicas.get(group).usesFormat3
+                  ? Limits.PROPOSAL_BYTES
+                  : Limits.FORMAT_2_PROPOSAL_BYTES;
+          assertTrue(value.length <= limit, "proposes " + value.length);
           proposed.add(() -> replicas.get(group).execute(value));
           proposed.get(random.nextInt(proposed.size())).run();
           boolean fails = random.nextInt(100) < failurePercent;
@@ -106,16 +112,19 @@ class MigrationTest {
     }
   }
 
-  @Test
-  void aScriptCannotCreateAFieldThatIsTooLongToMove() throws Exception {
+  @ParameterizedTest
+  @EnumSource
+  void aScriptCannotCreateAFieldThatIsTooLongToMove(DataLimits limits) throws Exception {
+    replicas.forEach(replica -> replica.usesFormat3 = limits == DataLimits.FORMAT_3);
     String key = "k".repeat(DataLimits.KEY_BYTES);
     while (Distribution.SLOTS.groupOf(Bytes.of(key), GROUPS)
         == Distribution.CHECKSUM.groupOf(Bytes.of(key), GROUPS)) {
       key = key.substring(1);
     }
-    String script = "return redis.call('hset', KEYS[1], ('f'):rep(ARGV[1]), ('v'):rep(2^20))";
-    assertEquals("1", owner(key).call("eval", script, "1", key, "" + (128 << 10)));
-    String tooLong = owner(key).call("eval", script, "1", key, "" + (1 << 20));
+    String script = "return redis.call('hset', KEYS[1], ('f'):rep(ARGV[1]), ('v'):rep(ARGV[2]))";
+    String length = "" + limits.valueBytes();
+    assertEquals("1", owner(key).call("eval", script, "1", key, "" + (128 << 10), length));
+    String tooLong = owner(key).call("eval", script, "1", key, "" + (1 << 20), length);
     coordinator(0).upgrade();
     replicas.get(0).execute(Maintenance.of(Maintenance.BEGIN_MOVE));
     coordinator(0).move();

@@ -3,8 +3,10 @@ package io.github.skywalker.examples.journey.store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.base.Ascii;
 import io.github.skywalker.examples.journey.commands.CommandSpec;
 import io.github.skywalker.examples.journey.commands.DataCommands;
+import io.github.skywalker.examples.journey.keyspace.StringValue;
 import io.github.skywalker.examples.journey.server.Server;
 import io.github.skywalker.examples.journey.server.ServerOptions;
 import io.github.skywalker.paxos.PaxosNode;
@@ -15,7 +17,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Random;
 import java.util.Set;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -60,7 +67,15 @@ class RedisComparisonTest {
             "--save",
             "",
             "--databases",
-            "1");
+            "1",
+            "--zset-max-listpack-entries",
+            "10000",
+            "--zset-max-listpack-value",
+            "10000",
+            "--hash-max-listpack-entries",
+            "10000",
+            "--hash-max-listpack-value",
+            "10000");
     builder.environment().put("LC_ALL", "C");
     process = builder.directory(directory.toFile()).redirectErrorStream(true).start();
     assertTrue(process.inputReader().lines().anyMatch(line -> line.contains("Ready to accept")));
@@ -78,8 +93,72 @@ class RedisComparisonTest {
   void aDatabaseAnswersGeneratedCommandsLikeRedis(int protocol) throws IOException {
     long cache = protocol == 2 ? Replica.TINY_CACHE : Replica.LARGE_CACHE;
     try (Replica replica = new Replica(directory.resolve("0"), cache)) {
-      compareGenerated(connect(replica, protocol), SEED * 10 + protocol, COMMANDS);
+      compareGenerated(
+          connect(replica, protocol), new CommandGenerator(SEED * 10 + protocol)::next, COMMANDS);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {50 * Replica.TINY_CACHE, Replica.LARGE_CACHE})
+  void largeCollectionsBehaveLikeThoseOfRedis(long cache) throws IOException {
+    try (Replica replica = new Replica(directory.resolve("0"), cache)) {
+      CommandGenerator generator = new CommandGenerator(SEED + cache, true);
+      // In a large collection, each server pops and scans other members.
+      Stream<String[]> commands =
+          Stream.generate(generator::next).filter(words -> !words[0].matches("(?i)spop|[hsz]scan"));
+      compareGenerated(connect(replica, 2), commands.iterator()::next, COMMANDS);
+    }
+  }
+
+  @Test
+  void longStringsBehaveLikeThoseOfRedis() throws IOException {
+    List<String> templates =
+        List.of(
+            "setrange S O V",
+            "append S V",
+            "set S V",
+            "getrange S O O",
+            "strlen S",
+            "get S",
+            "setbit S B 1",
+            "setbit S B 0",
+            "getbit S B",
+            "bitcount S O O",
+            "bitcount S B B bit",
+            "bitpos S 1 O",
+            "bitpos S 0 B B bit",
+            "bitpos S 0",
+            "bitfield S incrby i64 B O get u9 B",
+            "bitop xor S S S",
+            "bitop and S S S",
+            "bitop or S S S",
+            "bitop not S S",
+            "copy S S replace",
+            "rename S S",
+            "getdel S",
+            "incr S",
+            "mget S S");
+    Random random = new Random(SEED);
+    // The offsets are close to the ends of pieces, and to the longest string that is stored whole.
+    IntSupplier offset =
+        () -> StringValue.SHORT_BYTES + 8192 * (random.nextInt(8) - 2) + random.nextInt(20) - 10;
+    Map<String, Supplier<String>> choices =
+        Map.of(
+            "S", () -> "s" + random.nextInt(3),
+            "O", () -> "" + offset.getAsInt(),
+            "B", () -> "" + (8 * offset.getAsInt() + random.nextInt(8)),
+            "V", () -> ("" + (char) (85 * random.nextInt(4))).repeat(random.nextInt(20_000)));
+    try (Replica replica = new Replica(directory.resolve("0"), 50 * Replica.TINY_CACHE)) {
+      Journey journey = connect(replica, 2);
+      for (int i = 0; i < COMMANDS / 5 && differences.isEmpty(); i++) {
+        compare(
+            journey,
+            Stream.of(templates.get(random.nextInt(templates.size())).split(" ", 0))
+                .map(word -> choices.getOrDefault(word, () -> word).get())
+                .toArray(String[]::new));
+      }
+    }
+    assertTrue(differences.isEmpty(), () -> String.join("\n", differences));
   }
 
   @ParameterizedTest
@@ -111,7 +190,10 @@ class RedisComparisonTest {
       server.node().ready().join();
       redis.call("hello", "" + protocol);
       journey.call("hello", "" + protocol);
-      compareGenerated(journey::callWithoutWaiting, -SEED * 10 - protocol, COMMANDS / 2);
+      compareGenerated(
+          journey::callWithoutWaiting,
+          new CommandGenerator(-SEED * 10 - protocol)::next,
+          COMMANDS / 2);
     }
   }
 
@@ -144,10 +226,10 @@ class RedisComparisonTest {
     };
   }
 
-  private void compareGenerated(Journey journey, long seed, int count) throws IOException {
-    CommandGenerator generator = new CommandGenerator(seed);
+  private void compareGenerated(Journey journey, Supplier<String[]> generator, int count)
+      throws IOException {
     for (int i = 1; i <= count && differences.size() < 25; i++) {
-      if (!compare(journey, generator.next()) || i % 2000 == 0) {
+      if (!compare(journey, generator.get()) || i % 2000 == 0) {
         compare(journey, "flushall");
         compare(journey, "dbsize");
         compare(journey, "randomkey");
@@ -162,10 +244,18 @@ class RedisComparisonTest {
     boolean agrees = agree(words[0].toLowerCase(Locale.ROOT), expected, actual);
     if (!agrees) {
       differences.add(
-          (List.of(words) + "\n  Redis:   " + expected.bytes() + "\n  journey: " + actual.bytes())
+          (shown(List.of(words).toString())
+                  + "\n  Redis:   "
+                  + shown(expected.bytes())
+                  + "\n  journey: "
+                  + shown(actual.bytes()))
               .replace("\r\n", " "));
     }
     return agrees;
+  }
+
+  private static String shown(String text) {
+    return Ascii.truncate(text.replaceAll("n{20,}", "n~"), 500, "...");
   }
 
   private static boolean agree(String name, Resp expected, Resp actual) {

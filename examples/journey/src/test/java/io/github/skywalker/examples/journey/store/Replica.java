@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.store;
 
+import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.examples.journey.commands.DataCommands;
@@ -8,6 +9,7 @@ import io.github.skywalker.examples.journey.keyspace.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
@@ -29,6 +31,7 @@ final class Replica implements AutoCloseable {
   Database database;
   long time = 1_000_000;
   boolean resp3;
+  boolean usesFormat3 = true;
 
   Replica(Path directory, long cacheBytes) throws IOException {
     this(directory, 0, 1, cacheBytes);
@@ -39,7 +42,7 @@ final class Replica implements AutoCloseable {
     this.group = group;
     this.groups = groups;
     this.cacheBytes = cacheBytes;
-    this.database = new Database(directory, Engine.best(), group, groups, cacheBytes);
+    this.database = new Database(directory, group, groups, cacheBytes);
   }
 
   static byte[][] words(String... words) {
@@ -48,10 +51,13 @@ final class Replica implements AutoCloseable {
 
   void restart() throws IOException {
     database.close();
-    database = new Database(directory, Engine.best(), group, groups, cacheBytes);
+    database = new Database(directory, group, groups, cacheBytes);
   }
 
   Object execute(byte[] value) {
+    if (usesFormat3) {
+      Proposal.raiseFormat(value);
+    }
     try {
       return database.execute(
           new Execution(
@@ -87,6 +93,17 @@ final class Replica implements AutoCloseable {
     return database.read(DataCommands.find(words[0]), words, resp3, linearizable, out)
         ? Resp.parse(out.toString()).toString()
         : null;
+  }
+
+  /**
+   * Replaces the state of another replica with a checkpoint, which is written to a new directory.
+   */
+  void transferTo(Replica other, Path parent) throws IOException {
+    Path files = Files.createTempDirectory(parent, "checkpoint");
+    try (Checkpoint.Snapshot snapshot = database.checkpoint().orElseThrow().capture()) {
+      snapshot.writeTo(files);
+    }
+    other.database.checkpoint().orElseThrow().restore(database.executedUpTo(), files);
   }
 
   String digest() throws IOException {

@@ -106,7 +106,8 @@ public final class ClusterCommands {
                         .keysInSlot((int) slot, (int) Math.min(most, Integer.MAX_VALUE))
                         .stream()
                         .map(Reply::bulk)
-                        .toList()));
+                        .toList()),
+        reply -> reply);
   }
 
   private int first(int group) {

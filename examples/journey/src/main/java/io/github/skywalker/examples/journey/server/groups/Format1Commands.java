@@ -23,8 +23,8 @@ public final class Format1Commands {
         return tooLong("key", key, DataLimits.KEY_BYTES);
       }
     }
-    return isSet && call.words()[2].length > DataLimits.VALUE_BYTES
-        ? tooLong("value", call.words()[2], DataLimits.VALUE_BYTES)
+    return isSet && call.words()[2].length > DataLimits.FORMAT_2.valueBytes()
+        ? tooLong("value", call.words()[2], DataLimits.FORMAT_2.valueBytes())
         : null;
   }
 

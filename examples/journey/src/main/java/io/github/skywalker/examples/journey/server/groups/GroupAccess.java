@@ -1,7 +1,9 @@
 package io.github.skywalker.examples.journey.server.groups;
 
+import com.google.common.base.Throwables;
 import io.github.skywalker.examples.journey.commands.CommandSpec;
 import io.github.skywalker.examples.journey.commands.Replies;
+import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.server.wire.EncodedReply;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.Request;
@@ -13,22 +15,26 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Executes reads and proposals in the groups, for all connections of one event loop. Thread: that
  * event loop, which also completes the futures.
  */
 public final class GroupAccess {
+  private static final Logger log = LoggerFactory.getLogger(GroupAccess.class);
 
-  /** A buffer that has grown beyond this size is not used again. */
-  private static final int REUSED_BYTES = 256 << 10;
+  /** Reads that wait together end when their replies have this size. */
+  private static final int BATCH_BYTES = 32 << 10;
 
   private final Groups groups;
   private final EventExecutor loop;
   private final List<ProposalBatcher> proposals = new ArrayList<>();
   private final List<BarrierBatcher> barriers = new ArrayList<>();
-  private Replies buffer = new Replies();
+  private final Replies buffer = new Replies();
 
   public GroupAccess(Groups groups, EventExecutor loop) {
     this.groups = groups;
@@ -40,14 +46,15 @@ public final class GroupAccess {
     // Flush periodically, so that waiting commands are refused soon after their group has lost its
     // majority.
     var unused =
-        loop.scheduleWithFixedDelay(
-            () -> {
-              proposals.forEach(ProposalBatcher::flush);
-              barriers.forEach(BarrierBatcher::flush);
-            },
-            1,
-            1,
-            TimeUnit.SECONDS);
+        loop.scheduleWithFixedDelay(() -> loop.execute(this::flush), 1, 1, TimeUnit.SECONDS);
+  }
+
+  /**
+   * Runs as a plain task, whose failure the event loop logs. A periodic task would end silently.
+   */
+  private void flush() {
+    proposals.forEach(ProposalBatcher::flush);
+    barriers.forEach(BarrierBatcher::flush);
   }
 
   public Groups groups() {
@@ -67,44 +74,78 @@ public final class GroupAccess {
   }
 
   /**
-   * Executes a read on the present state of this node.
+   * Executes a read on the present state of this node, if that is possible without waiting.
    *
-   * @return the reply, valid until the next call. Null if a linearizable read must be proposed,
-   *     because only the log can decide whether one of its keys has expired.
+   * @return the reply, valid until the next call; null if {@link #readLater} is necessary
    */
-  public @Nullable EncodedReply read(
-      int group, CommandSpec spec, Request.Call call, boolean resp3, boolean linearizable) {
-    if (buffer.array().length > REUSED_BYTES) {
-      buffer = new Replies();
-    }
+  public @Nullable EncodedReply readNow(int group, LocalRead read) {
     buffer.clear();
     try {
-      return groups.database(group).read(spec, call.words(), resp3, linearizable, buffer)
-          ? EncodedReply.of(buffer, 0)
-          : null;
+      Boolean isDone = groups.readers().askNow(group, database -> read.runOn(database, buffer));
+      return isDone != null && isDone ? EncodedReply.of(buffer, 0) : null;
     } catch (IOException unreadable) {
-      return EncodedReply.of(Reply.error(GroupErrors.ofRead(group, unreadable)));
+      return failed(group, unreadable);
     }
   }
 
-  /** Reads from a database. */
-  public interface Query {
-    Reply ask(Database database) throws IOException;
+  /**
+   * Executes one or more reads in their order, on a thread that may wait.
+   *
+   * @return the replies to as many reads as fit in a small buffer. Empty if the first read must be
+   *     proposed, because only the log can decide whether one of its keys has expired.
+   */
+  public CompletableFuture<List<EncodedReply>> readLater(int group, List<LocalRead> reads) {
+    Database.Query<List<EncodedReply>> query =
+        database -> {
+          Replies out = new Replies();
+          List<EncodedReply> replies = new ArrayList<>();
+          for (LocalRead read : reads) {
+            out.allow(DataLimits.REPLY_BYTES);
+            if (out.countedBytes() > BATCH_BYTES || !read.runOn(database, out)) {
+              break;
+            }
+            replies.add(EncodedReply.of(out, replies.size()));
+          }
+          return replies;
+        };
+    return groups
+        .readers()
+        .askLater(group, query, loop)
+        .exceptionally(failure -> List.of(failed(group, failure)));
   }
 
-  /** Runs a query after a read barrier. */
-  public CompletableFuture<Reply> query(int group, Query query) {
+  private static EncodedReply failed(int group, Throwable failure) {
+    if (Throwables.getRootCause(failure) instanceof Error error) {
+      log.error("A read of group {} has failed", group, error);
+    }
+    return EncodedReply.of(Reply.error(GroupErrors.ofRead(group, failure)));
+  }
+
+  /** Runs a query on the present state of this node. It can run twice, and on any thread. */
+  public <T> CompletableFuture<T> ask(int group, Database.Query<T> query) {
+    try {
+      T answer = groups.readers().askNow(group, query);
+      return answer == null
+          ? groups.readers().askLater(group, query, loop)
+          : CompletableFuture.completedFuture(answer);
+    } catch (IOException unreadable) {
+      return CompletableFuture.failedFuture(unreadable);
+    }
+  }
+
+  /**
+   * Like {@link #ask}, after a read barrier. The event loop then converts the answer to a reply.
+   */
+  public <T> CompletableFuture<Reply> query(
+      int group, Database.Query<T> query, Function<T, Reply> toReply) {
     return barrier(group)
-        .thenApply(
-            error -> {
-              try {
-                return error.isPresent()
-                    ? Reply.error(error.get())
-                    : query.ask(groups.database(group));
-              } catch (IOException unreadable) {
-                return Reply.error(GroupErrors.ofRead(group, unreadable));
-              }
-            });
+        .thenCompose(
+            error ->
+                error.isPresent()
+                    ? CompletableFuture.completedFuture(Reply.error(error.get()))
+                    : ask(group, query)
+                        .thenApply(toReply)
+                        .exceptionally(failure -> failed(group, failure)));
   }
 
   /** Waits for a read barrier, and returns its error, if any. */
@@ -131,11 +172,17 @@ public final class GroupAccess {
           if (error.isPresent()) {
             return CompletableFuture.completedFuture(EncodedReply.of(Reply.error(error.get())));
           }
-          EncodedReply reply = read(group, spec, call, resp3, !isLocal);
-          buffer = new Replies(); // The reply keeps the previous buffer.
-          return reply == null
-              ? propose(group, call, resp3)
-              : CompletableFuture.completedFuture(reply);
+          LocalRead read = new LocalRead(spec, call, resp3, !isLocal);
+          EncodedReply reply = readNow(group, read);
+          if (reply != null) {
+            return CompletableFuture.completedFuture(reply.copy());
+          }
+          return readLater(group, List.of(read))
+              .thenCompose(
+                  replies ->
+                      replies.isEmpty()
+                          ? propose(group, call, resp3)
+                          : CompletableFuture.completedFuture(replies.get(0)));
         });
   }
 

@@ -34,6 +34,12 @@ public sealed interface Outcome {
     public EncodedReply reply(int index) {
       return EncodedReply.of(replies, first + index);
     }
+
+    /** Returns the replies from one command up to another, which is excluded. */
+    public EncodedReply replies(int from, int to) {
+      return new EncodedReply(
+          replies.bytes(), replies.start(first + from), replies.start(first + to));
+    }
   }
 
   /** A single reply for the whole proposal: an error, or the result of a command in format 1. */

@@ -65,10 +65,9 @@ public final class ProposalBatcher {
   }
 
   /** Adds commands that are executed atomically, in the same proposal. */
-  public void addAll(
-      long connection, List<Request.Call> calls, boolean resp3, Consumer<Outcome> receiver) {
-    begin(connection, calls.size(), calls.stream().mapToInt(Request.Call::bytes).sum(), receiver);
-    calls.forEach(call -> open.add(call.words(), resp3));
+  public void addAll(long connection, Proposal commands, Consumer<Outcome> receiver) {
+    begin(connection, commands.count(), commands.size(), receiver);
+    open.addAll(commands);
   }
 
   /** Adds a proposal that cannot be combined with other commands. */
@@ -102,13 +101,14 @@ public final class ProposalBatcher {
       refuseWaiting(refusal);
       return;
     }
-    if (undecided == 0) {
+    if (undecided == 0 || open.size() > BATCH_BYTES) {
       seal();
     }
     while (!complete.isEmpty()
         && undecided < MAX_UNDECIDED
         && undecidedBytes < MAX_UNDECIDED_BYTES) {
       Batch batch = complete.remove();
+      groups.store().raiseFormat(batch.value());
       undecided++;
       undecidedBytes += batch.value().length;
       groups

@@ -3,36 +3,45 @@ package io.github.skywalker.examples.journey.server.wire;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.skywalker.examples.journey.commands.Replies;
+import io.github.skywalker.examples.journey.keyspace.ByteChunks;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /**
  * A reply that is already encoded in RESP, as a database returns it.
  *
- * @param array contains the reply; must not be changed
+ * @param bytes contains the reply; must not be changed
  * @param start the index of the first byte
  * @param end the index after the last byte
  */
-public record EncodedReply(byte[] array, int start, int end) implements Reply {
+public record EncodedReply(ByteChunks bytes, int start, int end) implements Reply {
 
   /** Encodes a reply that is the same in both protocols. */
   public static EncodedReply of(Reply reply) {
     ByteBuf buffer = Unpooled.buffer(16);
     reply.write(new ReplyWriter(buffer, ReplyWriter.RESP2));
-    return new EncodedReply(buffer.array(), 0, buffer.writerIndex());
+    ByteChunks bytes = new ByteChunks();
+    bytes.put(buffer.array(), 0, buffer.writerIndex());
+    return new EncodedReply(bytes, 0, bytes.size());
   }
 
   /** Returns one of the replies of a database, without copying it. */
   public static EncodedReply of(Replies replies, int index) {
-    return new EncodedReply(replies.array(), replies.start(index), replies.end(index));
+    return new EncodedReply(replies.bytes(), replies.start(index), replies.end(index));
   }
 
   @Override
   public void write(ReplyWriter to) {
-    to.encoded(array, start, end);
+    to.encoded(bytes, start, end);
+  }
+
+  /** Returns the reply in a buffer of its own. */
+  public EncodedReply copy() {
+    ByteChunks copy = new ByteChunks();
+    bytes.copy(start, end, copy::put);
+    return new EncodedReply(copy, 0, copy.size());
   }
 
   public int length() {
@@ -40,16 +49,16 @@ public record EncodedReply(byte[] array, int start, int end) implements Reply {
   }
 
   public boolean isError() {
-    return array[start] == '-';
+    return bytes.get(start) == '-';
   }
 
   public boolean isNull() {
-    return array[start] == '_' || (array[start] == '$' && array[start + 1] == '-');
+    return bytes.get(start) == '_' || (bytes.get(start) == '$' && bytes.get(start + 1) == '-');
   }
 
   /** Returns the first line without its type: an error, a number, or a length. */
   public String header() {
-    return new String(array, start + 1, contentStart() - start - 3, UTF_8);
+    return new String(bytes.read(start + 1, contentStart() - 2), UTF_8);
   }
 
   /** Returns the value of an integer, or the length of a string or an array. */
@@ -59,12 +68,12 @@ public record EncodedReply(byte[] array, int start, int end) implements Reply {
 
   /** Returns the bytes of a string. */
   public byte[] string() {
-    return Arrays.copyOfRange(array, contentStart(), end - 2);
+    return bytes.read(contentStart(), end - 2);
   }
 
   /** Returns all elements of an array together, without its header. */
   public EncodedReply content() {
-    return new EncodedReply(array, contentStart(), end);
+    return new EncodedReply(bytes, contentStart(), end);
   }
 
   /** Returns the elements of an array. Only the last element may itself be an array. */
@@ -72,10 +81,10 @@ public record EncodedReply(byte[] array, int start, int end) implements Reply {
     List<EncodedReply> elements = new ArrayList<>();
     EncodedReply rest = content();
     for (long left = number(); left > 1; left--) {
-      boolean isString = array[rest.start] == '$' && !rest.isNull();
+      boolean isString = bytes.get(rest.start) == '$' && !rest.isNull();
       int next = rest.contentStart() + (isString ? (int) rest.number() + 2 : 0);
-      elements.add(new EncodedReply(array, rest.start, next));
-      rest = new EncodedReply(array, next, end);
+      elements.add(new EncodedReply(bytes, rest.start, next));
+      rest = new EncodedReply(bytes, next, end);
     }
     if (rest.length() > 0) {
       elements.add(rest);
@@ -85,7 +94,7 @@ public record EncodedReply(byte[] array, int start, int end) implements Reply {
 
   private int contentStart() {
     int at = start;
-    while (array[at] != '\n') {
+    while (bytes.get(at) != '\n') {
       at++;
     }
     return at + 1;

@@ -10,14 +10,26 @@ public final class Limits {
    */
   public static final int REQUEST_BYTES = DataLimits.KEY_BYTES + DataLimits.VALUE_BYTES + 1024;
 
-  /** The highest number of words in a command, for example a DEL with many keys. */
-  public static final int REQUEST_WORDS = 1 << 16;
+  /** The highest number of words in a command or transaction, for example a DEL with many keys. */
+  public static final int REQUEST_WORDS = 1 << 20;
+
+  /** The limits of a command until an upgrade from version 0.2.0 is finalized. */
+  public static final int FORMAT_2_REQUEST_BYTES = DataLimits.KEY_BYTES + (1 << 20) + 1024;
+
+  static final int FORMAT_2_REQUEST_WORDS = 1 << 16;
+
+  /** The longest proposal that version 0.2.0 accepts. */
+  public static final int FORMAT_2_PROPOSAL_BYTES =
+      FORMAT_2_REQUEST_BYTES + 5 * FORMAT_2_REQUEST_WORDS;
+
+  /** The most input that is kept for a client that has not authenticated. */
+  public static final int UNAUTHENTICATED_BYTES = 1 << 20;
 
   /** The longest command that is sent as a plain line instead of an array. */
   public static final int INLINE_BYTES = 64 << 10;
 
-  /** The longest proposal: a request, and up to five bytes for the length of each word. */
-  public static final int PROPOSAL_BYTES = REQUEST_BYTES + 5 * REQUEST_WORDS;
+  /** The longest proposal, which is the limit of the library. */
+  public static final int PROPOSAL_BYTES = 16 << 20;
 
   /** The number of unanswered commands of a connection at which its next command waits. */
   public static final int PIPELINED_REQUESTS = 1024;
@@ -43,4 +55,10 @@ public final class Limits {
   public static final int ARRAY_OVERHEAD = 24;
 
   private Limits() {}
+
+  /** Returns whether version 0.2.0 accepts a command of this size. */
+  public static boolean fitsFormat2(Request.Call call) {
+    return call.size() <= FORMAT_2_REQUEST_WORDS
+        && call.bytes() - call.size() * ARRAY_OVERHEAD <= FORMAT_2_REQUEST_BYTES;
+  }
 }

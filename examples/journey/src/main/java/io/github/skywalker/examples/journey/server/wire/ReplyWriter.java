@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.server.wire;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.github.skywalker.examples.journey.keyspace.ByteChunks;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.util.regex.Pattern;
@@ -77,8 +78,9 @@ public final class ReplyWriter {
   }
 
   /** Copies bytes that are already encoded in the protocol of the connection. */
-  public void encoded(byte[] array, int start, int end) {
-    to.writeBytes(array, start, end - start);
+  public void encoded(ByteChunks bytes, int start, int end) {
+    to.ensureWritable(end - start);
+    bytes.copy(start, end, to::writeBytes);
   }
 
   /** Begins a message that is not the reply to a command. */

@@ -1,0 +1,187 @@
+package io.github.skywalker.examples.journey.keyspace;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.primitives.Longs;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The records that belong to large containers, behind a cache: pages of trees, long elements,
+ * pieces of strings, and the index of names. Their keys have the id of the container instead of its
+ * key. Ids are local to a replica, and are never used twice.
+ *
+ * <p>Any call can evict any page. A caller may keep a page, and must pass it to {@link #putPage}
+ * after a change.
+ */
+final class Parts {
+  private static final int ENTRY_OVERHEAD = 160;
+
+  /** Longer values are not cached. */
+  private static final int CACHED_VALUE_BYTES = 64 << 10;
+
+  /** A page, a value, or with neither of them a record that is known to be missing. */
+  private record Cached(@Nullable Page page, byte @Nullable [] value, int bytes) {}
+
+  private final Records records;
+  private final LongSupplier capacity;
+  private final Map<Bytes, Cached> cache = new LinkedHashMap<>(16, 0.75f, true);
+
+  /** The pages with unwritten changes, for the id of each container. All are in the cache. */
+  private final Map<Long, Map<Bytes, Page>> dirty = new HashMap<>();
+
+  /** The containers without a key that have got an id during the present command. */
+  private final List<Container> created = new ArrayList<>();
+
+  private long bytes;
+  private long dirtyBytes;
+  private long lastId;
+
+  Parts(Records records, LongSupplier capacity) {
+    this.records = records;
+    this.capacity = capacity;
+    byte[] stored = records.get(Layout.start(Layout.LAST_ID));
+    this.lastId = stored == null ? 0 : Longs.fromByteArray(stored);
+  }
+
+  /** Returns a new number for a container, a page or a long element. */
+  long nextId() {
+    records.beforeDiskAccess();
+    return ++lastId;
+  }
+
+  Page page(byte[] key) {
+    Cached cached = cache.get(new Bytes(key));
+    if (cached != null) {
+      return requireNonNull(cached.page());
+    }
+    Page page = Page.decode(ByteBuffer.wrap(requireNonNull(records.get(key), "A page is missing")));
+    remember(new Bytes(key), new Cached(page, null, ENTRY_OVERHEAD + page.heapBytes()));
+    return page;
+  }
+
+  void putPage(byte[] key, Page page) {
+    Bytes name = new Bytes(key);
+    Map<Bytes, Page> own = dirty.computeIfAbsent(Layout.numberOf(key), id -> new HashMap<>());
+    dirtyBytes += own.put(name, page) == null ? Tree.PAGE_BYTES : 0;
+    remember(name, new Cached(page, null, ENTRY_OVERHEAD + page.heapBytes()));
+  }
+
+  /** Returns a value, or null. The array must not be modified. */
+  byte @Nullable [] get(byte[] key) {
+    Cached cached = cache.get(new Bytes(key));
+    if (cached != null) {
+      return cached.value();
+    }
+    byte[] value = records.get(key);
+    int length = value == null ? 0 : value.length;
+    if (length <= CACHED_VALUE_BYTES) {
+      remember(new Bytes(key), new Cached(null, value, ENTRY_OVERHEAD + key.length + length));
+    }
+    return value;
+  }
+
+  void put(byte[] key, byte[] value) {
+    forget(new Bytes(key));
+    records.put(key, value);
+  }
+
+  /** Deletes a page or a value. */
+  void delete(byte[] key) {
+    forget(new Bytes(key));
+    takeDirty(new Bytes(key));
+    records.delete(key);
+  }
+
+  /** Deletes all parts of a container. Cached ones stay until they are evicted. */
+  void deleteAll(long id) {
+    Map<Bytes, Page> own = dirty.remove(id);
+    dirtyBytes -= own == null ? 0 : (long) own.size() * Tree.PAGE_BYTES;
+    records.deleteRange(
+        Layout.numbered(Layout.PART, id, Bytes.EMPTY),
+        Layout.numbered(Layout.PART, id + 1, Bytes.EMPTY));
+  }
+
+  /** Deletes the parts of all containers. */
+  void clear() {
+    cache.clear();
+    dirty.clear();
+    bytes = 0;
+    dirtyBytes = 0;
+    records.deleteRange(Layout.start(Layout.PART), Layout.end(Layout.PART));
+  }
+
+  long dirtyBytes() {
+    return dirtyBytes;
+  }
+
+  void writeBack() {
+    dirty.values().forEach(own -> own.forEach(this::write));
+    dirty.clear();
+    dirtyBytes = 0;
+    if (lastId > 0) {
+      records.put(Layout.start(Layout.LAST_ID), Longs.toByteArray(lastId));
+    }
+  }
+
+  private void write(Bytes key, Page page) {
+    records.put(key.array(), page.encode(ByteBuffer.allocate(page.encodedBytes())).array());
+  }
+
+  private void remember(Bytes key, Cached cached) {
+    Cached old = cache.put(key, cached);
+    bytes += cached.bytes() - (old == null ? 0 : old.bytes());
+    trim();
+  }
+
+  private void forget(Bytes key) {
+    Cached old = cache.remove(key);
+    bytes -= old == null ? 0 : old.bytes();
+  }
+
+  /** Evicts the parts that were used least recently, until the cache is within its capacity. */
+  void trim() {
+    while (bytes > capacity.getAsLong()) {
+      Bytes oldest = cache.keySet().iterator().next();
+      forget(oldest);
+      Page changed = takeDirty(oldest);
+      if (changed != null) {
+        write(oldest, changed);
+      }
+    }
+  }
+
+  private @Nullable Page takeDirty(Bytes key) {
+    long id = Layout.numberOf(key.array());
+    Map<Bytes, Page> own = dirty.get(id);
+    Page page = own == null ? null : own.remove(key);
+    if (own != null && own.isEmpty()) {
+      dirty.remove(id);
+    }
+    dirtyBytes -= page == null ? 0 : Tree.PAGE_BYTES;
+    return page;
+  }
+
+  /** Returns the id for a container. */
+  long idFor(Container container) {
+    long id = nextId();
+    if (!container.hasKey) {
+      created.add(container);
+    }
+    return id;
+  }
+
+  /** Deletes the containers that a command has created and has not stored under a key. */
+  void endCommand() {
+    if (!created.isEmpty()) {
+      created.stream().filter(container -> !container.hasKey).forEach(Container::discard);
+      created.clear();
+    }
+  }
+}

@@ -1,0 +1,122 @@
+package io.github.skywalker.examples.journey.store;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.io.MoreFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.iq80.leveldb.DBFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Copies the LevelDB database of an earlier version into a {@link Database}. The old database stays
+ * until the upgrade is finalized, so that the earlier version can start on it. If that version has
+ * run again and is further, or if the copy was interrupted, the next start copies it again.
+ */
+final class Conversion {
+  private static final Logger log = LoggerFactory.getLogger(Conversion.class);
+
+  /** The native LevelDB ends the process if the disk fills while it opens a database. */
+  private static final long RESERVE_BYTES = 64 << 20;
+
+  /** The engine in Java can fail while it compacts a database that has just been opened. */
+  private static final int ATTEMPTS = 3;
+
+  private final Path old;
+
+  Conversion(Path old) {
+    this.old = old;
+  }
+
+  boolean isNeeded() {
+    return Files.isDirectory(old);
+  }
+
+  /** Copies the old database, unless it is damaged or the new one is as far. */
+  void run(DBFactory engine, Database target) throws IOException {
+    if (Files.exists(rebuildMark())) {
+      return;
+    }
+    requireSpace(RESERVE_BYTES);
+    String damage = "";
+    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+      try {
+        copy(engine, target);
+        return;
+      } catch (DamageException found) {
+        damage = String.valueOf(found.getMessage());
+      }
+    }
+    log.warn("The database {} is not converted, and will be rebuilt from the log: {}", old, damage);
+    Files.write(rebuildMark(), new byte[0]);
+  }
+
+  private void copy(DBFactory engine, Database target) throws IOException {
+    LevelDbReader reader;
+    try {
+      reader = new LevelDbReader(old, engine);
+    } catch (IOException | RuntimeException unreadable) {
+      if (String.valueOf(unreadable.getMessage()).matches("(?s).*\\b[Ll]ock\\b.*")) {
+        throw new IOException(
+            "The database " + old + " is in use; stop the other server", unreadable);
+      }
+      throw new DamageException(unreadable.toString());
+    }
+    try (reader) {
+      long instance = reader.instance();
+      if (instance <= target.executedUpTo()) {
+        return;
+      }
+      long bytes = size();
+      requireSpace(RESERVE_BYTES + bytes);
+      log.info("Converting the database {} of {} MiB to RocksDB", old, bytes >> 20);
+      target.importRecords(instance, reader::read);
+      log.info(
+          "Converted the database {}: {} keys. It is deleted when the upgrade is finalized.",
+          old,
+          target.keyCount());
+    } catch (UncheckedIOException failure) {
+      throw requireNonNull(failure.getCause());
+    } catch (RuntimeException unreadable) {
+      throw new DamageException(unreadable.toString());
+    }
+  }
+
+  private long size() throws IOException {
+    return MoreFiles.listFiles(old).stream().mapToLong(file -> file.toFile().length()).sum();
+  }
+
+  private void requireSpace(long bytes) throws IOException {
+    long free = Files.getFileStore(old).getUsableSpace();
+    if (free < bytes) {
+      throw new IOException(
+          "The conversion of the database "
+              + old
+              + " needs "
+              + (bytes >> 20)
+              + " MiB of free disk space, and there are only "
+              + (free >> 20)
+              + " MiB. Free some space, or start the earlier version.");
+    }
+  }
+
+  /** Deletes the old database. It is renamed first, so that no part of it is read later. */
+  void deleteOld() throws IOException {
+    Path deleted = old.resolveSibling(old.getFileName() + ".damaged");
+    DatabaseFiles.delete(deleted);
+    if (isNeeded()) {
+      Files.move(old, deleted);
+      DatabaseFiles.delete(deleted);
+      log.info("Deleted the database {} of the earlier version", old);
+    }
+    Files.deleteIfExists(rebuildMark());
+  }
+
+  /** The earlier versions rebuild their database if this file exists. */
+  private Path rebuildMark() {
+    return old.resolveSibling(old.getFileName() + ".rebuild");
+  }
+}

@@ -1,0 +1,45 @@
+package io.github.skywalker.examples.journey.store;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+/**
+ * The directory with the databases of a server. It has {@code group-N} for each group, {@code N}
+ * for the database of an earlier version, and {@code native} for the native libraries.
+ */
+public final class DatabaseDirectory {
+  private final Path directory;
+  private final int groups;
+
+  public DatabaseDirectory(Path directory, int groups) {
+    this.directory = directory;
+    this.groups = groups;
+  }
+
+  /** Opens the database of a group, and converts that of an earlier version if there is one. */
+  public Database open(int group) throws IOException {
+    Path libraries = directory.resolve("native");
+    var unused = Rocks.shared(libraries.resolve("rocksdb"));
+    Database database = Database.open(directory.resolve("group-" + group), group, groups);
+    try {
+      if (conversion(group).isNeeded()) {
+        conversion(group).run(LevelDbReader.bestEngine(libraries), database);
+      }
+      return database;
+    } catch (IOException | RuntimeException failure) {
+      database.close();
+      throw failure;
+    }
+  }
+
+  /** Deletes the databases of earlier versions. The upgrade must be finalized. */
+  void deleteOldDatabases() throws IOException {
+    for (int group = 0; group < groups; group++) {
+      conversion(group).deleteOld();
+    }
+  }
+
+  private Conversion conversion(int group) {
+    return new Conversion(directory.resolve(Integer.toString(group)));
+  }
+}

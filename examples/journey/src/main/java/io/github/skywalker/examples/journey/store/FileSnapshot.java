@@ -1,0 +1,68 @@
+package io.github.skywalker.examples.journey.store;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.base.Throwables;
+import io.github.skywalker.api.Checkpoint;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The files of a database at one moment, for a checkpoint in format 3. The checkpoint gets copies,
+ * because it must survive damage to the database. Thread: any.
+ */
+final class FileSnapshot implements Checkpoint.Snapshot {
+  private static final Logger log = LoggerFactory.getLogger(FileSnapshot.class);
+  private static final String DIRECTORY = "format-3";
+
+  private final RocksRecords records;
+  private final Path links;
+  private final CompletableFuture<Boolean> linked;
+
+  /** Captures the files after the last commit, as hard links in a new directory. */
+  FileSnapshot(RocksRecords records, Path links) {
+    this.records = records;
+    this.links = links;
+    this.linked =
+        records.afterCommit(
+            db -> {
+              db.link(links);
+              return true;
+            });
+  }
+
+  /** Returns the directory with the database in a checkpoint; null if it has an older format. */
+  static @Nullable Path filesIn(Path checkpoint) {
+    return Files.exists(checkpoint.resolve(DIRECTORY)) ? checkpoint.resolve(DIRECTORY) : null;
+  }
+
+  @Override
+  public void writeTo(Path directory) throws IOException {
+    try {
+      linked.join();
+      Path copy = Files.createDirectory(directory.resolve(DIRECTORY));
+      DatabaseFiles.copy(links, copy);
+      records.db().verify(copy);
+    } catch (DamageException damage) {
+      throw requireNonNull(records.fail(damage).getCause());
+    } catch (CompletionException failed) {
+      throw new IOException(Throwables.getRootCause(failed).getMessage(), failed);
+    }
+  }
+
+  @Override
+  public void close() {
+    var unused = linked.handle((done, failure) -> true).join();
+    try {
+      DatabaseFiles.delete(links);
+    } catch (IOException failure) {
+      log.warn("Cannot delete {}; the next start deletes it: {}", links, failure.toString());
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package io.github.skywalker.examples.journey.store;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.examples.journey.keyspace.Bytes;
+import io.github.skywalker.examples.journey.server.Conditions;
+import io.github.skywalker.storage.disk.SmallMount;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests a database while RocksDB flushes and compacts its files, and on a full disk. */
+class DatabaseDiskTest {
+
+  @TempDir Path directory;
+
+  private final Random random = new Random(1);
+
+  private String noise(int length) {
+    byte[] bytes = new byte[length];
+    random.nextBytes(bytes);
+    return Bytes.text(bytes);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void readsAndCheckpointsAreRightWhileKeysAreOverwritten(boolean usesFormat3) throws IOException {
+    try (Replica live = new Replica(directory.resolve("live"), Replica.TINY_CACHE);
+        Replica loaded = new Replica(directory.resolve("loaded"), Replica.TINY_CACHE)) {
+      live.usesFormat3 = usesFormat3;
+      Map<Checkpoint.Snapshot, String> captured = new LinkedHashMap<>();
+      for (int round = 1; round <= 12; round++) {
+        for (int key = 0; key < 100; key++) {
+          assertEquals("" + round, live.run("incr counter" + key));
+          live.call("set", "padding" + key, noise(5000));
+        }
+        // Each capture adds a file, and four files start a compaction.
+        captured.put(live.database.checkpoint().orElseThrow().capture(), live.digest());
+      }
+      for (Map.Entry<Checkpoint.Snapshot, String> each : captured.entrySet()) {
+        Path files = Files.createTempDirectory(directory, "checkpoint");
+        try (Checkpoint.Snapshot snapshot = each.getKey()) {
+          snapshot.writeTo(files);
+        }
+        loaded.database.checkpoint().orElseThrow().restore(1, files);
+        assertEquals(each.getValue(), loaded.digest());
+      }
+    }
+  }
+
+  @Test
+  void aReadThatNeedsTheDiskIsNotRunOnAThreadThatMustNotWait() throws IOException {
+    try (Replica replica = new Replica(directory.resolve("0"), 100 * Replica.TINY_CACHE)) {
+      for (int i = 0; i < 1000; i++) {
+        replica.run("zadd scores " + i + " member" + i);
+      }
+      replica.restart();
+      Database.Query<String> rank = database -> replica.read(false, "zrank", "scores", "member700");
+      assertNull(replica.database.askWithoutWaiting(rank));
+      assertEquals("700", rank.ask(replica.database));
+      assertEquals("700", replica.database.askWithoutWaiting(rank));
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void executionsWaitWhileTheDiskIsFullAndThenContinue() throws Exception {
+    try (SmallMount disk = SmallMount.at(directory, 512);
+        Replica replica = new Replica(directory.resolve("0"), Replica.TINY_CACHE)) {
+      Path filler = disk.fill(0);
+      String element = noise(10_000);
+      AtomicBoolean isFull = new AtomicBoolean(true);
+      FutureTask<Integer> writes =
+          new FutureTask<>(
+              () -> {
+                int count = 0;
+                while (isFull.get()) {
+                  assertEquals("" + ++count, replica.call("rpush", "list", element));
+                  replica.database.flush();
+                }
+                return count;
+              });
+      new Thread(writes).start();
+      Conditions.await("a write that waits for space", () -> writes.isDone() || waitsForSpace());
+      isFull.set(false);
+      Files.delete(filler);
+      int count = writes.get();
+      replica.restart();
+      assertEquals(count, replica.database.executedUpTo());
+      assertEquals("" + count, replica.call("lrem", "list", "0", element));
+    }
+  }
+
+  private static boolean waitsForSpace() {
+    return Thread.getAllStackTraces().values().stream()
+        .anyMatch(
+            stack -> Arrays.toString(stack).matches(".*parkNanos[^,]*, [^,]*RocksFiles.write.*"));
+  }
+}
