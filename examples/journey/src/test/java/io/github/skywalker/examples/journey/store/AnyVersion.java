@@ -1,0 +1,115 @@
+package io.github.skywalker.examples.journey.store;
+
+import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.StateDigest;
+import io.github.skywalker.examples.journey.commands.Replies;
+import io.github.skywalker.examples.journey.keyspace.Keyspace;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HexFormat;
+
+/** A database of this build, or of the jar of a release. It executes values in format 2. */
+public interface AnyVersion extends AutoCloseable {
+
+  /** Executes a value. Returns the replies, if it has any, and the steps that it has counted. */
+  String execute(byte[] value, long time) throws Exception;
+
+  String digest() throws IOException;
+
+  void writeCheckpoint(Path directory) throws IOException;
+
+  void restore(long instance, Path directory) throws IOException;
+
+  long executedUpTo();
+
+  @Override
+  void close() throws IOException;
+
+  /** Returns a loader for the classes of a jar, and for a second copy of {@link Adapter}. */
+  static URLClassLoader loaderOf(String jar) throws IOException {
+    URL tests = AnyVersion.class.getProtectionDomain().getCodeSource().getLocation();
+    return new URLClassLoader(
+        new URL[] {Path.of(jar).toUri().toURL(), tests}, ClassLoader.getPlatformClassLoader()) {
+      @Override
+      protected Class<?> findClass(String name) throws ClassNotFoundException {
+        return name.equals(AnyVersion.class.getName()) ? AnyVersion.class : super.findClass(name);
+      }
+    };
+  }
+
+  /** Opens a database of version 0.2.0. */
+  static AnyVersion released(ClassLoader loader, Path directory, int group, int groups)
+      throws ReflectiveOperationException {
+    Class<?> engine = loader.loadClass(Database.class.getPackageName() + ".Engine");
+    Object database =
+        loader
+            .loadClass(Database.class.getName())
+            .getMethod("open", Path.class, engine, int.class, int.class)
+            .invoke(null, directory, engine.getField("JAVA").get(null), group, groups);
+    return (AnyVersion)
+        loader
+            .loadClass(Adapter.class.getName())
+            .getConstructor(Object.class)
+            .newInstance(database);
+  }
+
+  /** Uses only members that all versions have. */
+  final class Adapter implements AnyVersion {
+    private final Database database;
+
+    public Adapter(Object database) {
+      this.database = (Database) database;
+    }
+
+    @Override
+    public String execute(byte[] value, long time) throws Exception {
+      long before = work();
+      Object output =
+          database.execute(
+              new Execution(
+                  0, executedUpTo() + 1, 1, ByteBuffer.wrap(value), Instant.ofEpochMilli(time)));
+      return output instanceof Replies ? output + " in " + (work() - before) + " steps" : "";
+    }
+
+    private long work() throws ReflectiveOperationException {
+      Field keys = Database.class.getDeclaredField("keys");
+      keys.setAccessible(true);
+      return ((Keyspace) keys.get(database)).work();
+    }
+
+    @Override
+    public String digest() throws IOException {
+      try (StateDigest digest = database.stateDigest().orElseThrow()) {
+        return HexFormat.of().formatHex(digest.compute());
+      }
+    }
+
+    @Override
+    public void writeCheckpoint(Path directory) throws IOException {
+      try (Checkpoint.Snapshot snapshot = database.checkpoint().orElseThrow().capture()) {
+        snapshot.writeTo(directory);
+      }
+    }
+
+    @Override
+    public void restore(long instance, Path directory) throws IOException {
+      database.checkpoint().orElseThrow().restore(instance, directory);
+    }
+
+    @Override
+    public long executedUpTo() {
+      return database.executedUpTo();
+    }
+
+    @Override
+    public void close() throws IOException {
+      database.close();
+    }
+  }
+}
