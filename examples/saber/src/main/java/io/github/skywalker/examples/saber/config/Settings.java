@@ -32,6 +32,7 @@ public record Settings(
     int maxConnectionsPerHost,
     int sweepInterval,
     int checkpointInstances,
+    int digestInstances,
     String superDigest,
     boolean reconfigEnabled,
     boolean finalizeUpgrade) {
@@ -88,6 +89,7 @@ public record Settings(
         file.number("maxClientCnxns", 0, 0, Integer.MAX_VALUE),
         file.number("znode.container.checkIntervalMs", 60_000, 1, DAY),
         file.number("snapCount", 100_000, 2, Integer.MAX_VALUE),
+        file.number("digestCount", 100_000, 1, Integer.MAX_VALUE),
         file.text("DigestAuthenticationProvider.superDigest", ""),
         file.flag("reconfigEnabled"),
         file.flag("finalizeUpgrade"));

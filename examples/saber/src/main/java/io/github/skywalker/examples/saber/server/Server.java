@@ -81,6 +81,7 @@ public final class Server implements AutoCloseable {
             .maxProposalBytes(Settings.MAX_REQUEST_BYTES + (1 << 20))
             .maxElectionDelay(Duration.ofMillis(125))
             .checkpointInstances(settings.checkpointInstances())
+            .digestInstances(settings.digestInstances())
             .keptInstances(settings.checkpointInstances() / 10);
     if (joins) {
       group.follow(settings.members().stream().filter(member -> !member.equals(self)).toList());
