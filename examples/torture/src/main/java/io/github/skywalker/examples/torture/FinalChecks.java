@@ -1,7 +1,10 @@
 package io.github.skywalker.examples.torture;
 
 import io.github.skywalker.examples.torture.cluster.Cluster;
+import io.github.skywalker.examples.torture.cluster.Connection;
+import io.github.skywalker.examples.torture.cluster.GroupStatus;
 import io.github.skywalker.examples.torture.cluster.MembershipClient;
+import io.github.skywalker.examples.torture.cluster.Resources;
 import io.github.skywalker.examples.torture.cluster.Results;
 import io.github.skywalker.examples.torture.cluster.RunSettings;
 import io.github.skywalker.examples.torture.fault.NodeRecovery;
@@ -9,9 +12,6 @@ import io.github.skywalker.examples.torture.history.OperationKind;
 import io.github.skywalker.examples.torture.history.Step;
 import io.github.skywalker.examples.torture.node.Command;
 import io.github.skywalker.examples.torture.node.NodeAnswer;
-import io.github.skywalker.examples.torture.node.NodeClient;
-import io.github.skywalker.examples.torture.node.NodeRequest;
-import io.github.skywalker.examples.torture.node.NodeStatus;
 import io.github.skywalker.examples.torture.workload.Keys;
 import io.github.skywalker.examples.torture.workload.Workload;
 import java.io.IOException;
@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
@@ -58,30 +59,29 @@ final class FinalChecks {
     this.results = results;
   }
 
-  /** The resources that a node uses: the number of threads and of open files. */
-  record Measure(int threads, int files) {}
-
-  /** Returns the highest resource use of any node. Called before the first fault. */
-  Measure measure() throws IOException {
+  /**
+   * Returns the highest numbers of threads and files of any node. Called before the first fault.
+   */
+  Resources measure() throws IOException {
     int threads = 0;
     int files = 0;
     for (int node : cluster.nodes()) {
-      NodeStatus status = status(node, NodeRequest.Verb.MEASURE);
-      threads = Math.max(threads, status.threads());
-      files = Math.max(files, status.files());
+      Resources used = measure(node);
+      threads = Math.max(threads, used.threads());
+      files = Math.max(files, used.files());
     }
-    return new Measure(threads, files);
+    return new Resources(threads, files, OptionalLong.empty());
   }
 
-  private NodeStatus status(int node, NodeRequest.Verb verb) throws IOException {
-    return NodeClient.status(cluster.addresses.clients(node), verb, ASK_MILLIS);
+  private Resources measure(int node) throws IOException {
+    return cluster.service.measure(node, cluster.process(node).pid(), cluster.data(node));
   }
 
   /** Makes all running nodes members of all groups, and removes all others. */
   void correctMembership() throws InterruptedException {
     Set<Integer> removed = new HashSet<>();
-    for (NodeStatus status : membership.statuses().values()) {
-      for (NodeStatus.Group group : status.groups()) {
+    for (List<GroupStatus> status : membership.statuses().values()) {
+      for (GroupStatus group : status) {
         removed.addAll(group.members());
       }
     }
@@ -112,7 +112,8 @@ final class FinalChecks {
       for (int group = 0; group < settings.groups(); group++) {
         String why;
         do {
-          why = execute(node, group);
+          // A node with damaged files may have been replaced meanwhile.
+          why = cluster.nodes().contains(node) ? execute(node, group) : "";
           if (!why.isEmpty()) {
             Thread.sleep(POLL_MILLIS);
             recovery.restartHalted();
@@ -135,9 +136,10 @@ final class FinalChecks {
   }
 
   private String execute(int node, int group) {
-    try (NodeClient client = new NodeClient(cluster.addresses.clients(node), ASK_MILLIS)) {
-      Command command = new Command(OperationKind.WRITE, "back-" + node, "yes", "", 0);
-      NodeAnswer answer = client.ask(NodeRequest.execute(group, command));
+    try (Connection client = cluster.service.connect(node, ASK_MILLIS)) {
+      Command command =
+          new Command(OperationKind.WRITE, "back-" + node + "-" + group, "yes", "", 0);
+      NodeAnswer answer = client.execute(group, command);
       return answer.type() == Step.Type.OK ? "" : answer.text();
     } catch (IOException disconnected) {
       return String.valueOf(disconnected.getMessage());
@@ -148,11 +150,12 @@ final class FinalChecks {
    * Checks that all nodes reach the same state in every group, and that every proposal has been
    * answered once.
    */
-  void awaitEqual() throws InterruptedException {
+  void awaitEqual() throws IOException, InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(EQUAL_SECONDS);
     String difference = difference();
     while (!difference.isEmpty() && System.nanoTime() < deadline) {
       Thread.sleep(POLL_MILLIS);
+      recovery.restart(cluster.nodes());
       difference = difference();
     }
     if (!difference.isEmpty()) {
@@ -160,59 +163,51 @@ final class FinalChecks {
     }
   }
 
-  private String difference() {
-    SortedMap<Integer, NodeStatus> statuses = membership.statuses();
+  private String difference() throws InterruptedException {
+    SortedMap<Integer, List<GroupStatus>> statuses = membership.statuses();
     if (!statuses.keySet().equals(cluster.nodes())) {
       return "only " + statuses.keySet() + " of " + cluster.nodes() + " answer";
     }
-    NodeStatus first = statuses.values().iterator().next();
-    for (NodeStatus status : statuses.values()) {
-      if (status.proposals() != status.callbacks() || status.doubled() != 0) {
-        return "node "
-            + status.node()
-            + " received "
-            + status.proposals()
-            + " proposals, answered "
-            + status.callbacks()
-            + ", and sent additional answers for "
-            + status.doubled();
-      }
-      for (NodeStatus.Group group : status.groups()) {
-        NodeStatus.Group other = first.groups().get(group.group());
-        if (group.appliedUpTo() != other.appliedUpTo()
-            || group.chosenUpTo() != other.chosenUpTo()
-            || group.pending() != 0
-            || !group.digest().equals(other.digest())
-            || group.stateHash() != other.stateHash()) {
-          return "node " + first.node() + " " + other + ", node " + status.node() + " " + group;
+    for (Map.Entry<Integer, List<GroupStatus>> status : statuses.entrySet()) {
+      for (GroupStatus group : status.getValue()) {
+        if (group.pending() != 0) {
+          return "node " + status.getKey() + " has unanswered proposals: " + group;
         }
       }
     }
-    return "";
+    try {
+      return cluster.service.difference(cluster.nodes());
+    } catch (IOException failed) {
+      return "the states cannot be read: " + failed.getMessage();
+    }
   }
 
   /**
    * Checks that no node uses many more threads and files than before the faults, or too much heap.
    */
-  void compare(Measure before) throws IOException {
+  void compare(Resources before) throws IOException {
     for (int node : cluster.nodes()) {
-      NodeStatus status = status(node, NodeRequest.Verb.MEASURE);
-      checkMost(node, "threads", status.threads(), before.threads() + MAX_MORE_THREADS);
+      if (!cluster.process(node).isAlive()) {
+        results.wrong("node " + node + " is not running at the end");
+        continue;
+      }
+      Resources used = measure(node);
+      checkMost(node, "threads", used.threads(), before.threads() + MAX_MORE_THREADS);
       checkMost(
           node,
           "open files outside its data directory",
-          status.files(),
+          used.files(),
           before.files() + MAX_MORE_FILES);
-      checkMost(node, "bytes of heap", status.heapBytes(), MAX_HEAP_BYTES);
+      OptionalLong heap = used.heapBytes();
+      heap.ifPresent(bytes -> checkMost(node, "bytes of heap", bytes, MAX_HEAP_BYTES));
       results.note(
           String.format(
               Locale.ROOT,
-              "node %d at the end: %d threads, %d open files outside its data directory, %d MiB of"
-                  + " heap",
+              "node %d at the end: %d threads, %d open files outside its data directory%s",
               node,
-              status.threads(),
-              status.files(),
-              status.heapBytes() >> 20));
+              used.threads(),
+              used.files(),
+              heap.isPresent() ? ", " + (heap.getAsLong() >> 20) + " MiB of heap" : ""));
     }
   }
 
@@ -227,8 +222,7 @@ final class FinalChecks {
     Map<String, String> last = new HashMap<>();
     List<Integer> nodes = List.copyOf(cluster.nodes());
     for (int i = 0; i < nodes.size(); i++) {
-      try (NodeClient client =
-          new NodeClient(cluster.addresses.clients(nodes.get(i)), ASK_MILLIS)) {
+      try (Connection client = cluster.service.connect(nodes.get(i), ASK_MILLIS)) {
         for (int key = i; key < keys.size(); key += nodes.size()) {
           String state = workload.readLast(client, keys.get(key));
           if (keys.get(key).onlyAppends()) {

@@ -4,6 +4,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.examples.torture.cluster.Fault;
 import io.github.skywalker.examples.torture.cluster.Results;
 import io.github.skywalker.examples.torture.cluster.RunSettings;
+import io.github.skywalker.examples.torture.cluster.ServiceSettings;
 import io.github.skywalker.examples.torture.history.History;
 import io.github.skywalker.examples.torture.history.HistoryCheck;
 import io.github.skywalker.examples.torture.history.Linearizability;
@@ -23,6 +24,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -76,6 +78,7 @@ final class Main {
       mixinStandardHelpOptions = true,
       description = "Starts a cluster, causes faults, ends them, and checks the results.")
   int run(
+      @Mixin ServiceFlags serviceFlags,
       @Option(
               names = "--seconds",
               paramLabel = "N",
@@ -96,9 +99,8 @@ final class Main {
       @Option(
               names = "--groups",
               paramLabel = "N",
-              defaultValue = "3",
-              description = "number of Paxos groups; default ${DEFAULT-VALUE}")
-          int groups,
+              description = "number of Paxos groups; default 3; saber has 1")
+          Optional<Integer> groups,
       @Option(
               names = "--clients",
               paramLabel = "N",
@@ -129,17 +131,18 @@ final class Main {
       @Option(
               names = "--checkpoint-instances",
               paramLabel = "N",
-              defaultValue = "300",
-              description = "number of instances between two checkpoints; default ${DEFAULT-VALUE}")
-          int checkpointInstances,
+              description =
+                  "number of instances between two checkpoints; default 300, and 1000 for journey"
+                      + " and saber, which compare their digests equally often")
+          Optional<Integer> checkpointInstances,
       @Option(
               names = "--kept-instances",
               paramLabel = "N",
-              defaultValue = "1000000",
               description =
                   "number of instances before the newest checkpoint that stay in the logs; default"
-                      + " ${DEFAULT-VALUE}")
-          int keptInstances,
+                      + " 1000000, and 1000 for journey; saber keeps a tenth of"
+                      + " --checkpoint-instances")
+          Optional<Integer> keptInstances,
       @Option(
               names = "--keep",
               description = "keep the data of the nodes and the history, even if the run passes")
@@ -151,18 +154,23 @@ final class Main {
                   "new or empty directory for the run; default: a new temporary directory")
           Optional<Path> where)
       throws IOException, InterruptedException {
+    ServiceSettings service = serviceFlags.settings();
+    if (service.kind() == ServiceSettings.Kind.SABER && keptInstances.isPresent()) {
+      throw new IllegalArgumentException("saber has no setting for --kept-instances");
+    }
     RunSettings settings =
         new RunSettings(
+            service,
             seconds,
             seed.orElseGet(() -> ThreadLocalRandom.current().nextLong(1_000_000)),
             nodes,
-            groups,
+            groups.orElse(service.kind().groups),
             clients,
             leaseMillis,
             Objects.requireNonNullElse(faults, List.of()),
             loseUnsynced,
-            checkpointInstances,
-            keptInstances,
+            checkpointInstances.orElse(service.kind().checkpointInstances),
+            keptInstances.orElse(service.kind().keptInstances),
             Path.of(""),
             keep,
             "");

@@ -1,14 +1,21 @@
 package io.github.skywalker.examples.torture;
 
+import io.github.skywalker.examples.torture.cluster.Addresses;
+import io.github.skywalker.examples.torture.cluster.Background;
 import io.github.skywalker.examples.torture.cluster.Cluster;
 import io.github.skywalker.examples.torture.cluster.MembershipClient;
+import io.github.skywalker.examples.torture.cluster.Resources;
 import io.github.skywalker.examples.torture.cluster.Results;
 import io.github.skywalker.examples.torture.cluster.RunSettings;
+import io.github.skywalker.examples.torture.cluster.Service;
 import io.github.skywalker.examples.torture.fault.FaultInjector;
 import io.github.skywalker.examples.torture.fault.NodeRecovery;
 import io.github.skywalker.examples.torture.history.History;
 import io.github.skywalker.examples.torture.history.HistoryCheck;
 import io.github.skywalker.examples.torture.history.Linearizability;
+import io.github.skywalker.examples.torture.service.LibraryService;
+import io.github.skywalker.examples.torture.service.journey.JourneyService;
+import io.github.skywalker.examples.torture.service.saber.SaberService;
 import io.github.skywalker.examples.torture.workload.Keys;
 import io.github.skywalker.examples.torture.workload.Workload;
 import java.io.IOException;
@@ -56,7 +63,8 @@ final class Torture {
   Results run() throws IOException, InterruptedException {
     Files.createDirectories(settings.directory());
     long began = System.nanoTime();
-    Cluster cluster = new Cluster(settings, results);
+    Addresses addresses = Addresses.find();
+    Cluster cluster = new Cluster(settings, addresses, service(addresses), results);
     Thread hook = new Thread(() -> interrupted(cluster), "interrupted");
     Runtime.getRuntime().addShutdownHook(hook);
     boolean over = false;
@@ -84,6 +92,14 @@ final class Torture {
             cluster.proxy.cut.sum()));
     printSummary((System.nanoTime() - began) / 1e9);
     return results;
+  }
+
+  private Service service(Addresses addresses) throws IOException {
+    return switch (settings.service().kind()) {
+      case LIBRARY -> new LibraryService(settings, addresses);
+      case JOURNEY -> new JourneyService(settings, addresses, results);
+      case SABER -> new SaberService(settings, addresses);
+    };
   }
 
   /** Stops the nodes and writes the history, on the first call only. */
@@ -130,7 +146,8 @@ final class Torture {
   }
 
   private void run(Cluster cluster) throws IOException, InterruptedException {
-    Workload workload = new Workload(cluster, settings, history, keys);
+    Workload workload = new Workload(cluster, settings, history, keys, results);
+    Background background = cluster.service.background(cluster, results);
     MembershipClient membership = new MembershipClient(cluster, settings);
     NodeRecovery recovery = new NodeRecovery(cluster, membership, results, settings.seed());
     FinalChecks checks = new FinalChecks(settings, cluster, membership, recovery, results);
@@ -142,10 +159,13 @@ final class Torture {
       recovery.start(node);
     }
     recovery.restart(cluster.nodes());
-    double started = checks.awaitCommandsOnAllNodes(System.nanoTime());
+    long began = System.nanoTime();
+    background.prepare();
+    checks.awaitCommandsOnAllNodes(System.nanoTime());
+    double started = (System.nanoTime() - began) / 1e9;
     out.printf(Locale.ROOT, "all nodes are ready after %.1f s%n", started);
-    FinalChecks.Measure before = checks.measure();
-    workload.start();
+    Resources before = checks.measure();
+    workload.start(background.activities());
 
     Thread progressThread = startProgress(workload, injector);
     injector.run(System.nanoTime() + TimeUnit.SECONDS.toNanos(settings.seconds()));
@@ -160,11 +180,18 @@ final class Torture {
     workload.stop();
     progressThread.interrupt();
     progressThread.join();
-    cluster.reportUnexpectedExits();
     recovery.restart(cluster.nodes());
     checks.awaitEqual();
     Map<String, String> last = checks.readAll(workload, keys.all());
     checks.compare(before);
+    try {
+      background.check();
+    } catch (IOException failed) {
+      results.wrong("the final check of the service has failed: " + failed.getMessage());
+    }
+    for (int node : cluster.nodes()) {
+      cluster.stop(node);
+    }
     judge(cluster, last);
     printProgress(workload, injector, settings.seconds());
   }

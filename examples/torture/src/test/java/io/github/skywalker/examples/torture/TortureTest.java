@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.github.skywalker.examples.torture.cluster.Fault;
 import io.github.skywalker.examples.torture.cluster.Results;
 import io.github.skywalker.examples.torture.cluster.RunSettings;
+import io.github.skywalker.examples.torture.cluster.ServiceSettings;
 import io.github.skywalker.examples.torture.cluster.SystemCommand;
 import io.github.skywalker.examples.torture.history.History;
 import io.github.skywalker.examples.torture.history.HistoryCheck;
@@ -39,6 +40,7 @@ class TortureTest {
       throws Exception {
     return new Torture(
             new RunSettings(
+                ServiceSettings.of(ServiceSettings.Kind.LIBRARY),
                 seconds,
                 seed,
                 3,

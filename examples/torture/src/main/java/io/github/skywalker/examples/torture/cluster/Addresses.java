@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
+import java.util.List;
 import java.util.Random;
 
 /**
@@ -15,24 +16,28 @@ import java.util.Random;
  *
  * @param port the port on which nodes listen for each other
  * @param clientPort the port on which nodes listen for clients
+ * @param adminPort the port of the admin pages
  */
-public record Addresses(int port, int clientPort) {
+public record Addresses(int port, int clientPort, int adminPort) {
 
   /** The highest node id, including those of replacements. */
   static final int MOST_NODES = 250;
+
+  /** An id whose addresses no node of the cluster uses. */
+  public static final int SPARE_NODE = MOST_NODES + 1;
 
   /** The lowest port. All ports are below the range that the operating system assigns. */
   private static final int LOWEST_PORT = 15_000;
 
   private static final int PORTS = 15_000;
 
-  /** Finds two ports that are free. */
-  static Addresses find() throws IOException {
+  /** Finds three ports that are free. */
+  public static Addresses find() throws IOException {
     Random random = new Random();
     while (true) {
-      int port = LOWEST_PORT + random.nextInt(PORTS / 2) * 2;
-      if (isFree(port) && isFree(port + 1)) {
-        return new Addresses(port, port + 1);
+      int port = LOWEST_PORT + random.nextInt(PORTS / 3) * 3;
+      if (isFree(port) && isFree(port + 1) && isFree(port + 2)) {
+        return new Addresses(port, port + 1, port + 2);
       }
     }
   }
@@ -48,7 +53,7 @@ public record Addresses(int port, int clientPort) {
   }
 
   /** Returns a node as all nodes know it. */
-  Member member(int node) {
+  public Member member(int node) {
     return new Member(node, name(node), port);
   }
 
@@ -69,6 +74,21 @@ public record Addresses(int port, int clientPort) {
   /** Returns the address on which a node listens for clients. */
   public InetSocketAddress clients(int node) {
     return new InetSocketAddress(host(node, node), clientPort);
+  }
+
+  /** Returns the address of a node's admin page. */
+  public InetSocketAddress admin(int node) {
+    return new InetSocketAddress(host(node, node), adminPort);
+  }
+
+  /** Returns an address as {@code HOST:PORT}. */
+  public static String words(InetSocketAddress address) {
+    return address.getHostString() + ":" + address.getPort();
+  }
+
+  /** Returns nodes as {@code ID=HOST:PORT,…}. */
+  public String members(List<Integer> nodes) {
+    return String.join(",", nodes.stream().map(node -> member(node).toString()).toList());
   }
 
   private static String host(int from, int to) {

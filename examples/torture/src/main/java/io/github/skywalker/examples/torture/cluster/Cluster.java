@@ -1,19 +1,22 @@
 package io.github.skywalker.examples.torture.cluster;
 
-import io.github.skywalker.api.Member;
+import io.github.skywalker.examples.torture.node.MasterReport;
 import io.github.skywalker.examples.torture.node.NodeOutput;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.IntStream;
 
 /** The nodes of a run, with their processes, directories and disks. */
 public final class Cluster {
@@ -21,10 +24,10 @@ public final class Cluster {
   /** The time limit for the start of a node on a busy machine. */
   public static final int START_MILLIS = 60_000;
 
-  private static final String MAIN_CLASS = "io.github.skywalker.examples.torture.Main";
-  private static final int MOUNT_MEBIBYTES = 384;
-  private static final long RESERVE_BYTES = 16L << 20;
   private static final int STOP_MILLIS = 20_000;
+
+  /** The size above which the files of a removed node are deleted, while the run has no error. */
+  private static final long MAX_KEPT_BYTES = 384L << 20;
 
   private final RunSettings settings;
   private final Results results;
@@ -33,23 +36,25 @@ public final class Cluster {
   private final SortedMap<Integer, NodeProcess> processes = new ConcurrentSkipListMap<>();
   private final SortedMap<Integer, MemoryDisk> disks = new ConcurrentSkipListMap<>();
   private final SortedMap<Integer, FaultyDisk.Control> controls = new ConcurrentSkipListMap<>();
-  private final List<Member> founding = new ArrayList<>();
+
+  /** The nodes whose latest process has exited and was judged. */
+  private final Set<Integer> judged = new HashSet<>();
+
   private boolean canMount = true;
   private int newest;
   private boolean ended;
 
-  public final Addresses addresses;
+  public final Service service;
   public final Proxy proxy;
+  public final Incidents incidents;
 
-  public Cluster(RunSettings settings, Results results) throws IOException {
+  public Cluster(RunSettings settings, Addresses addresses, Service service, Results results) {
     this.settings = settings;
     this.results = results;
-    this.addresses = Addresses.find();
+    this.service = service;
     this.proxy = new Proxy(addresses, settings.seed());
+    this.incidents = new Incidents(service, results);
     this.faultyDisk = settings.loseUnsynced() ? faultyDisk() : Optional.empty();
-    for (int node = 1; node <= settings.nodes(); node++) {
-      founding.add(addresses.member(node));
-    }
   }
 
   /** Creates the directories and disks of the founding members. */
@@ -86,7 +91,7 @@ public final class Cluster {
     Files.writeString(hosts(node), Addresses.hosts(node));
     if (canMount) {
       try {
-        disks.put(node, MemoryDisk.at(disk(node), MOUNT_MEBIBYTES));
+        disks.put(node, MemoryDisk.at(disk(node), service.diskMebibytes()));
       } catch (IOException refused) {
         canMount = false;
         results.note("cannot mount a separate disk for each node: " + refused.getMessage());
@@ -112,8 +117,7 @@ public final class Cluster {
     return settings.directory().resolve("node-" + node + ".hosts");
   }
 
-  /** Returns the log file of a node. */
-  public Path log(int node) {
+  private Path log(int node) {
     return settings.directory().resolve("node-" + node + ".log");
   }
 
@@ -122,12 +126,19 @@ public final class Cluster {
    *
    * @param keepPercent the percentage of its unsynced data that survives SIGKILL
    */
-  public synchronized void start(int node, int keepPercent) throws IOException {
+  public synchronized void start(int node, int keepPercent)
+      throws IOException, InterruptedException {
     checkNotEnded();
     NodeProcess former = processes.get(node);
     if (former != null && former.isAlive()) {
       throw new IllegalStateException(former + " is still running");
     }
+    reportUnexpectedExits();
+    judged.remove(node);
+    incidents.starting(node);
+    // A killed process leaves the native libraries that it has extracted.
+    FileTrees.delete(temporary(node));
+    Files.createDirectories(temporary(node));
     Map<String, String> environment =
         faultyDisk.isPresent()
             ? faultyDisk.get().environment(node, data(node), keepPercent)
@@ -135,57 +146,64 @@ public final class Cluster {
     processes.put(
         node,
         new NodeProcess(
-            node, command(node), environment, log(node), line -> processLine(node, line)));
+            node,
+            command(node),
+            environment,
+            log(node),
+            service::isReady,
+            line -> processLine(node, line)));
   }
 
-  private void processLine(int node, String line) {
-    NodeOutput.parseMasterReport(node, line).ifPresent(masterships::add);
-    if (NodeOutput.isHalted(line)) {
-      results.halted(node, line);
-    }
+  private Path temporary(int node) {
+    return settings.directory().resolve("node-" + node + ".tmp");
+  }
+
+  /** Returns whether the line belongs in the log file. */
+  private boolean processLine(int node, String line) {
+    incidents.printed(node, line);
+    Optional<MasterReport> report = NodeOutput.parseMasterReport(node, line);
+    report.ifPresent(masterships::add);
+    return report.isEmpty();
   }
 
   private List<String> command(int node) {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(
-        List.of(
-            "-Xmx192m",
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "-XX:+ExitOnOutOfMemoryError",
-            "-XX:ErrorFile=" + settings.directory().resolve("crash-%p.log"),
-            "-Dlogback.configurationFile=logback.xml",
-            "-Djdk.net.hosts.file=" + hosts(node)));
-    String classPath = System.getProperty("java.class.path");
-    command.add("-cp");
-    command.add(
-        settings.classPathFront().isEmpty()
-            ? classPath
-            : settings.classPathFront() + File.pathSeparator + classPath);
-    command.add(MAIN_CLASS);
-    command.add("node");
-    boolean founds = node <= settings.nodes();
-    command.addAll(
-        List.of(
-            "--self=" + addresses.member(node),
-            (founds ? "--founding=" : "--seeds=") + words(founding),
-            "--groups=" + settings.groups(),
-            "--data=" + data(node),
-            "--clients="
-                + addresses.clients(node).getHostString()
-                + ":"
-                + addresses.clients(node).getPort(),
-            "--lease-ms=" + settings.leaseMillis(),
-            "--timeout-ms=" + 2 * settings.leaseMillis(),
-            "--checkpoint-instances=" + settings.checkpointInstances(),
-            "--kept-instances=" + settings.keptInstances(),
-            "--reserve-bytes=" + (canMount ? RESERVE_BYTES : 0)));
+    List<Integer> contacts =
+        node <= settings.nodes()
+            ? IntStream.rangeClosed(1, settings.nodes()).boxed().toList()
+            : nodes().stream().filter(other -> other != node).toList();
+    List<String> command = new ArrayList<>(java(settings));
+    command.add("-Djava.io.tmpdir=" + temporary(node));
+    command.add("-Djdk.net.hosts.file=" + hosts(node));
+    command.addAll(service.command(node, data(node), contacts, canMount));
     return command;
   }
 
-  private static String words(List<Member> members) {
-    return String.join(",", members.stream().map(Member::toString).toList());
+  /** Returns the first words of the command for any JVM that runs the service. */
+  public static List<String> java(RunSettings settings) {
+    return List.of(
+        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        "-Xmx" + settings.service().heapMebibytes() + "m",
+        "-XX:+UseSerialGC",
+        "-XX:TieredStopAtLevel=1",
+        "-XX:+ExitOnOutOfMemoryError",
+        "-XX:ErrorFile=" + settings.directory().resolve("crash-%p.log"));
+  }
+
+  /** Returns the node at a place in the sorted {@link #nodes}. Higher places wrap around. */
+  public int nodeAt(int place) {
+    List<Integer> all = List.copyOf(nodes());
+    return all.get(place % all.size());
+  }
+
+  /** Returns the latest process of a node; empty if the node has been removed. */
+  public Optional<NodeProcess> findProcess(int node) {
+    return Optional.ofNullable(processes.get(node));
+  }
+
+  /** Returns a random one of the {@link #nodes}. */
+  public int anyNode(Random random) {
+    List<Integer> all = List.copyOf(nodes());
+    return all.get(random.nextInt(all.size()));
   }
 
   /** Returns the nodes that have a process, which may have exited. */
@@ -195,28 +213,39 @@ public final class Cluster {
 
   /** Returns the latest process of a node. */
   public NodeProcess process(int node) {
-    NodeProcess process = processes.get(node);
-    if (process == null) {
-      throw new IllegalArgumentException("There is no node " + node);
-    }
-    return process;
+    return findProcess(node)
+        .orElseThrow(() -> new IllegalArgumentException("There is no node " + node));
   }
 
   /** Kills a node and removes it from the cluster for good. */
-  public void removeNode(int node) throws InterruptedException {
-    reportUnexpectedExits();
+  public void removeNode(int node) throws IOException, InterruptedException {
     NodeProcess process = process(node);
     process.kill();
     process.awaitEnd();
+    reportUnexpectedExits();
     processes.remove(node);
+    release(node);
+  }
+
+  /** Frees the memory that the disk of a removed node takes. A long run removes many nodes. */
+  private synchronized void release(int node) throws IOException {
+    FileTrees.delete(temporary(node));
+    if (results.passed() && FileTrees.size(data(node)) > MAX_KEPT_BYTES) {
+      FileTrees.delete(data(node));
+    }
+    MemoryDisk disk = disks.get(node);
+    if (disk != null) {
+      disk.closeAndKeepFiles();
+      disks.remove(node);
+    }
   }
 
   /** Stops a node normally. */
-  public void stop(int node) throws InterruptedException {
-    reportUnexpectedExits();
+  public void stop(int node) throws IOException, InterruptedException {
     if (!process(node).stop(STOP_MILLIS)) {
       results.wrong("node " + node + " did not stop within " + STOP_MILLIS + " ms");
     }
+    reportUnexpectedExits();
   }
 
   /** Returns the disk of a node, if the node has its own. */
@@ -233,20 +262,22 @@ public final class Cluster {
     return masterships;
   }
 
-  /** Reports processes that have exited unexpectedly. */
-  public void reportUnexpectedExits() {
-    processes.forEach(
-        (node, process) -> {
-          if (process.hasFailed()) {
-            process.expectEnd();
-            results.wrong(
-                process
-                    + " has exited unexpectedly, with code "
-                    + process.exitCode()
-                    + "; see "
-                    + log(node));
-          }
-        });
+  /**
+   * Judges each process that has exited, once, and reports the unexpected exits. After SIGKILL, it
+   * also removes the unsynced ends of the files.
+   */
+  public synchronized void reportUnexpectedExits() throws IOException, InterruptedException {
+    for (Map.Entry<Integer, NodeProcess> each : processes.entrySet()) {
+      int node = each.getKey();
+      if (!ended && !each.getValue().isAlive() && judged.add(node)) {
+        Exit exit = each.getValue().exit();
+        incidents.exited(node, exit, log(node));
+        FaultyDisk.Control control = controls.get(node);
+        if (control != null) {
+          control.endProcess(data(node), exit.request() == Exit.Request.KILL);
+        }
+      }
+    }
   }
 
   private void checkNotEnded() throws IOException {

@@ -3,10 +3,13 @@ package io.github.skywalker.examples.torture.cluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
+import java.nio.ByteOrder;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -16,7 +19,12 @@ import java.util.Map;
  */
 public final class FaultyDisk {
 
-  private static final int PAGE_BYTES = 4096;
+  private static final int CONTROL_BYTES = 65_536;
+
+  /** The offset of the table of unsynced files. An entry has an inode and a length, as longs. */
+  private static final int TABLE = 4096;
+
+  private static final int ENTRY_BYTES = 16;
   private static final int FAIL_SYNC = 0;
   private static final int FAIL_WRITE = 1;
   private static final int NO_SPACE = 2;
@@ -77,8 +85,8 @@ public final class FaultyDisk {
   /** Returns the control page of a node, and creates it if necessary. */
   Control control(int node) throws IOException {
     try (RandomAccessFile file = new RandomAccessFile(page(node).toFile(), "rw")) {
-      file.setLength(PAGE_BYTES);
-      return new Control(file.getChannel().map(FileChannel.MapMode.READ_WRITE, 0, PAGE_BYTES));
+      file.setLength(CONTROL_BYTES);
+      return new Control(file.getChannel().map(FileChannel.MapMode.READ_WRITE, 0, CONTROL_BYTES));
     }
   }
 
@@ -89,6 +97,30 @@ public final class FaultyDisk {
 
     private Control(MappedByteBuffer page) {
       this.page = page;
+      page.order(ByteOrder.nativeOrder());
+    }
+
+    /**
+     * Forgets the unsynced appends of a process that has exited.
+     *
+     * @param losesData whether to cut them off the files, as a power failure does
+     */
+    void endProcess(Path data, boolean losesData) throws IOException {
+      Map<Long, Long> lengths = new HashMap<>();
+      for (int at = TABLE; at < CONTROL_BYTES; at += ENTRY_BYTES) {
+        lengths.put(page.getLong(at), page.getLong(at + Long.BYTES));
+        page.putLong(at, 0);
+      }
+      if (losesData) {
+        for (Path file : FileTrees.files(data)) {
+          Long length = lengths.get((Long) Files.getAttribute(file, "unix:ino"));
+          if (length != null) {
+            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+              channel.truncate(length);
+            }
+          }
+        }
+      }
     }
 
     /** Sets whether syncs fail. A failed sync loses the data that it should have made durable. */

@@ -20,7 +20,7 @@ public final class Masterships {
   private final Map<Integer, TreeMap<Long, MasterReport>> reports = new HashMap<>();
   private final List<String> wrong = new ArrayList<>();
 
-  synchronized void add(MasterReport report) {
+  public synchronized void add(MasterReport report) {
     TreeMap<Long, MasterReport> ofGroup =
         reports.computeIfAbsent(report.group(), unknown -> new TreeMap<>());
     MasterReport known = ofGroup.get(report.version());

@@ -1,14 +1,10 @@
 package io.github.skywalker.examples.torture.cluster;
 
-import io.github.skywalker.examples.torture.history.Step;
-import io.github.skywalker.examples.torture.node.NodeAnswer;
-import io.github.skywalker.examples.torture.node.NodeClient;
-import io.github.skywalker.examples.torture.node.NodeRequest;
-import io.github.skywalker.examples.torture.node.NodeStatus;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
@@ -27,15 +23,12 @@ public final class MembershipClient {
     this.settings = settings;
   }
 
-  /** Returns the status of each node that answers. */
-  public SortedMap<Integer, NodeStatus> statuses() {
-    SortedMap<Integer, NodeStatus> all = new TreeMap<>();
+  /** Returns the status of the groups on each node that answers. */
+  public SortedMap<Integer, List<GroupStatus>> statuses() {
+    SortedMap<Integer, List<GroupStatus>> all = new TreeMap<>();
     for (int node : cluster.nodes()) {
       try {
-        all.put(
-            node,
-            NodeClient.status(
-                cluster.addresses.clients(node), NodeRequest.Verb.STATUS, STATUS_MILLIS));
+        all.put(node, cluster.service.status(node, STATUS_MILLIS));
       } catch (IOException unreachable) {
         // The result omits this node.
       }
@@ -49,10 +42,10 @@ public final class MembershipClient {
    */
   public int master(int group) {
     int master = 0;
-    for (NodeStatus status : statuses().values()) {
-      NodeStatus.Group its = status.groups().get(group);
+    for (Map.Entry<Integer, List<GroupStatus>> status : statuses().entrySet()) {
+      GroupStatus its = status.getValue().get(group);
       if (its.isMaster()) {
-        return status.node();
+        return status.getKey();
       }
       master = Math.max(master, its.master());
     }
@@ -85,14 +78,16 @@ public final class MembershipClient {
   }
 
   private String changeOnce(int group, int out, int in) {
-    NodeStatus.Group newest = null;
+    GroupStatus newest = null;
     int who = 0;
-    for (NodeStatus status : statuses().values()) {
-      NodeStatus.Group its = status.groups().get(group);
-      boolean canAsk = its.halted().isEmpty() && its.members().contains(status.node());
+    for (Map.Entry<Integer, List<GroupStatus>> status : statuses().entrySet()) {
+      GroupStatus its = status.getValue().get(group);
+      boolean isReplaced = in != 0 && status.getKey() == out;
+      boolean canAsk =
+          its.halted().isEmpty() && its.members().contains(status.getKey()) && !isReplaced;
       if (canAsk && (newest == null || its.version() > newest.version())) {
         newest = its;
-        who = status.node();
+        who = status.getKey();
       }
     }
     if (newest == null) {
@@ -103,24 +98,44 @@ public final class MembershipClient {
     if (hasLeft && hasCome) {
       return "";
     }
-    List<NodeRequest.Change> changes = new ArrayList<>();
-    changes.add(
-        new NodeRequest.Change(
-            hasLeft ? 0 : out, hasCome ? "" : cluster.addresses.member(in).toString()));
-    try (NodeClient client = new NodeClient(cluster.addresses.clients(who), CHANGE_MILLIS)) {
-      NodeAnswer answer = client.ask(NodeRequest.change(group, newest.version(), changes));
-      return answer.type() == Step.Type.OK ? "" : answer.text();
+    try {
+      return cluster.service.change(
+          who, newest, hasLeft ? 0 : out, hasCome ? 0 : in, CHANGE_MILLIS);
     } catch (IOException disconnected) {
       return "node " + who + ": " + disconnected.getMessage();
     }
+  }
+
+  /**
+   * Waits until a node has applied the instances that any node has applied now. Returns whether it
+   * has done so within {@code millis}.
+   */
+  public boolean awaitCaughtUp(int node, long millis) throws InterruptedException {
+    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+    long[] goals = new long[settings.groups()];
+    for (List<GroupStatus> status : statuses().values()) {
+      status.forEach(its -> goals[its.group()] = Math.max(goals[its.group()], its.appliedUpTo()));
+    }
+    while (System.nanoTime() < end && cluster.process(node).isAlive()) {
+      List<GroupStatus> status = statuses().get(node);
+      if (status != null
+          && status.stream().allMatch(its -> its.appliedUpTo() >= goals[its.group()])) {
+        return true;
+      }
+      Thread.sleep(RETRY_MILLIS);
+    }
+    return false;
   }
 
   /** Makes the master of a group hand over. */
   public void retire(int group) {
     int master = master(group);
     if (master != 0) {
-      try (NodeClient client = new NodeClient(cluster.addresses.clients(master), CHANGE_MILLIS)) {
-        client.ask(NodeRequest.of(NodeRequest.Verb.RETIRE, group));
+      SortedSet<Integer> nodes = cluster.nodes();
+      SortedSet<Integer> later = nodes.tailSet(master + 1);
+      try {
+        cluster.service.retire(
+            master, group, later.isEmpty() ? nodes.first() : later.first(), CHANGE_MILLIS);
       } catch (IOException disconnected) {
         // The master keeps its role. The run does not depend on this fault.
       }

@@ -1,83 +1,119 @@
 package io.github.skywalker.examples.torture.cluster;
 
-import io.github.skywalker.examples.torture.node.NodeOutput;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.BufferedReader;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** The process of a node, from one start to the next exit. */
 public final class NodeProcess {
 
   private final int node;
   private final Process process;
+  private final PrintStream log;
   private final CountDownLatch ready = new CountDownLatch(1);
-  private volatile boolean endIsExpected;
+  private final CountDownLatch openStreams = new CountDownLatch(2);
+
+  /** Guarded by {@code this}. */
+  private final Deque<String> lastLines = new ArrayDeque<>();
+
+  /** Guarded by {@code this}. */
+  private String crash = "";
+
+  private volatile Exit.Request request = Exit.Request.NOTHING;
 
   /**
    * Starts the process.
    *
-   * @param listener receives each line that the process prints, on a separate thread
+   * @param isReady tests whether a line says that the node is ready
+   * @param listener receives each line that the process prints, on separate threads, and returns
+   *     whether the line belongs in the log file
    */
   NodeProcess(
       int node,
       List<String> command,
       Map<String, String> environment,
       Path logFile,
-      Consumer<String> listener)
+      Predicate<String> isReady,
+      Predicate<String> listener)
       throws IOException {
     this.node = node;
-    ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .redirectError(ProcessBuilder.Redirect.appendTo(logFile.toFile()));
+    ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().putAll(environment);
+    this.log = new PrintStream(new FileOutputStream(logFile.toFile(), true), true, UTF_8);
     this.process = builder.start();
-    Thread reader = new Thread(() -> read(listener), "node-" + node);
+    Consumer<String> anyLine =
+        line -> {
+          findCrash(line);
+          if (listener.test(line)) {
+            log.println(line);
+          }
+          if (isReady.test(line)) {
+            ready.countDown();
+          }
+        };
+    startReader(process.inputReader(UTF_8), anyLine);
+    startReader(process.errorReader(UTF_8), anyLine.andThen(this::remember));
+  }
+
+  private void startReader(BufferedReader stream, Consumer<String> receiver) {
+    Thread reader = new Thread(() -> read(stream, receiver), "node-" + node);
     reader.setDaemon(true);
     reader.start();
   }
 
-  private void read(Consumer<String> listener) {
-    try (BufferedReader out = process.inputReader()) {
-      for (String line = out.readLine(); line != null; line = out.readLine()) {
-        if (line.equals(NodeOutput.READY)) {
-          ready.countDown();
-        }
-        listener.accept(line);
+  private void read(BufferedReader stream, Consumer<String> receiver) {
+    try (stream) {
+      for (String line = stream.readLine(); line != null; line = stream.readLine()) {
+        receiver.accept(line);
       }
-    } catch (IOException disconnected) {
-      // The process has exited.
+    } catch (IOException failure) {
+      receiver.accept("The rest of the output cannot be read: " + failure.getMessage());
+    } finally {
+      openStreams.countDown();
+      if (openStreams.getCount() == 0) {
+        log.close();
+      }
     }
   }
 
-  long pid() {
+  private synchronized void findCrash(String line) {
+    if (crash.isEmpty() && Exit.showsCrash(line)) {
+      crash = line;
+    }
+  }
+
+  private synchronized void remember(String line) {
+    if (!line.isBlank()) {
+      lastLines.add(line);
+      if (lastLines.size() > Exit.LAST_LINES) {
+        lastLines.remove();
+      }
+    }
+  }
+
+  /** Returns the last lines that the process has printed on standard error, as one line. */
+  public synchronized String lastLines() {
+    return String.join(" | ", lastLines);
+  }
+
+  public long pid() {
     return process.pid();
   }
 
   public boolean isAlive() {
     return process.isAlive();
-  }
-
-  boolean isReady() {
-    return ready.getCount() == 0;
-  }
-
-  public int exitCode() {
-    return process.exitValue();
-  }
-
-  /** Marks an exit of the process as expected, so that it is not reported as an error. */
-  public void expectEnd() {
-    endIsExpected = true;
-  }
-
-  /** Whether the process has exited unexpectedly. */
-  boolean hasFailed() {
-    return !endIsExpected && !process.isAlive();
   }
 
   /**
@@ -91,13 +127,16 @@ public final class NodeProcess {
         return true;
       }
     }
-    return isReady() && process.isAlive();
+    return ready.getCount() == 0 && process.isAlive();
   }
 
   /** Kills the process with SIGKILL. */
   public void kill() {
-    expectEnd();
-    process.destroyForcibly();
+    if (process.isAlive()) {
+      request = Exit.Request.KILL;
+      // Unlike the method of Process, this one leaves the unread output in the pipes.
+      process.toHandle().destroyForcibly();
+    }
   }
 
   /** Waits until a killed process has exited. */
@@ -105,12 +144,23 @@ public final class NodeProcess {
     process.waitFor();
   }
 
+  /** Waits until the process has exited and its output is read, and returns how it has ended. */
+  Exit exit() throws InterruptedException {
+    int code = process.waitFor();
+    openStreams.await();
+    synchronized (this) {
+      return new Exit(code, request, crash, List.copyOf(lastLines));
+    }
+  }
+
   /**
    * Stops the process normally, and kills it after the time limit. Returns whether it stopped in
    * time.
    */
   boolean stop(long millis) throws InterruptedException {
-    expectEnd();
+    if (process.isAlive()) {
+      request = Exit.Request.STOP;
+    }
     try {
       process.getOutputStream().close();
     } catch (IOException disconnected) {
@@ -125,13 +175,19 @@ public final class NodeProcess {
   }
 
   /**
-   * Sends a signal.
+   * Sends a signal, unless the process has exited.
    *
    * @param name STOP or CONT
    */
   public void signal(String name) throws IOException {
-    if (process.isAlive()) {
-      SystemCommand.run("kill", "-" + name, Long.toString(process.pid()));
+    try {
+      if (process.isAlive()) {
+        SystemCommand.run("kill", "-" + name, Long.toString(process.pid()));
+      }
+    } catch (IOException failure) {
+      if (process.toHandle().isAlive()) {
+        throw failure;
+      }
     }
   }
 

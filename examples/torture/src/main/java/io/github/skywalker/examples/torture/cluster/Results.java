@@ -49,7 +49,7 @@ public final class Results {
     notes.add(what);
   }
 
-  /** Records that a group has halted on a node. */
+  /** Records that a group has halted on a node, or that a node has given up. */
   synchronized void halted(int node, String what) {
     halts.add("node " + node + ": " + what);
   }

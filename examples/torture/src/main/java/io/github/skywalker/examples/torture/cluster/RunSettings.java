@@ -1,11 +1,13 @@
 package io.github.skywalker.examples.torture.cluster;
 
+import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
 
 /**
  * The options of a run.
  *
+ * @param service the service under test
  * @param seconds the duration of the faults
  * @param seed selects faults and operations
  * @param nodes the number of founding members
@@ -22,6 +24,7 @@ import java.util.List;
  *     deliberately broken build; empty for none
  */
 public record RunSettings(
+    ServiceSettings service,
     int seconds,
     long seed,
     int nodes,
@@ -45,11 +48,17 @@ public record RunSettings(
     require("--lease-ms", leaseMillis, 100, 60_000);
     require("--checkpoint-instances", checkpointInstances, 1, Integer.MAX_VALUE);
     require("--kept-instances", keptInstances, 0, Integer.MAX_VALUE);
+    if (service.kind() == ServiceSettings.Kind.SABER) {
+      require("--groups of saber", groups, 1, 1);
+      require("--lease-ms of saber", leaseMillis, 200, 60_000);
+      require("--checkpoint-instances of saber", checkpointInstances, 2, Integer.MAX_VALUE);
+    }
   }
 
   /** Returns the options with another directory. */
   public RunSettings in(Path where) {
     return new RunSettings(
+        service,
         seconds,
         seed,
         nodes,
@@ -65,7 +74,12 @@ public record RunSettings(
         classPathFront);
   }
 
-  private static void require(String option, int value, int least, int most) {
+  /** Returns the class path of the nodes, from the class path of the service. */
+  public String classPath(String ofService) {
+    return classPathFront.isEmpty() ? ofService : classPathFront + File.pathSeparator + ofService;
+  }
+
+  static void require(String option, int value, int least, int most) {
     if (value < least || value > most) {
       throw new IllegalArgumentException(
           option + " must be between " + least + " and " + most + "; got " + value);

@@ -46,7 +46,7 @@ public final class FaultInjector {
     this.recovery = recovery;
     this.results = results;
     this.random = new Random(settings.seed());
-    this.fileDamage = new FileDamage(settings, cluster, membership, recovery, results, random);
+    this.fileDamage = new FileDamage(cluster, membership, recovery, results, random);
     for (Fault fault : settings.faults().isEmpty() ? List.of(Fault.values()) : settings.faults()) {
       if (cluster.canHave(fault)) {
         weightedFaults.addAll(Collections.nCopies(fault.weight(), fault));
@@ -79,7 +79,7 @@ public final class FaultInjector {
       results.happened(fault);
       now = "nothing";
       cluster.proxy.clear();
-      cluster.reportUnexpectedExits();
+      recovery.restart(cluster.nodes());
       sleep(500, 3000);
     }
   }
@@ -113,7 +113,7 @@ public final class FaultInjector {
       case FLIPPED_BIT, CUT_FILE, DELETED_FILE, SWAPPED_FILE ->
           fileDamage.damageAndRestart(fault, randomNode());
       case LEAVE_AND_RETURN -> leaveAndReturn(randomNode());
-      case REPLACE -> fileDamage.replace(randomNode());
+      case REPLACE -> recovery.replace(randomNode());
       case RETIRE -> membership.retire(random.nextInt(settings.groups()));
     }
   }
@@ -125,7 +125,7 @@ public final class FaultInjector {
   }
 
   private int randomNode() {
-    return nodes().get(random.nextInt(nodes().size()));
+    return cluster.anyNode(random);
   }
 
   private List<Integer> randomNodes(int count) {
@@ -261,6 +261,7 @@ public final class FaultInjector {
   /* Faults of disks. */
 
   private void fullDisk(int node) throws IOException, InterruptedException {
+    cluster.incidents.diskFails(node);
     workload.setHeavy(true);
     if (cluster.memoryDisk(node).isPresent()) {
       cluster.memoryDisk(node).get().fill(random.nextBoolean() ? 0 : random.nextInt(12 << 20));
@@ -274,12 +275,12 @@ public final class FaultInjector {
     } else {
       cluster.control(node).orElseThrow().noSpace(false);
     }
-    cluster.reportUnexpectedExits();
     recovery.restartHalted();
   }
 
   private void diskErrors(int node, boolean onSync) throws IOException, InterruptedException {
     FaultyDisk.Control control = cluster.control(node).orElseThrow();
+    cluster.incidents.diskFails(node);
     if (onSync) {
       control.failSyncs(true);
     } else {
@@ -288,7 +289,6 @@ public final class FaultInjector {
     sleep(100, 3000);
     control.heal();
     sleep(0, 3000);
-    cluster.reportUnexpectedExits();
     recovery.restartHalted();
   }
 

@@ -2,16 +2,15 @@ package io.github.skywalker.examples.torture.fault;
 
 import io.github.skywalker.examples.torture.cluster.Cluster;
 import io.github.skywalker.examples.torture.cluster.Fault;
+import io.github.skywalker.examples.torture.cluster.FileTrees;
+import io.github.skywalker.examples.torture.cluster.GroupStatus;
 import io.github.skywalker.examples.torture.cluster.MembershipClient;
-import io.github.skywalker.examples.torture.cluster.NodeProcess;
 import io.github.skywalker.examples.torture.cluster.Results;
-import io.github.skywalker.examples.torture.cluster.RunSettings;
-import io.github.skywalker.examples.torture.node.ExitCodes;
-import io.github.skywalker.examples.torture.node.NodeStatus;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -19,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * Damages files of a node that is down. After the restart the node must report or repair the
@@ -35,7 +33,6 @@ final class FileDamage {
   private static final int WATCH_MILLIS = 1500;
   private static final int LOOK_MILLIS = 50;
 
-  private final RunSettings settings;
   private final Cluster cluster;
   private final MembershipClient membership;
   private final NodeRecovery recovery;
@@ -43,13 +40,11 @@ final class FileDamage {
   private final Random random;
 
   FileDamage(
-      RunSettings settings,
       Cluster cluster,
       MembershipClient membership,
       NodeRecovery recovery,
       Results results,
       Random random) {
-    this.settings = settings;
     this.cluster = cluster;
     this.membership = membership;
     this.recovery = recovery;
@@ -64,31 +59,24 @@ final class FileDamage {
     }
     cluster.stop(node);
     String what = damage(fault, node);
+    cluster.incidents.filesDamaged(node);
     recovery.start(node);
-    NodeProcess process = cluster.process(node);
-    process.expectEnd();
-    if (process.awaitReady(Cluster.START_MILLIS)) {
-      List<String> halts = watch(node);
-      if (halts.isEmpty() && process.isAlive()) {
-        results.note(what + ": node " + node + " continues");
-        return;
-      }
-      results.note(what + ": node " + node + " continues, except for " + halts);
-    } else if (process.isAlive()) {
-      results.wrong(what + ": node " + node + " neither starts nor exits in time");
-    } else if (process.exitCode() == ExitCodes.REFUSED) {
-      results.note(what + ": node " + node + " refuses to start: " + recovery.lastLines(node));
-    } else {
-      results.wrong(
-          what
-              + ": node "
-              + node
-              + " exited with code "
-              + process.exitCode()
-              + ": "
-              + recovery.lastLines(node));
+    String outcome = what + ": node " + node;
+    if (!recovery.awaitStart(node)) {
+      results.note(outcome + " does not start: " + cluster.process(node).lastLines());
+      recovery.replace(node);
+      return;
     }
-    replace(node);
+    List<String> halts = watch(node);
+    if (!cluster.process(node).isAlive()) {
+      results.note(outcome + " starts and exits: " + cluster.process(node).lastLines());
+      recovery.restart(List.of(node));
+    } else if (halts.isEmpty()) {
+      results.note(outcome + " continues");
+    } else {
+      results.note(outcome + " continues, except for " + halts);
+      recovery.replace(node);
+    }
   }
 
   /**
@@ -107,30 +95,12 @@ final class FileDamage {
 
   private List<String> halts(int node) {
     List<String> halts = new ArrayList<>();
-    NodeStatus status = membership.statuses().get(node);
-    if (status != null) {
-      for (NodeStatus.Group group : status.groups()) {
-        if (!group.halted().isEmpty()) {
-          halts.add("group " + group.group() + " (" + group.halted() + ")");
-        }
+    for (GroupStatus group : membership.statuses().getOrDefault(node, List.of())) {
+      if (!group.halted().isEmpty()) {
+        halts.add("group " + group.group() + " (" + group.halted() + ")");
       }
     }
     return halts;
-  }
-
-  /** Replaces a node for good by a new one with a new id and an empty disk. */
-  void replace(int node) throws IOException, InterruptedException {
-    if (cluster.nodes().size() < 3) {
-      return;
-    }
-    int fresh = cluster.make();
-    recovery.start(fresh);
-    recovery.restart(List.of(fresh));
-    String why = membership.change(node, fresh, 30L * settings.leaseMillis());
-    if (!why.isEmpty()) {
-      results.note("node " + node + " is not completely replaced by " + fresh + ": " + why);
-    }
-    cluster.removeNode(node);
   }
 
   private String damage(Fault fault, int node) throws IOException {
@@ -155,33 +125,47 @@ final class FileDamage {
         List<Integer> others = new ArrayList<>(cluster.nodes());
         others.remove((Integer) node);
         int other = others.get(random.nextInt(others.size()));
-        Files.copy(file(other), file, StandardCopyOption.REPLACE_EXISTING);
-        return name + " replaced by one of node " + other;
+        return name + " replaced by " + copyAnyFile(other, file) + " of node " + other;
+      }
+    }
+  }
+
+  /** Copies a file of a running node over another file, and returns its name. */
+  private Path copyAnyFile(int node, Path target) throws IOException {
+    for (int tries = 1; ; tries++) {
+      Path source = file(node);
+      try {
+        Files.copy(source, target, StandardCopyOption.REPLACE_EXISTING);
+        return cluster.data(node).relativize(source);
+      } catch (NoSuchFileException deletedByTheNode) {
+        if (tries == TRIES) {
+          throw deletedByTheNode;
+        }
       }
     }
   }
 
   /**
-   * Chooses a file: in most cases from the log, sometimes from a checkpoint, sometimes the metadata
-   * of the node.
+   * Chooses a file. If the service has files of its own, it takes one of them in half of the cases.
+   * Otherwise the file is mostly from the log, sometimes from a checkpoint, and sometimes the
+   * metadata of the node.
    */
-  private Path file(int node) throws IOException {
-    Path data = cluster.data(node);
+  private Path file(int node) {
+    Path library = cluster.service.libraryDirectory(cluster.data(node));
+    List<Path> own =
+        FileTrees.files(cluster.data(node)).stream()
+            .filter(file -> !file.startsWith(library))
+            .toList();
+    if (!own.isEmpty() && random.nextBoolean()) {
+      return own.get(random.nextInt(own.size()));
+    }
     int draw = random.nextInt(6);
-    List<Path> all = draw == 0 ? List.of() : files(data.resolve(draw == 1 ? "groups" : "log"));
+    List<Path> all =
+        draw == 0 ? List.of() : FileTrees.files(library.resolve(draw == 1 ? "groups" : "log"));
     if (draw > 2) {
       all = all.stream().filter(file -> lengthWithoutZeros(file) > 0).toList();
     }
-    return all.isEmpty() ? data.resolve("node.meta") : all.get(random.nextInt(all.size()));
-  }
-
-  private static List<Path> files(Path directory) throws IOException {
-    if (!Files.isDirectory(directory)) {
-      return List.of();
-    }
-    try (Stream<Path> files = Files.walk(directory)) {
-      return files.filter(Files::isRegularFile).sorted().toList();
-    }
+    return all.isEmpty() ? library.resolve("node.meta") : all.get(random.nextInt(all.size()));
   }
 
   /**

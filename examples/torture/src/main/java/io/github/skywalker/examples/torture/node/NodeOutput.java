@@ -8,21 +8,12 @@ public final class NodeOutput {
   /** Printed when the node is running and listens for clients. */
   public static final String READY = "ready";
 
-  private static final String HALTED = "halted ";
   private static final String MASTER = "master ";
 
   /** Marks a complete line, because a process may be killed while it prints. */
   private static final String END = " .";
 
   private NodeOutput() {}
-
-  static String halted(int group, String reason) {
-    return HALTED + group + " " + reason.replace('\n', ' ');
-  }
-
-  public static boolean isHalted(String line) {
-    return line.startsWith(HALTED);
-  }
 
   /** Returns the line with which a node reports that it was master. */
   static String masterReport(MasterReport report) {

@@ -50,7 +50,7 @@ public final class NodeServer {
   private final Path data;
   private final Node node;
 
-  private NodeServer(NodeSettings settings, PrintStream out) throws IOException {
+  private NodeServer(NodeSettings settings) throws IOException {
     data = settings.data();
     NodeOptions.Builder options =
         NodeOptions.builder()
@@ -71,8 +71,7 @@ public final class NodeServer {
               .maxProposalBytes(NodeSettings.MAX_PROPOSAL_BYTES)
               .proposeTimeout(settings.proposeTimeout())
               .checkpointInstances(settings.checkpointInstances())
-              .keptInstances(settings.keptInstances())
-              .onHalt((groupId, reason) -> out.println(NodeOutput.halted(groupId, reason)));
+              .keptInstances(settings.keptInstances());
       if (!settings.founding().isEmpty()) {
         groupOptions.membership(Membership.founding(settings.founding()));
       }
@@ -83,7 +82,7 @@ public final class NodeServer {
 
   /** Runs a node until standard input ends. */
   public static void run(NodeSettings settings, PrintStream out) throws IOException {
-    NodeServer server = new NodeServer(settings, out);
+    NodeServer server = new NodeServer(settings);
     try (ServerSocket port = new ServerSocket()) {
       port.bind(settings.clients());
       startDaemon("accept", () -> server.accept(port));

@@ -12,6 +12,7 @@ public final class Keys {
 
   private static final int KEYS_OF_A_GROUP = 4;
   private static final int USES = 200;
+  private static final String LIST = "list-";
 
   /**
    * A key.
@@ -38,11 +39,16 @@ public final class Keys {
     boolean onlyAppends = place % 2 == 1;
     Key key =
         new Key(
-            (onlyAppends ? "list-" : "register-") + place + "-" + generation,
+            (onlyAppends ? LIST : "register-") + place + "-" + generation,
             place / KEYS_OF_A_GROUP,
             onlyAppends);
     current.set(place, key);
     all.add(key);
+  }
+
+  /** Whether clients only read the key with this name, and append to it. */
+  public static boolean getsOnlyAppends(String name) {
+    return name.startsWith(LIST);
   }
 
   /** Returns a random key that is in use. */

@@ -1,17 +1,17 @@
 package io.github.skywalker.examples.torture.workload;
 
+import io.github.skywalker.examples.torture.cluster.Background;
 import io.github.skywalker.examples.torture.cluster.Cluster;
+import io.github.skywalker.examples.torture.cluster.Connection;
+import io.github.skywalker.examples.torture.cluster.Results;
 import io.github.skywalker.examples.torture.cluster.RunSettings;
 import io.github.skywalker.examples.torture.history.History;
 import io.github.skywalker.examples.torture.history.OperationKind;
 import io.github.skywalker.examples.torture.history.Step;
 import io.github.skywalker.examples.torture.node.Command;
 import io.github.skywalker.examples.torture.node.NodeAnswer;
-import io.github.skywalker.examples.torture.node.NodeClient;
-import io.github.skywalker.examples.torture.node.NodeRequest;
 import io.github.skywalker.examples.torture.node.NodeSettings;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -31,7 +31,6 @@ import java.util.concurrent.atomic.LongAdder;
 public final class Workload {
 
   private static final int MAX_PAUSE_MILLIS = 24;
-  private static final int RECONNECT_MILLIS = 50;
 
   /**
    * The number of operations after which a client switches between its own node and random nodes.
@@ -43,11 +42,10 @@ public final class Workload {
   private final RunSettings settings;
   private final History history;
   private final Keys keys;
-  private final List<Thread> threads = new ArrayList<>();
+  private final Activities activities;
   private final AtomicInteger processes = new AtomicInteger();
   private final AtomicInteger words = new AtomicInteger();
   private final Map<String, String> lastSeen = new ConcurrentHashMap<>();
-  private volatile boolean stopped;
   private volatile boolean heavy;
 
   /** This counter and the next two count the operations by outcome. */
@@ -56,21 +54,24 @@ public final class Workload {
   public final LongAdder refused = new LongAdder();
   public final LongAdder unknown = new LongAdder();
 
-  public Workload(Cluster cluster, RunSettings settings, History history, Keys keys) {
+  public Workload(
+      Cluster cluster, RunSettings settings, History history, Keys keys, Results results) {
+    this.activities = new Activities(cluster.incidents, results);
     this.cluster = cluster;
     this.settings = settings;
     this.history = history;
     this.keys = keys;
   }
 
-  public void start() {
+  /** Starts the clients, and the activities of the service. */
+  public void start(List<Background.Activity> background) {
     for (int client = 0; client < settings.clients() + settings.nodes(); client++) {
       Random random = new Random(settings.seed() * 1000 + client);
       Client each = new Client(client, client >= settings.clients(), random);
-      Thread thread = new Thread(each::run, "client-" + client);
-      thread.setDaemon(true);
-      threads.add(thread);
-      thread.start();
+      activities.start("client-" + client, each::run);
+    }
+    for (int i = 0; i < background.size(); i++) {
+      activities.start("background-" + i, background.get(i));
     }
   }
 
@@ -81,10 +82,7 @@ public final class Workload {
 
   /** Stops the clients, and waits for the last answers. */
   public void stop() throws InterruptedException {
-    stopped = true;
-    for (Thread thread : threads) {
-      thread.join();
-    }
+    activities.stop();
   }
 
   /** One client, which runs on its own thread and sends one command at a time. */
@@ -101,19 +99,10 @@ public final class Workload {
       this.random = random;
     }
 
-    void run() {
-      try {
-        while (!stopped) {
-          int node = choose(cluster.nodes());
-          try (NodeClient connection =
-              new NodeClient(cluster.addresses.clients(node), answerMillis())) {
-            sendCommands(connection);
-          } catch (IOException disconnected) {
-            Thread.sleep(random.nextInt(RECONNECT_MILLIS) + 1);
-          }
-        }
-      } catch (InterruptedException interrupted) {
-        Thread.currentThread().interrupt();
+    void run() throws IOException, InterruptedException {
+      try (Connection connection =
+          cluster.service.connect(choose(cluster.nodes()), answerMillis())) {
+        sendCommands(connection);
       }
     }
 
@@ -130,9 +119,9 @@ public final class Workload {
       return all.get((usesOwnNode ? number : random.nextInt(all.size())) % all.size());
     }
 
-    private void sendCommands(NodeClient connection) throws IOException, InterruptedException {
+    private void sendCommands(Connection connection) throws IOException, InterruptedException {
       int rounds = 1 + random.nextInt(OPERATIONS_PER_NODE);
-      for (int i = 0; i < rounds && !stopped; i++) {
+      for (int i = 0; i < rounds; i++) {
         asked++;
         Keys.Key key = keys.any(random);
         boolean known = execute(connection, key, command(key));
@@ -174,7 +163,7 @@ public final class Workload {
     }
 
     /** Executes one command. Returns whether its outcome is known. */
-    private boolean execute(NodeClient connection, Keys.Key key, Command command)
+    private boolean execute(Connection connection, Keys.Key key, Command command)
         throws IOException {
       Step call =
           new Step(
@@ -188,7 +177,7 @@ public final class Workload {
       history.add(call);
       NodeAnswer answer;
       try {
-        answer = connection.ask(NodeRequest.execute(key.group(), command));
+        answer = connection.execute(key.group(), command);
       } catch (IOException disconnected) {
         note(call, new NodeAnswer(Step.Type.INFO, ""));
         throw disconnected;
@@ -222,16 +211,14 @@ public final class Workload {
   }
 
   /** Reads a key for the final check, and returns its value. */
-  public String readLast(NodeClient connection, Keys.Key key) throws IOException {
+  public String readLast(Connection connection, Keys.Key key) throws IOException {
     int process = processes.incrementAndGet();
     Step call =
         new Step(
             process, Step.Type.INVOKE, OperationKind.READ, key.name(), "", "", System.nanoTime());
     history.add(call);
     NodeAnswer answer =
-        connection.ask(
-            NodeRequest.execute(
-                key.group(), new Command(OperationKind.READ, key.name(), "", "", 0)));
+        connection.execute(key.group(), new Command(OperationKind.READ, key.name(), "", "", 0));
     if (answer.type() != Step.Type.OK) {
       history.add(call.answered(Step.Type.FAIL, "", System.nanoTime()));
       throw new IOException("the final read of " + key.name() + ": " + answer.text());

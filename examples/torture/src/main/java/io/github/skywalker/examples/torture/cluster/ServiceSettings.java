@@ -1,0 +1,59 @@
+package io.github.skywalker.examples.torture.cluster;
+
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * The options that select and size the service under test.
+ *
+ * @param kind the service
+ * @param jar the jar of journey or saber; empty for the one that this checkout has built
+ * @param heapMebibytes the heap of a node
+ * @param dataMebibytes the size of the data that journey gets before the first fault
+ */
+public record ServiceSettings(Kind kind, Optional<Path> jar, int heapMebibytes, int dataMebibytes) {
+
+  /** The default size of journey's data, as a multiple of the heap. */
+  public static final int HEAPS_OF_DATA = 3;
+
+  /** The services, with the defaults of the options that depend on them. */
+  public enum Kind {
+    /** The library with a small key-value machine. */
+    LIBRARY(192, 3, 300, 1_000_000),
+    JOURNEY(96, 3, 1000, 1000),
+    SABER(192, 1, 1000, 100);
+
+    public final int heapMebibytes;
+    public final int groups;
+    public final int checkpointInstances;
+    public final int keptInstances;
+
+    Kind(int heapMebibytes, int groups, int checkpointInstances, int keptInstances) {
+      this.heapMebibytes = heapMebibytes;
+      this.groups = groups;
+      this.checkpointInstances = checkpointInstances;
+      this.keptInstances = keptInstances;
+    }
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** Checks the options. The messages name the options of the command line. */
+  public ServiceSettings {
+    RunSettings.require("--heap-mb", heapMebibytes, 32, 16_384);
+    RunSettings.require("--data-mb", dataMebibytes, 1, 65_536);
+    if (kind == Kind.LIBRARY && jar.isPresent()) {
+      throw new IllegalArgumentException("--jar needs --service journey or --service saber");
+    }
+  }
+
+  /** Returns the default options of a service. */
+  public static ServiceSettings of(Kind kind) {
+    return new ServiceSettings(
+        kind, Optional.empty(), kind.heapMebibytes, HEAPS_OF_DATA * kind.heapMebibytes);
+  }
+}

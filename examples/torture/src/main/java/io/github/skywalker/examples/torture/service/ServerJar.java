@@ -1,0 +1,109 @@
+package io.github.skywalker.examples.torture.service;
+
+import io.github.skywalker.examples.torture.cluster.Resources;
+import io.github.skywalker.examples.torture.cluster.RunSettings;
+import io.github.skywalker.examples.torture.cluster.ServiceSettings;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.jar.Attributes;
+import java.util.jar.JarFile;
+import java.util.jar.Manifest;
+import java.util.stream.Stream;
+
+/**
+ * The jar of a real server. The run uses a copy, so that a build does not change it meanwhile.
+ * Thread: any.
+ */
+public final class ServerJar {
+
+  /** The option that makes a server stop when its standard input ends. */
+  public static final String STOP_AT_END_OF_INPUT = "--stop-at-end-of-input";
+
+  private static final int FIRST_SIGNAL_CODE = 128;
+
+  private final List<String> program;
+
+  /** Copies the jar into the directory of the run. */
+  public ServerJar(RunSettings settings) throws IOException {
+    ServiceSettings.Kind kind = settings.service().kind();
+    Optional<Path> given = settings.service().jar();
+    Path jar = given.isPresent() ? given.get() : builtJar(kind);
+    if (!Files.isRegularFile(jar)) {
+      throw new IOException(
+          jar
+              + " does not exist. Build it with \"mvn package -DskipTests\", or give another"
+              + " --jar.");
+    }
+    String mainClass = mainClass(jar);
+    if (!mainClass.contains("." + kind + ".")) {
+      throw new IOException("--jar: " + jar + " is not a jar of " + kind);
+    }
+    Path copy = Files.copy(jar, settings.directory().resolve(kind + ".jar"));
+    this.program = List.of("-cp", settings.classPath(copy.toString()), mainClass);
+  }
+
+  /** Returns the place of a service's jar in the checkout that has built this program. */
+  public static Path builtJar(ServiceSettings.Kind kind) throws IOException {
+    try {
+      URI own = ServerJar.class.getProtectionDomain().getCodeSource().getLocation().toURI();
+      return Path.of(own).resolve("../../../" + kind + "/target/" + kind + ".jar").normalize();
+    } catch (URISyntaxException unknown) {
+      throw new IOException("The checkout cannot be found; give --jar", unknown);
+    }
+  }
+
+  private static String mainClass(Path jar) throws IOException {
+    try (JarFile file = new JarFile(jar.toFile())) {
+      Manifest manifest = Objects.requireNonNullElseGet(file.getManifest(), Manifest::new);
+      return Objects.requireNonNullElse(
+          manifest.getMainAttributes().getValue(Attributes.Name.MAIN_CLASS), "");
+    } catch (IOException unreadable) {
+      throw new IOException("--jar: " + jar + ": " + unreadable.getMessage(), unreadable);
+    }
+  }
+
+  /** Returns the class path, the main class and the arguments, in a list that may be extended. */
+  public List<String> command(String... arguments) {
+    List<String> command = new ArrayList<>(program);
+    command.addAll(List.of(arguments));
+    return command;
+  }
+
+  /** See {@link Service#isReady}. Both servers open their admin page last. */
+  public static boolean isReady(String line) {
+    return line.matches("node \\d+ has an admin page on .*");
+  }
+
+  /** See {@link Service#isRefusal}. */
+  public static boolean isRefusal(int exitCode) {
+    return exitCode > 0 && exitCode < FIRST_SIGNAL_CODE;
+  }
+
+  /** Counts the threads and open files of a server. Its heap is limited by {@code -Xmx} alone. */
+  public static Resources measure(long pid, Path data) throws IOException {
+    int files = 0;
+    for (Path link : list(pid, "fd")) {
+      try {
+        files += Files.readSymbolicLink(link).startsWith(data) ? 0 : 1;
+      } catch (NoSuchFileException closedMeanwhile) {
+        // The file is not open any more.
+      }
+    }
+    return new Resources(list(pid, "task").size(), files, OptionalLong.empty());
+  }
+
+  private static List<Path> list(long pid, String directory) throws IOException {
+    try (Stream<Path> entries = Files.list(Path.of("/proc", Long.toString(pid), directory))) {
+      return entries.toList();
+    }
+  }
+}
