@@ -72,7 +72,7 @@ public final class Server implements AutoCloseable {
     }
   }
 
-  private static NodeOptions nodeOptions(
+  static NodeOptions nodeOptions(
       Settings settings, boolean joins, @Nullable TlsOptions tls, SaberMachine machine) {
     Member self = settings.self().member();
     GroupOptions.Builder group =

@@ -76,6 +76,7 @@ class SettingsTest {
           clientPort=70000           | clientPort must be a number from 1 to 65535; got "70000"
           tickTime=2s                | tickTime must be a number
           maxSessionTimeout=100      | maxSessionTimeout must be a number from 4000
+          digestCount=0              | digestCount must be a number from 1
           reconfigEnabled=yes        | must be true or false
           server.1=host              | server.1=host must have the form
           server.1=host:1:2:observer | saber has no observers
