@@ -4,6 +4,7 @@ import io.github.skywalker.examples.torture.cluster.Addresses;
 import io.github.skywalker.examples.torture.cluster.Background;
 import io.github.skywalker.examples.torture.cluster.Cluster;
 import io.github.skywalker.examples.torture.cluster.MembershipClient;
+import io.github.skywalker.examples.torture.cluster.RepeatedCrashes;
 import io.github.skywalker.examples.torture.cluster.Resources;
 import io.github.skywalker.examples.torture.cluster.Results;
 import io.github.skywalker.examples.torture.cluster.RunSettings;
@@ -147,6 +148,18 @@ final class Torture {
 
   private void run(Cluster cluster) throws IOException, InterruptedException {
     Workload workload = new Workload(cluster, settings, history, keys, results);
+    try {
+      judge(cluster, causeFaultsAndCheck(cluster, workload));
+    } catch (RepeatedCrashes crashes) {
+      results.wrong(String.valueOf(crashes.getMessage()));
+      workload.stop();
+      judge(cluster, Map.of());
+    }
+  }
+
+  /** Returns the last values of the keys to which clients only appended. */
+  private Map<String, String> causeFaultsAndCheck(Cluster cluster, Workload workload)
+      throws IOException, InterruptedException {
     Background background = cluster.service.background(cluster, results);
     MembershipClient membership = new MembershipClient(cluster, settings);
     NodeRecovery recovery = new NodeRecovery(cluster, membership, results, settings.seed());
@@ -167,19 +180,17 @@ final class Torture {
     Resources before = checks.measure();
     workload.start(background.activities());
 
-    Thread progressThread = startProgress(workload, injector);
-    injector.run(System.nanoTime() + TimeUnit.SECONDS.toNanos(settings.seconds()));
-    recovery.heal();
-    long healed = System.nanoTime();
-    checks.correctMembership();
-    double back = checks.awaitCommandsOnAllNodes(healed);
-    results.note(
-        String.format(Locale.ROOT, "all nodes execute commands %.1f s after the last fault", back));
-    out.println("the faults have ended; the clients continue before the final checks");
-    Thread.sleep(AFTER_HEALING_MILLIS);
-    workload.stop();
-    progressThread.interrupt();
-    progressThread.join();
+    long faultsBegan = System.nanoTime();
+    Thread progressThread = startProgress(workload, injector, faultsBegan);
+    try {
+      injector.run(faultsBegan + TimeUnit.SECONDS.toNanos(settings.seconds()));
+      heal(recovery, checks);
+      workload.stop();
+    } finally {
+      progressThread.interrupt();
+      progressThread.join();
+    }
+    printProgress(workload, injector, faultsBegan);
     recovery.restart(cluster.nodes());
     checks.awaitEqual();
     Map<String, String> last = checks.readAll(workload, keys.all());
@@ -192,19 +203,30 @@ final class Torture {
     for (int node : cluster.nodes()) {
       cluster.stop(node);
     }
-    judge(cluster, last);
-    printProgress(workload, injector, settings.seconds());
+    return last;
   }
 
-  private Thread startProgress(Workload workload, FaultInjector injector) {
-    long began = System.nanoTime();
+  /** Ends all faults, and lets the clients use the repaired cluster for a while. */
+  private void heal(NodeRecovery recovery, FinalChecks checks)
+      throws IOException, InterruptedException {
+    recovery.heal();
+    long healed = System.nanoTime();
+    checks.correctMembership();
+    double back = checks.awaitCommandsOnAllNodes(healed);
+    results.note(
+        String.format(Locale.ROOT, "all nodes execute commands %.1f s after the last fault", back));
+    out.println("the faults have ended; the clients continue before the final checks");
+    Thread.sleep(AFTER_HEALING_MILLIS);
+  }
+
+  private Thread startProgress(Workload workload, FaultInjector injector, long beganNanos) {
     Thread progressThread =
         new Thread(
             () -> {
               try {
                 while (true) {
                   TimeUnit.SECONDS.sleep(PROGRESS_SECONDS);
-                  printProgress(workload, injector, (System.nanoTime() - began) / 1_000_000_000);
+                  printProgress(workload, injector, beganNanos);
                 }
               } catch (InterruptedException over) {
                 Thread.currentThread().interrupt();
@@ -216,10 +238,10 @@ final class Torture {
     return progressThread;
   }
 
-  private void printProgress(Workload workload, FaultInjector injector, long seconds) {
+  private void printProgress(Workload workload, FaultInjector injector, long beganNanos) {
     out.printf(
         "%5d s: %d ok, %d refused, %d unknown; now: %s%s%n",
-        seconds,
+        TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beganNanos),
         workload.ok.sum(),
         workload.refused.sum(),
         workload.unknown.sum(),

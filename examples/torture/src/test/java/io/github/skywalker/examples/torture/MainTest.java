@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -229,6 +230,31 @@ class MainTest {
       String last = run.lines.get(run.lines.size() - 1);
       assertTrue(last.contains("FAILED") && last.endsWith("kept in " + where), last);
       assertTrue(run.lines.stream().anyMatch(line -> line.contains("has exited unexpectedly")));
+    }
+    assertKept(where);
+  }
+
+  /** The test kills each new process of the node. */
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  @Tag("extended")
+  void aRunEndsEarlyIfANodeKeepsCrashing() throws Exception {
+    Path where = directory.resolve("run");
+    try (Run run = new Run(600, where)) {
+      run.awaitAnswers();
+      while (!run.process.waitFor(20, TimeUnit.MILLISECONDS)) {
+        run.process
+            .children()
+            .filter(child -> child.info().command().orElse("").endsWith("/java"))
+            .forEach(ProcessHandle::destroyForcibly);
+      }
+      run.readUntil(line -> false);
+      assertEquals(1, run.process.waitFor(), run.lines::toString);
+      assertEquals(3, run.lines.stream().filter(line -> line.contains("with code 137")).count());
+      assertTrue(
+          run.lines.contains("WRONG: node 1 has exited unexpectedly 3 times; the run ends early"),
+          run.lines::toString);
+      assertTrue(run.lines.stream().anyMatch(line -> line.endsWith("keys checked")));
     }
     assertKept(where);
   }

@@ -53,7 +53,7 @@ public final class Cluster {
     this.results = results;
     this.service = service;
     this.proxy = new Proxy(addresses, settings.seed());
-    this.incidents = new Incidents(service, results);
+    this.incidents = new Incidents(service::isRefusal, results);
     this.faultyDisk = settings.loseUnsynced() ? faultyDisk() : Optional.empty();
   }
 
@@ -125,6 +125,7 @@ public final class Cluster {
    * Starts a node without waiting for it.
    *
    * @param keepPercent the percentage of its unsynced data that survives SIGKILL
+   * @throws RepeatedCrashes if the node has exited unexpectedly too often
    */
   public synchronized void start(int node, int keepPercent)
       throws IOException, InterruptedException {
@@ -134,8 +135,8 @@ public final class Cluster {
       throw new IllegalStateException(former + " is still running");
     }
     reportUnexpectedExits();
-    judged.remove(node);
     incidents.starting(node);
+    judged.remove(node);
     // A killed process leaves the native libraries that it has extracted.
     FileTrees.delete(temporary(node));
     Files.createDirectories(temporary(node));

@@ -1,8 +1,10 @@
 package io.github.skywalker.examples.torture.cluster;
 
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 
 /**
@@ -18,14 +20,19 @@ public final class Incidents {
   private static final Pattern DIVERGENCE =
       Pattern.compile("differs between nodes|a different value than node|has proposed two values");
 
-  private final Service service;
+  /** The number of unexpected exits after which a node is not started again. */
+  private static final int MAX_CRASHES = 3;
+
+  private final IntPredicate isRefusal;
   private final Results results;
   private final Set<Integer> damaged = ConcurrentHashMap.newKeySet();
   private final Set<Integer> withFailedDisk = ConcurrentHashMap.newKeySet();
   private final Set<Integer> refusing = ConcurrentHashMap.newKeySet();
+  private final Map<Integer, Integer> crashes = new ConcurrentHashMap<>();
 
-  Incidents(Service service, Results results) {
-    this.service = service;
+  /** See {@link Service#isRefusal} for {@code isRefusal}. */
+  Incidents(IntPredicate isRefusal, Results results) {
+    this.isRefusal = isRefusal;
     this.results = results;
   }
 
@@ -52,17 +59,26 @@ public final class Incidents {
     return damaged.contains(node) || withFailedDisk.contains(node);
   }
 
+  /**
+   * Records that a node is about to start.
+   *
+   * @throws RepeatedCrashes if the node has exited unexpectedly too often
+   */
   void starting(int node) {
+    if (crashes.getOrDefault(node, 0) >= MAX_CRASHES) {
+      throw new RepeatedCrashes(node, MAX_CRASHES);
+    }
     withFailedDisk.remove(node);
     refusing.remove(node);
   }
 
   void exited(int node, Exit exit, Path log) {
-    Exit.Verdict verdict = exit.judge(hadStorageFault(node), service::isRefusal);
+    Exit.Verdict verdict = exit.judge(hadStorageFault(node), isRefusal);
     if (verdict == Exit.Verdict.REFUSAL) {
       refusing.add(node);
       results.halted(node, "exited with " + exit);
     } else if (verdict == Exit.Verdict.UNEXPECTED) {
+      crashes.merge(node, 1, Integer::sum);
       results.wrong("node " + node + " has exited unexpectedly, with " + exit + "; see " + log);
     }
   }

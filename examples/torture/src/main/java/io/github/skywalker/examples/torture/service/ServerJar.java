@@ -28,7 +28,11 @@ public final class ServerJar {
   /** The option that makes a server stop when its standard input ends. */
   public static final String STOP_AT_END_OF_INPUT = "--stop-at-end-of-input";
 
-  private static final int FIRST_SIGNAL_CODE = 128;
+  /** The exit code of a command that has failed, and of a server that cannot start. */
+  private static final int FAILED = 1;
+
+  /** The exit code of a server whose node has halted or closed. */
+  private static final int HALTED = 4;
 
   private final List<String> program;
 
@@ -83,9 +87,9 @@ public final class ServerJar {
     return line.matches("node \\d+ has an admin page on .*");
   }
 
-  /** See {@link Service#isRefusal}. */
+  /** See {@link Service#isRefusal}. A wrong option (2) and a lack of memory (3) are errors. */
   public static boolean isRefusal(int exitCode) {
-    return exitCode > 0 && exitCode < FIRST_SIGNAL_CODE;
+    return exitCode == FAILED || exitCode == HALTED;
   }
 
   /** Counts the threads and open files of a server. Its heap is limited by {@code -Xmx} alone. */

@@ -71,9 +71,16 @@ final class JourneyBackground implements Background {
 
   private void takeCheckpoints(Random random) throws IOException, InterruptedException {
     Thread.sleep(CHECKPOINT_PAUSE_MILLIS);
-    try (RedisClient client = clients.any(random)) {
+    takeCheckpointsOn(clients.cluster().anyNode(random));
+  }
+
+  private void takeCheckpointsOn(int node) throws IOException {
+    try (RedisClient client = new RedisClient(clients.addresses(), node, Clients.PATIENT_MILLIS)) {
       for (Fields group : Fields.ask(client, "CHECKPOINT")) {
-        checkpoints.add(group.text("checkpoint").isEmpty() ? 0 : 1);
+        if (group.text("checkpoint").isEmpty()) {
+          throw new IOException("node " + node + ": " + group.line());
+        }
+        checkpoints.increment();
       }
     }
   }
@@ -110,6 +117,9 @@ final class JourneyBackground implements Background {
   public void check() throws IOException, InterruptedException {
     Random random = new Random(settings.seed());
     data.check("the cluster at the end", () -> clients.patient(random), data.acknowledged());
+    for (int node : clients.cluster().nodes()) {
+      Retry.untilDone("take a checkpoint without faults", () -> takeCheckpointsOn(node));
+    }
     results.note(data + "; " + mixed + "; " + checkpoints.sum() + " checkpoints on request");
     backups.check();
     results.note(backups.toString());

@@ -3,7 +3,7 @@ package io.github.skywalker.examples.torture.service.saber;
 import static io.github.skywalker.examples.torture.service.saber.ZooKeeperClient.EPHEMERAL;
 import static io.github.skywalker.examples.torture.service.saber.ZooKeeperClient.NODE_EXISTS;
 import static io.github.skywalker.examples.torture.service.saber.ZooKeeperClient.PERSISTENT;
-import static io.github.skywalker.examples.torture.service.saber.ZooKeeperClient.create;
+import static io.github.skywalker.examples.torture.service.saber.ZooKeeperClient.createNode;
 import static io.github.skywalker.examples.torture.service.saber.ZooKeeperClient.delete;
 import static io.github.skywalker.examples.torture.service.saber.ZooKeeperClient.multi;
 
@@ -54,7 +54,7 @@ final class SaberBackground implements Background {
         "found the cluster",
         () -> {
           try (ZooKeeperClient client = connect()) {
-            client.execute(create(PARENT, "", PERSISTENT), NODE_EXISTS);
+            client.execute(createNode(PARENT, "", PERSISTENT), NODE_EXISTS);
           }
         });
   }
@@ -73,8 +73,8 @@ final class SaberBackground implements Background {
     String path;
     try (ZooKeeperClient client = connect()) {
       path = PARENT + "/" + ++sessions;
-      client.execute(create(path + "-first", "", EPHEMERAL));
-      client.execute(multi(delete(path + "-first"), create(path, "", EPHEMERAL)));
+      client.execute(createNode(path + "-first", "", EPHEMERAL));
+      client.execute(multi(delete(path + "-first"), createNode(path, "", EPHEMERAL)));
       for (int i = 0; i < READS; i++) {
         Thread.sleep(PAUSE_MILLIS);
         if (client.get(path).filter(found -> found.owner() != 0).isEmpty()) {

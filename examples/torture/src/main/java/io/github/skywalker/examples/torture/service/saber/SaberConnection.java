@@ -8,7 +8,7 @@ import static io.github.skywalker.examples.torture.service.saber.ZooKeeperClient
 import static io.github.skywalker.examples.torture.service.saber.ZooKeeperClient.PERSISTENT;
 import static io.github.skywalker.examples.torture.service.saber.ZooKeeperClient.SEQUENTIAL;
 import static io.github.skywalker.examples.torture.service.saber.ZooKeeperClient.check;
-import static io.github.skywalker.examples.torture.service.saber.ZooKeeperClient.create;
+import static io.github.skywalker.examples.torture.service.saber.ZooKeeperClient.createNode;
 import static io.github.skywalker.examples.torture.service.saber.ZooKeeperClient.multi;
 import static io.github.skywalker.examples.torture.service.saber.ZooKeeperClient.setData;
 
@@ -95,7 +95,7 @@ final class SaberConnection implements Connection {
   private NodeAnswer replace(String path, Optional<Znode> found, String data) throws IOException {
     int code;
     if (found.isEmpty()) {
-      code = client.execute(create(path, data, PERSISTENT), NODE_EXISTS);
+      code = client.execute(createNode(path, data, PERSISTENT), NODE_EXISTS);
     } else if (found.get().version() % 2 == 0) {
       code = client.execute(setData(path, data, found.get().version()), BAD_VERSION);
     } else {
@@ -109,12 +109,12 @@ final class SaberConnection implements Connection {
 
   /** The padding replaces the data of the parent, so that the tree does not keep it. */
   private NodeAnswer addChild(String path, Command command) throws IOException {
-    ZooKeeperClient.Request add = create(path + "/" + command.value() + "-", "", SEQUENTIAL);
+    ZooKeeperClient.Request add = createNode(path + "/" + command.value() + "-", "", SEQUENTIAL);
     if (command.padding() > 0) {
       add = multi(add, setData(path, padded("", command), ANY_VERSION));
     }
     if (client.execute(add, NO_NODE) == NO_NODE) {
-      client.execute(create(path, "", PERSISTENT), NODE_EXISTS);
+      client.execute(createNode(path, "", PERSISTENT), NODE_EXISTS);
       client.execute(add);
     }
     return DONE;

@@ -87,7 +87,7 @@ final class ZooKeeperClient implements Closeable {
     }
   }
 
-  static Request create(String path, String data, int mode) {
+  static Request createNode(String path, String data, int mode) {
     Frame acl = new Frame().putInt(1).putInt(ALL_PERMISSIONS).putText("world").putText("anyone");
     return new Request(CREATE, new Frame().putText(path).putText(data).put(acl).putInt(mode));
   }
@@ -155,11 +155,13 @@ final class ZooKeeperClient implements Closeable {
             body -> {
               String data = Frame.getText(body);
               int stat = body.position();
+              byte[] statBytes = new byte[body.remaining()];
+              body.get(statBytes);
               return new Znode(
                   data,
                   body.getInt(stat + VERSION_OFFSET),
                   body.getLong(stat + OWNER_OFFSET),
-                  HexFormat.of().formatHex(body.array(), stat, body.limit()));
+                  HexFormat.of().formatHex(statBytes));
             });
   }
 
