@@ -113,6 +113,10 @@ final class Backups implements Background.Activity {
           () -> new RedisClient(addresses, Addresses.SPARE_NODE, Clients.PATIENT_MILLIS),
           backup.acknowledged());
     } finally {
+      if (!server.isAlive()) {
+        results.wrong(
+            "the restored server has exited unexpectedly, with " + exit(server, "server"));
+      }
       server.destroyForcibly().waitFor();
     }
   }
@@ -132,6 +136,10 @@ final class Backups implements Background.Activity {
     return settings.directory().resolve("journey-" + command + ".log");
   }
 
+  private Exit exit(Process ended, String command) throws IOException {
+    return Exit.of(ended.exitValue(), Files.readAllLines(log(command), ISO_8859_1));
+  }
+
   /**
    * Runs a command of journey. It may fail with a message; a crash is reported as an error.
    *
@@ -149,7 +157,7 @@ final class Backups implements Background.Activity {
       process.destroyForcibly().onExit().join();
     }
     if (process.exitValue() != 0) {
-      Exit exit = Exit.of(process.exitValue(), Files.readAllLines(log(arguments[0]), ISO_8859_1));
+      Exit exit = exit(process, arguments[0]);
       if (exit.judge(true, ServerJar::isRefusal) == Exit.Verdict.UNEXPECTED) {
         results.wrong(name + " has exited unexpectedly, with " + exit);
       }

@@ -22,6 +22,9 @@ import java.util.stream.Stream;
  * Data that is larger than the heap: keys of 100 kB in all types, and one large collection of each
  * type. Every key is a {@link Counter}. An increment of a key that has left the cache reads it from
  * the database and writes it back, so an old value from the database becomes a lost increment.
+ *
+ * <p>Some hashes are only incremented together, by one transaction. With the default sizes they
+ * exceed the heap, and their numbers must stay equal through all crashes.
  */
 final class DataSet {
 
@@ -35,6 +38,13 @@ final class DataSet {
    */
   private static final int HOT_KEYS = 200;
 
+  /** The share of the data that is in the hashes of the transaction. */
+  private static final int TRANSACTION_PERCENT = 40;
+
+  /** The largest number of keys in the transaction. It keeps the request within its limit. */
+  private static final int MAX_TRANSACTION_KEYS = 10_000;
+
+  private static final int TRANSACTION_PAUSE_MILLIS = 2000;
   private static final int CLIENTS = 3;
   private static final int CREATING_CLIENTS = 6;
   private static final int ROUNDS_PER_CONNECTION = 20;
@@ -49,22 +59,37 @@ final class DataSet {
   private final Clients clients;
   private final Results results;
   private final List<Counter> counters = new ArrayList<>();
+  private final List<Counter> inTransaction = new ArrayList<>();
+  private final List<Counter> independent = new ArrayList<>();
+  private final LongAdder transactions = new LongAdder();
   private final LongAdder increments = new LongAdder();
   private final AtomicInteger reports = new AtomicInteger();
 
   DataSet(int mebibytes, HashTags tags, Clients clients, Results results) {
     this.clients = clients;
     this.results = results;
-    for (DataType type : DataType.values()) {
-      counters.add(new Counter(type, largeKey(type, tags), LARGE_ELEMENTS, LARGE_ELEMENT_BYTES));
+    long total = (long) mebibytes << 20;
+    long keys = total * TRANSACTION_PERCENT / 100 / (ELEMENTS * ELEMENT_BYTES);
+    for (int number = 0; number < Math.min(keys, MAX_TRANSACTION_KEYS); number++) {
+      String key = tags.of(0) + "together-" + number;
+      inTransaction.add(new Counter(DataType.HASH, key, ELEMENTS, ELEMENT_BYTES));
     }
-    long bytes = counters.stream().mapToLong(Counter::bytes).sum();
-    for (int number = 0; bytes < (long) mebibytes << 20; number++) {
+    for (DataType type : DataType.values()) {
+      independent.add(new Counter(type, largeKey(type, tags), LARGE_ELEMENTS, LARGE_ELEMENT_BYTES));
+    }
+    long bytes = bytes(inTransaction) + bytes(independent);
+    for (int number = 0; bytes < total; number++) {
       DataType type = number % 2 == 0 ? DataType.STRING : DataType.of(number);
       Counter counter = new Counter(type, type.word() + "-" + number, ELEMENTS, ELEMENT_BYTES);
-      counters.add(counter);
+      independent.add(counter);
       bytes += counter.bytes();
     }
+    counters.addAll(independent);
+    counters.addAll(inTransaction);
+  }
+
+  private static long bytes(List<Counter> some) {
+    return some.stream().mapToLong(Counter::bytes).sum();
   }
 
   /** Returns the key of the large value of a type. It begins with a hash tag. */
@@ -76,7 +101,7 @@ final class DataSet {
   void create() throws IOException, InterruptedException {
     List<Callable<Boolean>> tasks = new ArrayList<>();
     for (int client = 0; client < CREATING_CLIENTS; client++) {
-      List<Counter> share = share(client, CREATING_CLIENTS);
+      List<Counter> share = share(counters, client, CREATING_CLIENTS);
       tasks.add(() -> create(share));
     }
     Parallel.call(tasks);
@@ -101,10 +126,10 @@ final class DataSet {
     return true;
   }
 
-  private List<Counter> share(int client, int all) {
-    return IntStream.range(0, counters.size())
+  private static List<Counter> share(List<Counter> keys, int client, int all) {
+    return IntStream.range(0, keys.size())
         .filter(index -> index % all == client)
-        .mapToObj(counters::get)
+        .mapToObj(keys::get)
         .toList();
   }
 
@@ -112,11 +137,45 @@ final class DataSet {
   List<Background.Activity> activities(long seed) {
     List<Background.Activity> activities = new ArrayList<>();
     for (int client = 0; client < CLIENTS; client++) {
-      List<Counter> share = share(client, CLIENTS);
+      List<Counter> share = share(independent, client, CLIENTS);
       Random random = new Random(seed * 31 + client);
       activities.add(() -> use(share, random));
     }
+    Random random = new Random(seed * 31 + CLIENTS);
+    activities.add(
+        () -> {
+          Thread.sleep(TRANSACTION_PAUSE_MILLIS);
+          incrementTogether(random);
+        });
     return activities;
+  }
+
+  /** Increments the hashes of the transaction, and checks that their numbers are equal. */
+  void incrementTogether(Random random) throws IOException {
+    try (RedisClient client = clients.patient(random)) {
+      List<String> exec = List.of("EXEC");
+      List<List<String>> commands = new ArrayList<>();
+      commands.add(List.of("MULTI"));
+      inTransaction.forEach(counter -> commands.add(counter.increment()));
+      commands.add(exec);
+      Reply reply = client.pipeline(commands).get(commands.size() - 1);
+      if (reply.isRefusal()) {
+        inTransaction.forEach(Counter::refused);
+      }
+      List<Reply> numbers = client.succeeded(exec, reply).elements();
+      if (numbers.size() != inTransaction.size() || numbers.stream().anyMatch(Reply::isError)) {
+        throw client.unexpected(exec, reply);
+      }
+      String source = "node " + client.node();
+      for (int i = 0; i < numbers.size(); i++) {
+        report(source, inTransaction.get(i).observe(numbers.get(i), true));
+      }
+      List<String> distinct = reply.texts().stream().distinct().toList();
+      if (distinct.size() > 1) {
+        report(source, "a transaction was executed in part: its keys count " + distinct);
+      }
+      transactions.increment();
+    }
   }
 
   private void use(List<Counter> share, Random random) throws IOException, InterruptedException {
@@ -225,9 +284,10 @@ final class DataSet {
   public String toString() {
     return String.format(
         Locale.ROOT,
-        "%d increments on %d keys with %d MiB checked",
+        "%d increments and %d large transactions on %d keys with %d MiB checked",
         increments.sum(),
+        transactions.sum(),
         counters.size(),
-        counters.stream().mapToLong(Counter::bytes).sum() >> 20);
+        bytes(counters) >> 20);
   }
 }

@@ -116,6 +116,7 @@ final class JourneyBackground implements Background {
   @Override
   public void check() throws IOException, InterruptedException {
     Random random = new Random(settings.seed());
+    Retry.untilDone("run the large transaction", () -> data.incrementTogether(random));
     data.check("the cluster at the end", () -> clients.patient(random), data.acknowledged());
     for (int node : clients.cluster().nodes()) {
       Retry.untilDone("take a checkpoint without faults", () -> takeCheckpointsOn(node));
