@@ -59,15 +59,15 @@ public final class Incidents {
     return damaged.contains(node) || withFailedDisk.contains(node);
   }
 
-  /**
-   * Records that a node is about to start.
-   *
-   * @throws RepeatedCrashes if the node has exited unexpectedly too often
-   */
-  void starting(int node) {
+  /** Throws {@link RepeatedCrashes} if a node has exited unexpectedly too often. */
+  public void checkCrashes(int node) {
     if (crashes.getOrDefault(node, 0) >= MAX_CRASHES) {
       throw new RepeatedCrashes(node, MAX_CRASHES);
     }
+  }
+
+  void starting(int node) {
+    checkCrashes(node);
     withFailedDisk.remove(node);
     refusing.remove(node);
   }

@@ -80,6 +80,7 @@ public final class NodeRecovery {
       kill(List.of(node));
     }
     cluster.reportUnexpectedExits();
+    cluster.incidents.checkCrashes(node);
     return false;
   }
 
