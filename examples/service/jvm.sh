@@ -65,6 +65,11 @@ if [[ "${1:-}" =~ ^(server|cluster)$ ]] && ! user_sets '(Exit|Crash)OnOutOfMemor
   common+=(-XX:+ExitOnOutOfMemoryError)
 fi
 
+# By default, the malloc of glibc keeps hundreds of megabytes that RocksDB has freed.
+if [[ "$name" == journey ]]; then
+  export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}" MALLOC_MMAP_THRESHOLD_="${MALLOC_MMAP_THRESHOLD_:-131072}"
+fi
+
 options=("${common[@]}")
 case "${1:-}" in
   cluster | shell | help | -* | '') # These commands do little work.

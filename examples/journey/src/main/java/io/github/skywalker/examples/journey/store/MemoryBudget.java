@@ -14,7 +14,7 @@ public final class MemoryBudget {
   static final long CACHE_BYTES = Math.max(HEAP_BYTES / 16, (HEAP_BYTES - COMMAND_BYTES) / 4);
 
   /** The block cache and the write buffers of RocksDB, outside of the heap. */
-  static final long NATIVE_BYTES = Longs.constrainToRange(HEAP_BYTES / 4, 32 << 20, 1 << 30);
+  static final long NATIVE_BYTES = Longs.constrainToRange(HEAP_BYTES / 8, 32 << 20, 1 << 30);
 
   /** One permit for each large command that may run at the same time. */
   static final Semaphore LARGE_COMMANDS =
