@@ -36,6 +36,7 @@ final class Segment {
   private long[] bytes = new long[0];
 
   private volatile PositionList @Nullable [] positions;
+  private volatile int[] entryChecksums = new int[0];
   private volatile boolean indexed;
   private volatile boolean retired;
 
@@ -110,6 +111,18 @@ final class Segment {
 
   void setPositions(PositionList @Nullable [] positions) {
     this.positions = positions;
+  }
+
+  /**
+   * Returns the checksum of each group's entry in the index, in the order of {@link #groups}. They
+   * are set before the positions are released.
+   */
+  int[] entryChecksums() {
+    return entryChecksums;
+  }
+
+  void setEntryChecksums(int[] entryChecksums) {
+    this.entryChecksums = entryChecksums;
   }
 
   boolean indexed() {

@@ -20,6 +20,10 @@ import org.slf4j.LoggerFactory;
  * memory, and the others in a {@link SegmentIndex}. If the index has lost some, they are rebuilt
  * from the journal.
  *
+ * <p>An entry is used only if it has the checksum that its {@link Segment} remembers. A correct
+ * checksum alone is not enough: a sealed segment can get more records after a crash, and the index
+ * may return the entry from before.
+ *
  * <p>After an error of the index, the index is not used any more. The log continues without it.
  */
 final class SegmentPositions {
@@ -57,7 +61,8 @@ final class SegmentPositions {
       return;
     }
     try {
-      byte[] summary = summary(segment, positions);
+      int[] checksums = entryChecksums(segment, positions);
+      byte[] summary = summary(segment, checksums);
       if (!Arrays.equals(summary, index.summary(segment.base()))) {
         List<SegmentIndex.Entry> entries = new ArrayList<>();
         for (int i = 0; i < positions.length; i++) {
@@ -68,6 +73,7 @@ final class SegmentPositions {
         }
         index.put(segment.base(), entries, summary);
       }
+      segment.setEntryChecksums(checksums);
       segment.setIndexed(true);
     } catch (IOException e) {
       fail(e);
@@ -134,7 +140,7 @@ final class SegmentPositions {
         return cached;
       }
     }
-    PositionList list = fromIndex(segment, group);
+    PositionList list = fromIndex(segment, at);
     if (list != null) {
       cache(key, list);
       return list;
@@ -172,18 +178,20 @@ final class SegmentPositions {
     }
   }
 
-  private @Nullable PositionList fromIndex(Segment segment, int group) {
+  private @Nullable PositionList fromIndex(Segment segment, int at) {
     if (failed) {
       return null;
     }
     try {
+      int group = segment.groups()[at];
       byte[] bytes = index.entry(segment.base(), group);
       if (bytes == null || bytes.length < Integer.BYTES) {
         return null;
       }
       ByteBuffer entry = ByteBuffer.wrap(bytes);
       int end = bytes.length - Integer.BYTES;
-      if (entryCrc(segment, group, bytes, end) != entry.getInt(end)) {
+      int expected = segment.entryChecksums()[at];
+      if (entry.getInt(end) != expected || entryCrc(segment, group, bytes, end) != expected) {
         return null;
       }
       return PositionList.decode(entry);
@@ -201,6 +209,15 @@ final class SegmentPositions {
     return Arrays.copyOf(entry.array(), entry.position());
   }
 
+  private int[] entryChecksums(Segment segment, PositionList[] positions) {
+    int[] checksums = new int[positions.length];
+    for (int i = 0; i < positions.length; i++) {
+      byte[] entry = encode(segment, segment.groups()[i], positions[i]);
+      checksums[i] = ByteBuffer.wrap(entry).getInt(entry.length - Integer.BYTES);
+    }
+    return checksums;
+  }
+
   private int entryCrc(Segment segment, int group, byte[] entry, int end) {
     CRC32C crc = new CRC32C();
     crc.update(
@@ -213,7 +230,7 @@ final class SegmentPositions {
    * Returns a summary of a segment. Two segments with equal summaries have the same records at the
    * same positions.
    */
-  private byte[] summary(Segment segment, PositionList[] positions) {
+  private byte[] summary(Segment segment, int[] entryChecksums) {
     int[] groups = segment.groups();
     ByteBuffer summary = ByteBuffer.allocate(64 + groups.length * (5 + 3 * 10 + 4));
     summary
@@ -228,8 +245,7 @@ final class SegmentPositions {
       Varint.put(summary, holding.first());
       Varint.put(summary, holding.last());
       Varint.put(summary, holding.bytes());
-      byte[] entry = encode(segment, groups[i], positions[i]);
-      summary.put(entry, entry.length - Integer.BYTES, Integer.BYTES);
+      summary.putInt(entryChecksums[i]);
     }
     int end = summary.position();
     CRC32C crc = new CRC32C();
