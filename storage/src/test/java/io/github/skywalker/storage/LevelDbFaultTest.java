@@ -16,30 +16,26 @@ import io.github.skywalker.storage.index.SegmentIndex;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.fusesource.leveldbjni.JniDBFactory;
+import org.iq80.leveldb.CompressionType;
+import org.iq80.leveldb.Options;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Tests that errors of LevelDB do not affect the log that uses it as an index. The native LevelDB
- * was observed to lose the records of a damaged log file, to accept a changed table, and to end the
- * process if the disk is full. The Java port must pass the same tests.
- */
-@ParameterizedClass
-@EnumSource(LevelDb.class)
+/** Tests that damaged files of LevelDB do not affect the log that uses it as an index. */
 class LevelDbFaultTest {
 
   private static final int INSTANCES = 300;
 
   @TempDir private Path data;
-  @Parameter private LevelDb levelDb;
 
   /**
    * Creates full segments whose positions are only in the index, partly in its log file and partly
@@ -48,7 +44,7 @@ class LevelDbFaultTest {
   @BeforeEach
   void writeALogWithAnIndex() throws IOException {
     for (int life = 0; life < 3; life++) {
-      try (RealNode node = RealNode.open(data, 1, levelDb)) {
+      try (RealNode node = RealNode.open(data)) {
         for (int i = life * 100 + 1; i <= life * 100 + 100; i++) {
           write(node.journal, value(0, i, "v".repeat(60) + i), value(1, i, "w" + i));
         }
@@ -65,12 +61,16 @@ class LevelDbFaultTest {
   }
 
   private void assertNothingIsMissing() throws IOException {
-    try (RealNode node = RealNode.open(data, 1, levelDb)) {
-      assertEquals(Map.of(), node.journal.damage());
-      for (int i = 1; i <= INSTANCES; i++) {
-        assertEquals("\7" + "v".repeat(60) + i, text(node.journal.read(0, i)));
-        assertEquals("\7w" + i, text(node.journal.read(1, i)));
-      }
+    try (RealNode node = RealNode.open(data)) {
+      assertNothingIsMissing(node);
+    }
+  }
+
+  private static void assertNothingIsMissing(RealNode node) throws IOException {
+    assertEquals(Map.of(), node.journal.damage());
+    for (int i = 1; i <= INSTANCES; i++) {
+      assertEquals("\7" + "v".repeat(60) + i, text(node.journal.read(0, i)));
+      assertEquals("\7w" + i, text(node.journal.read(1, i)));
     }
   }
 
@@ -130,34 +130,109 @@ class LevelDbFaultTest {
   }
 
   @Test
-  void anIndexWithADamagedTableIsNotUsedAnyMore() throws IOException {
-    Path directory = data.resolve("another");
-    byte[] bytes = new byte[1000];
-    Arrays.fill(bytes, (byte) 5);
-    for (int life = 0; life < 2; life++) {
-      try (LevelDbIndex index = LevelDbIndex.open(directory, 0, levelDb.factory)) {
-        if (life == 0) {
-          index.put(1, List.of(new SegmentIndex.Entry(0, bytes)), new byte[] {1});
+  void anIndexWithADamagedTableStartsEmpty() throws IOException {
+    Path directory = data.resolve("index");
+    try (LevelDbIndex index = LevelDbIndex.open(directory, 0)) {
+      assertFalse(index.segments().isEmpty());
+    }
+    RealNode.flip(index(".sst").get(0), 20);
+
+    try (LevelDbIndex index = LevelDbIndex.open(directory, 0)) {
+      assertEquals(List.of(), index.segments());
+    }
+  }
+
+  /** The Java port would try to allocate this length, and throw an OutOfMemoryError. */
+  @Test
+  void anIndexWithAHugeKeyLengthInATableIsRepaired() throws IOException {
+    byte[] lengths = {-16, -1, -1, -1, 7, 1}; // Varints: 2 GiB of shared bytes, and one more.
+    for (Path table : index(".sst")) {
+      Files.write(table, lengths, StandardOpenOption.WRITE);
+    }
+    assertNothingIsMissing();
+  }
+
+  @Test
+  void anIndexThatHasFailedIsNotUsedAnyMore() throws IOException {
+    try (LevelDbIndex index = LevelDbIndex.open(data.resolve("index"), 0)) {
+      emptyTheTables();
+
+      assertThrows(IOException.class, () -> index.entry(1, 0));
+      IOException later =
+          assertThrows(IOException.class, () -> index.put(2, List.of(), new byte[1]));
+      assertTrue(later.getMessage().contains("is not used any more"), later.getMessage());
+      assertThrows(IOException.class, index::segments);
+    }
+  }
+
+  @Test
+  void aRunningLogReadsItsSegmentsIfTheTablesCannotBeRead() throws IOException {
+    try (RealNode node = RealNode.open(data)) {
+      emptyTheTables();
+
+      assertNothingIsMissing(node);
+    }
+  }
+
+  private void emptyTheTables() throws IOException {
+    List<Path> tables = index(".sst");
+    assertFalse(tables.isEmpty());
+    for (Path table : tables) {
+      Files.write(table, new byte[0]);
+    }
+  }
+
+  @Test
+  void anOpenIndexDoesNotKeepTheJvmAlive() throws Exception {
+    Set<Thread> before = Thread.getAllStackTraces().keySet();
+    try (LevelDbIndex index = LevelDbIndex.open(data.resolve("index"), 0)) {
+      index.put(1, List.of(), new byte[1]);
+
+      for (Thread thread : Thread.getAllStackTraces().keySet()) {
+        if (!before.contains(thread) && !thread.isDaemon()) {
+          thread.join(10_000);
+          assertFalse(thread.isAlive(), thread + " is not a daemon");
         }
       }
     }
-    LevelDbIndex index = LevelDbIndex.open(directory, 0, levelDb.factory);
-    try (Stream<Path> files = Files.list(directory)) {
-      for (Path table : files.filter(file -> file.toString().endsWith(".sst")).toList()) {
-        RealNode.flip(table, 500);
+  }
+
+  /** The native library stands for version 0.2.0, to which a node can go back. */
+  @Test
+  void theIndexAndTheNativeLibraryReadEachOthersFiles() throws IOException {
+    Path directory = data.resolve("another");
+    byte[] bytes = {1, 2, 3};
+    try (LevelDbIndex index = LevelDbIndex.open(directory, 0)) {
+      index.put(7, List.of(new SegmentIndex.Entry(1, bytes)), bytes);
+    }
+    // Opening converts the log of LevelDB to a table, and deletes the log.
+    JniDBFactory.factory
+        .open(directory.toFile(), new Options().compressionType(CompressionType.NONE))
+        .close();
+
+    try (LevelDbIndex index = LevelDbIndex.open(directory, 0)) {
+      assertArrayEquals(bytes, index.entry(7, 1));
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void entriesAreFoundWhileTablesAreMergedAndDeleted() throws IOException {
+    byte[] bytes = new byte[10_000];
+    List<SegmentIndex.Entry> entries =
+        IntStream.range(0, 50).mapToObj(group -> new SegmentIndex.Entry(group, bytes)).toList();
+    try (LevelDbIndex index = LevelDbIndex.open(data.resolve("another"), 0)) {
+      for (int segment = 0; segment < 120; segment++) {
+        index.put(segment, entries, bytes);
+        if (segment >= 30) {
+          index.remove(segment - 30);
+          assertNull(index.entry(segment - 30, 49));
+        }
+        for (int kept = Math.max(0, segment - 29); kept <= segment; kept++) {
+          assertArrayEquals(bytes, index.entry(kept, segment % 50));
+        }
       }
     }
-    if (levelDb == LevelDb.IN_JAVA) {
-      // LevelDB does not verify a checksum here. This is why each entry has its own.
-      assertFalse(Arrays.equals(bytes, index.entry(1, 0)));
-      index.close();
-      return;
-    }
-    assertThrows(IOException.class, () -> index.entry(1, 0));
-    IOException later = assertThrows(IOException.class, () -> index.put(2, List.of(), new byte[1]));
-    assertTrue(later.getMessage().contains("is not used any more"), later.getMessage());
-    assertThrows(IOException.class, index::segments);
-    index.close();
   }
 
   @Test
@@ -165,7 +240,7 @@ class LevelDbFaultTest {
     Path mount = Files.createDirectory(data.resolve("small"));
     try (SmallMount small = SmallMount.at(mount, 64)) {
       Path directory = mount.resolve("index");
-      LevelDbIndex index = LevelDbIndex.open(directory, 0, levelDb.factory);
+      LevelDbIndex index = LevelDbIndex.open(directory, 0);
       byte[] bytes = new byte[1 << 20];
       index.put(1, List.of(new SegmentIndex.Entry(0, bytes)), new byte[] {1});
       small.fill(0);
@@ -181,12 +256,12 @@ class LevelDbFaultTest {
       }
       assertArrayEquals(bytes, index.entry(1, 0));
       index.close();
-      try (LevelDbIndex again = LevelDbIndex.open(directory, 0, levelDb.factory)) {
+      try (LevelDbIndex again = LevelDbIndex.open(directory, 0)) {
         assertThrows(IOException.class, () -> again.put(2, List.of(), new byte[1]));
         assertThrows(IOException.class, () -> again.entry(1, 0));
       }
       Files.delete(mount.resolve("filler"));
-      try (LevelDbIndex again = LevelDbIndex.open(directory, 0, levelDb.factory)) {
+      try (LevelDbIndex again = LevelDbIndex.open(directory, 0)) {
         assertNull(again.entry(3, 0));
         again.put(2, List.of(), new byte[1]);
       }

@@ -54,7 +54,7 @@ public final class OldVersionProcess {
       lock = channel.tryLock();
     }
     if (lock != null) {
-      try (RealNode node = RealNode.open(data, 1, LevelDb.NATIVE, new LockedDisk())) {
+      try (RealNode node = RealNode.open(data, 1, new LockedDisk())) {
         System.out.println("has " + node.journal.last(1));
         node.journal.append(List.of());
         node.journal.sync();

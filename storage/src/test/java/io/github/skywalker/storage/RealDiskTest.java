@@ -36,19 +36,13 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests the journal and its index on real files, with both implementations of LevelDB. */
-@ParameterizedClass
-@EnumSource(LevelDb.class)
+/** Tests the journal and its index on real files. */
 class RealDiskTest {
 
   private static final byte[] DATA_ID = "real".getBytes(US_ASCII);
 
   @TempDir private Path directory;
-  @Parameter private LevelDb levelDb;
   private final ThreadLoop background = new ThreadLoop("background", Clock.SYSTEM);
   private final FileDisk disk = new FileDisk();
 
@@ -193,7 +187,7 @@ class RealDiskTest {
 
   @Test
   void levelDbKeepsEntriesBySegment() throws IOException {
-    try (LevelDbIndex index = LevelDbIndex.open(indexDirectory(), 0, levelDb.factory)) {
+    try (LevelDbIndex index = LevelDbIndex.open(indexDirectory(), 0)) {
       for (long segment : new long[] {1, 300, 70_000}) {
         index.put(
             segment,
@@ -207,7 +201,7 @@ class RealDiskTest {
       assertNull(index.entry(300, 0));
       assertNull(index.summary(300));
     }
-    try (LevelDbIndex index = LevelDbIndex.open(indexDirectory(), 0, levelDb.factory)) {
+    try (LevelDbIndex index = LevelDbIndex.open(indexDirectory(), 0)) {
       assertEquals(List.of(1L, 70_000L), index.segments());
       assertEquals(2, index.entry(1, Integer.MAX_VALUE)[0]);
       assertEquals(1, index.entry(70_000, 0)[0]);
@@ -217,8 +211,7 @@ class RealDiskTest {
 
   @Test
   void levelDbWritesNothingBelowTheReserve() throws IOException {
-    try (LevelDbIndex index =
-        LevelDbIndex.open(indexDirectory(), Long.MAX_VALUE, levelDb.factory)) {
+    try (LevelDbIndex index = LevelDbIndex.open(indexDirectory(), Long.MAX_VALUE)) {
       assertThrows(IOException.class, () -> index.put(1, List.of(), new byte[1]));
     }
     assertEquals(List.of(), disk.list(indexDirectory()));
@@ -308,7 +301,7 @@ class RealDiskTest {
         DATA_ID,
         new JournalOptions(4096, 0, false),
         background,
-        LevelDbIndex.open(indexDirectory(), 0, levelDb.factory),
+        LevelDbIndex.open(indexDirectory(), 0),
         Progress.silent());
   }
 }

@@ -39,14 +39,10 @@ public final class RealNode implements Closeable {
   }
 
   public static RealNode open(Path data, int node) throws IOException {
-    return open(data, node, LevelDb.NATIVE);
+    return open(data, node, new FileDisk());
   }
 
-  public static RealNode open(Path data, int node, LevelDb levelDb) throws IOException {
-    return open(data, node, levelDb, new FileDisk());
-  }
-
-  public static RealNode open(Path data, int node, LevelDb levelDb, Disk disk) throws IOException {
+  public static RealNode open(Path data, int node, Disk disk) throws IOException {
     byte[] fresh = ("data of node " + node).getBytes(US_ASCII);
     NodeDirectory directory = NodeDirectory.open(disk, data, "cluster", node, fresh);
     ThreadLoop background = new ThreadLoop("background", Clock.SYSTEM);
@@ -58,7 +54,7 @@ public final class RealNode implements Closeable {
               directory.dataId(),
               new JournalOptions(SEGMENT_BYTES, 0, directory.hasLog(), directory::checkOwned),
               background,
-              LevelDbIndex.open(data.resolve("index"), 0, levelDb.factory),
+              LevelDbIndex.open(data.resolve("index"), 0),
               Progress.silent());
       directory.noteLog();
       return new RealNode(directory, journal, background);

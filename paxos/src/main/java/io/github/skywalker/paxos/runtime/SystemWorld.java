@@ -60,7 +60,7 @@ public final class SystemWorld implements World {
 
   @Override
   public SegmentIndex index(Path directory, long reserveBytes) throws IOException {
-    return LevelDbIndex.open(directory, reserveBytes, directory.resolveSibling("native"));
+    return LevelDbIndex.open(directory, reserveBytes);
   }
 
   /**

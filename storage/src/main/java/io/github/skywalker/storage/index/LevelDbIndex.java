@@ -3,7 +3,9 @@ package io.github.skywalker.storage.index;
 import io.github.skywalker.storage.disk.FileDisk;
 import io.github.skywalker.util.Descriptors;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,30 +13,30 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
-import org.fusesource.leveldbjni.JniDBFactory;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import org.iq80.leveldb.CompressionType;
 import org.iq80.leveldb.DB;
-import org.iq80.leveldb.DBFactory;
 import org.iq80.leveldb.DBIterator;
 import org.iq80.leveldb.Options;
-import org.iq80.leveldb.ReadOptions;
 import org.iq80.leveldb.WriteBatch;
-import org.iq80.leveldb.impl.Iq80DBFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A segment index in LevelDB. Uses the native library if it can be loaded, and the Java port
- * otherwise. Writes are not synced. After the first error, the index refuses all calls, and the
- * journal continues without it.
+ * A segment index in LevelDB. Writes are not synced. After the first error, the index refuses all
+ * calls, and the journal continues without it.
  *
- * <p>The native LevelDB maps its files into memory, so a full disk would end the process. To
- * prevent this, the index neither writes nor opens a database if less than a reserve of disk space
- * is free.
+ * <p>The index uses the Java port without mapped files, so a full disk causes only an exception.
+ * The native library always maps the files that it writes, and a full disk ends its process.
+ *
+ * <p>Compactions run only within the calls that write. Otherwise the Java port would delete tables
+ * that a read still needs, repeat a failed compaction endlessly, and block writes meanwhile.
  */
 public final class LevelDbIndex implements SegmentIndex {
 
@@ -47,10 +49,7 @@ public final class LevelDbIndex implements SegmentIndex {
   /** The maximum number of entries in one write. */
   private static final int MAX_PUT_ENTRIES = 1000;
 
-  /**
-   * The disk space that LevelDB may use in the background after a write, for its log, tables and
-   * manifest.
-   */
+  /** The disk space that LevelDB may use during a write, for its log, tables and manifest. */
   static final long MIN_RESERVE_BYTES = 32 << 20;
 
   private static final Logger log = LoggerFactory.getLogger(LevelDbIndex.class);
@@ -77,43 +76,6 @@ public final class LevelDbIndex implements SegmentIndex {
    *     32 MiB is used
    */
   public static LevelDbIndex open(Path directory, long reserveBytes) throws IOException {
-    return openAny(directory, reserveBytes, () -> JniDBFactory.factory);
-  }
-
-  /**
-   * Like {@link #open(Path, long)}, and keeps the native library in a directory instead of
-   * extracting it at each start.
-   *
-   * @param library the directory for {@link LevelDbLibrary#load}
-   */
-  public static LevelDbIndex open(Path directory, long reserveBytes, Path library)
-      throws IOException {
-    return openAny(directory, reserveBytes, () -> LevelDbLibrary.load(library));
-  }
-
-  private static LevelDbIndex openAny(
-      Path directory, long reserveBytes, Supplier<DBFactory> nativeLibrary) throws IOException {
-    try {
-      return open(directory, reserveBytes, nativeLibrary.get());
-    } catch (LinkageError e) { // Also thrown by the first native call if the classes were renamed.
-      log.info("The native LevelDB library cannot be used. Using the Java port.");
-    }
-    try {
-      return open(directory, reserveBytes, Iq80DBFactory.factory);
-    } catch (LinkageError | AssertionError e) {
-      log.warn(
-          "The index in {} is not used, because the Java port of LevelDB cannot run ({}). Reading"
-              + " old parts of the log is slower. Add the module jdk.unsupported to the Java"
-              + " runtime.",
-          directory,
-          e.toString());
-      return new LevelDbIndex(directory, Math.max(reserveBytes, MIN_RESERVE_BYTES), null);
-    }
-  }
-
-  /** Like {@link #open(Path, long)}, with the given implementation of LevelDB. */
-  public static LevelDbIndex open(Path directory, long reserveBytes, DBFactory factory)
-      throws IOException {
     long reserve = Math.max(reserveBytes, MIN_RESERVE_BYTES);
     Files.createDirectories(directory);
     long usable = usable(directory);
@@ -124,31 +86,130 @@ public final class LevelDbIndex implements SegmentIndex {
           usable);
       return new LevelDbIndex(directory, reserve, null);
     }
-    DB db;
     try {
-      db = openDatabase(directory, factory);
+      return new LevelDbIndex(directory, reserve, openOrCreate(directory));
+    } catch (IOException | RuntimeException | LinkageError | AssertionError | InternalError e) {
+      throwIfOutOfDescriptors(directory, e);
+      log.warn(
+          "The index in {} is not used, because LevelDB cannot run ({}). The log needs more"
+              + " memory.",
+          directory,
+          e.toString());
+      return new LevelDbIndex(directory, reserve, null);
+    }
+  }
+
+  private static DB openOrCreate(Path directory) throws IOException {
+    try {
+      TableChecksums.verify(directory);
+      return openDatabase(directory);
     } catch (IOException | RuntimeException e) {
       if (Descriptors.isExhaustion(e)) {
-        throw Descriptors.explain(directory, new IOException(e.getMessage(), e));
+        throw e;
       }
       log.warn(
           "The index in {} cannot be read. Creating a new one. The error was: {}",
           directory,
           e.getMessage());
       deleteAll(directory);
-      db = openDatabase(directory, factory);
+      return openDatabase(directory);
     }
-    return new LevelDbIndex(directory, reserve, db);
   }
 
-  private static DB openDatabase(Path directory, DBFactory factory) throws IOException {
+  private static void throwIfOutOfDescriptors(Path directory, Throwable e) throws IOException {
+    if (e instanceof Exception cause && Descriptors.isExhaustion(cause)) {
+      throw Descriptors.explain(directory, new IOException(e.getMessage(), e));
+    }
+  }
+
+  /** Returns a database whose compactions are suspended. */
+  private static DB openDatabase(Path directory) throws IOException {
     Options options =
         new Options()
             .createIfMissing(true)
-            .verifyChecksums(true)
             .maxOpenFiles(MAX_OPEN_FILES)
             .compressionType(CompressionType.NONE);
-    return factory.open(directory.toFile(), options);
+    DB db = LevelDbLibrary.javaPort().open(directory.toFile(), options);
+    try {
+      suspendCompactions(db);
+      useDaemonThread(db);
+      compact(db, directory);
+      return db;
+    } catch (IOException | RuntimeException | InternalError e) {
+      close(db);
+      throw e;
+    }
+  }
+
+  /**
+   * Replaces the thread for compactions by a daemon, like all threads of a node. The Java port has
+   * no option for this. Compactions are suspended before and after the call.
+   */
+  private static void useDaemonThread(DB db) throws IOException {
+    ExecutorService original;
+    try {
+      Field executor = db.getClass().getDeclaredField("compactionExecutor");
+      executor.setAccessible(true);
+      original = (ExecutorService) executor.get(db);
+      executor.set(db, Executors.newSingleThreadExecutor(LevelDbIndex::newDaemon));
+    } catch (ReflectiveOperationException e) {
+      throw new IOException("This version of LevelDB is not supported", e);
+    }
+    original.shutdown();
+    db.resumeCompactions();
+    try {
+      original.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt(); // The next call throws.
+    }
+    suspendCompactions(db);
+  }
+
+  private static Thread newDaemon(Runnable task) {
+    Thread thread = new Thread(task, "leveldb-compaction");
+    thread.setDaemon(true);
+    return thread;
+  }
+
+  /**
+   * Runs the compactions that are due, one at a time, until one fails or the files stay the same.
+   * The next write then does not wait for a compaction.
+   */
+  private static void compact(DB db, Path directory) throws IOException {
+    Map<Path, Long> before;
+    Map<Path, Long> after = fileSizes(directory);
+    do {
+      before = after;
+      db.resumeCompactions();
+      suspendCompactions(db);
+      db.getProperty(""); // Throws the failure of the compaction.
+      after = fileSizes(directory);
+    } while (!after.equals(before));
+  }
+
+  /** Waits for the compaction that is scheduled, and holds back later ones. */
+  private static void suspendCompactions(DB db) throws IOException {
+    try {
+      db.suspendCompactions();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("Interrupted while waiting for a compaction", e);
+    }
+  }
+
+  private static Map<Path, Long> fileSizes(Path directory) throws IOException {
+    Map<Path, Long> sizes = new HashMap<>();
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+      for (Path file : files) {
+        sizes.put(file, Files.size(file));
+      }
+    }
+    return sizes;
+  }
+
+  private static void close(DB db) throws IOException {
+    db.resumeCompactions(); // Closing waits for the scheduled compaction.
+    db.close();
   }
 
   private static void deleteAll(Path directory) throws IOException {
@@ -178,9 +239,11 @@ public final class LevelDbIndex implements SegmentIndex {
           }
           db.write(batch);
         }
+        compact(db, directory);
       }
       db.put(summaryKey(segment), summary);
-    } catch (RuntimeException e) {
+      compact(db, directory);
+    } catch (IOException | RuntimeException | InternalError e) {
       throw failure(e);
     }
   }
@@ -198,8 +261,8 @@ public final class LevelDbIndex implements SegmentIndex {
   private byte @Nullable [] get(byte[] key) throws IOException {
     DB db = usable();
     try {
-      return db.get(key, new ReadOptions().verifyChecksums(true));
-    } catch (RuntimeException e) {
+      return db.get(key);
+    } catch (RuntimeException | InternalError e) {
       throw failure(e);
     }
   }
@@ -208,7 +271,7 @@ public final class LevelDbIndex implements SegmentIndex {
   public synchronized List<Long> segments() throws IOException {
     DB db = usable();
     List<Long> segments = new ArrayList<>();
-    try (DBIterator iterator = db.iterator(new ReadOptions().verifyChecksums(true))) {
+    try (DBIterator iterator = db.iterator()) {
       iterator.seek(new byte[] {SUMMARY});
       while (iterator.hasNext()) {
         byte[] key = iterator.next().getKey();
@@ -217,7 +280,7 @@ public final class LevelDbIndex implements SegmentIndex {
         }
         segments.add(ByteBuffer.wrap(key).getLong(1));
       }
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | InternalError e) {
       throw failure(e);
     }
     return segments;
@@ -228,29 +291,23 @@ public final class LevelDbIndex implements SegmentIndex {
     DB db = usable();
     checkRoom();
     byte[] prefix = Arrays.copyOf(entryKey(segment, 0), 1 + Long.BYTES);
-    try (DBIterator iterator = db.iterator()) {
-      db.delete(summaryKey(segment));
-      iterator.seek(prefix);
-      boolean more = true;
-      while (more) {
-        try (WriteBatch batch = db.createWriteBatch()) {
-          int count = 0;
-          more = false;
-          while (iterator.hasNext()) {
-            Map.Entry<byte[], byte[]> next = iterator.next();
-            if (!startsWith(next.getKey(), prefix)) {
-              break;
-            }
-            batch.delete(next.getKey());
-            if (++count == MAX_PUT_ENTRIES) {
-              more = true;
-              break;
-            }
-          }
-          db.write(batch);
+    try {
+      // The keys are collected first, because a compaction can delete the tables of an iterator.
+      List<byte[]> keys = new ArrayList<>(List.of(summaryKey(segment)));
+      try (DBIterator iterator = db.iterator()) {
+        iterator.seek(prefix);
+        while (iterator.hasNext() && startsWith(iterator.peekNext().getKey(), prefix)) {
+          keys.add(iterator.next().getKey());
         }
       }
-    } catch (RuntimeException e) {
+      for (int from = 0; from < keys.size(); from += MAX_PUT_ENTRIES) {
+        try (WriteBatch batch = db.createWriteBatch()) {
+          keys.subList(from, Math.min(keys.size(), from + MAX_PUT_ENTRIES)).forEach(batch::delete);
+          db.write(batch);
+        }
+        compact(db, directory);
+      }
+    } catch (IOException | RuntimeException | InternalError e) {
       throw failure(e);
     }
   }
@@ -262,9 +319,9 @@ public final class LevelDbIndex implements SegmentIndex {
     closed = true;
     try {
       if (!before && open != null) {
-        open.close();
+        close(open);
       }
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | InternalError e) {
       throw failure(e);
     }
   }
@@ -298,9 +355,9 @@ public final class LevelDbIndex implements SegmentIndex {
 
   /**
    * Creates the exception for a failed call. The Java port throws any {@link RuntimeException} if
-   * its files are damaged.
+   * its files are damaged, and an {@link InternalError} if it has mapped a file on a full disk.
    */
-  private IOException failure(RuntimeException e) {
+  private IOException failure(Throwable e) {
     failed = true;
     return new IOException("The index in " + directory + " failed: " + e.getMessage(), e);
   }

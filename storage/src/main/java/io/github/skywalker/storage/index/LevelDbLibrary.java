@@ -10,18 +10,22 @@ import java.util.Locale;
 import org.fusesource.leveldbjni.JniDBFactory;
 import org.fusesource.leveldbjni.internal.NativeDB;
 import org.iq80.leveldb.DBFactory;
+import org.iq80.leveldb.impl.Iq80DBFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The native library of LevelDB. By itself, leveldbjni extracts it from its jar into a new
- * temporary file at each start, which stays there if the process is killed. This class keeps a
- * single copy in a directory of the application.
+ * Loads the two implementations of LevelDB. By itself, leveldbjni extracts the native library from
+ * its jar into a new temporary file at each start, which stays there if the process is killed. This
+ * class keeps a single copy in a directory of the application.
  */
 public final class LevelDbLibrary {
 
   /** The system property that names a directory with the library. */
   private static final String PATH = "library.leveldbjni.path";
+
+  /** The system property that tells the Java port whether to map its files into memory. */
+  private static final String MAPS_FILES = "leveldb.mmap";
 
   private static final Logger log = LoggerFactory.getLogger(LevelDbLibrary.class);
 
@@ -50,6 +54,22 @@ public final class LevelDbLibrary {
       }
     }
     return JniDBFactory.factory;
+  }
+
+  /**
+   * Returns the Java port. It does not map files into memory, unless this process has used it
+   * before or sets the system property {@code leveldb.mmap}.
+   */
+  public static synchronized DBFactory javaPort() {
+    if (System.getProperty(MAPS_FILES) != null) {
+      return Iq80DBFactory.factory;
+    }
+    System.setProperty(MAPS_FILES, "false");
+    try {
+      return Iq80DBFactory.factory; // The first use of the class reads the property.
+    } finally {
+      System.clearProperty(MAPS_FILES);
+    }
   }
 
   /** Whether the jar contains libraries for a processor, in the notation of the JDK. */

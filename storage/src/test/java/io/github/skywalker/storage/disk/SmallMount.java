@@ -44,6 +44,11 @@ public final class SmallMount implements Closeable {
    * free the space.
    */
   public Path fill(long bytesLeft) throws IOException {
+    return fill(directory, bytesLeft);
+  }
+
+  /** Like {@link #fill(long)}, for a file system that another process has mounted. */
+  public static Path fill(Path directory, long bytesLeft) throws IOException {
     Path filler = directory.resolve("filler");
     byte[] piece = new byte[64 << 10];
     try (var out = Files.newOutputStream(filler)) {
