@@ -71,7 +71,9 @@ public final class LogRecordCodec implements Write.Handler {
   /** The encoded founding membership, which is the body of each state record. */
   private byte[] founding;
 
-  private List<LogRecord> records = new ArrayList<>();
+  /** The result of a running {@link #of}. It is not kept, because its values can be large. */
+  private List<LogRecord> records = List.of();
+
   private Stamp stamp = new Stamp(Ballot.ZERO, UNKNOWN, 0);
 
   public LogRecordCodec(int group, GroupState state) {
@@ -87,12 +89,14 @@ public final class LogRecordCodec implements Write.Handler {
    * @param after the state after the step
    */
   public List<LogRecord> of(List<Write> writes, Stamp after) {
-    records = new ArrayList<>(writes.size());
+    List<LogRecord> encodedWrites = new ArrayList<>(writes.size());
+    records = encodedWrites;
     stamp = after;
     for (Write write : writes) {
       write.to(this);
     }
-    return records;
+    records = List.of();
+    return encodedWrites;
   }
 
   @Override
