@@ -28,6 +28,9 @@ public final class Replies {
   private @Nullable Keyspace keys;
   private long limit = DataLimits.REPLY_BYTES;
 
+  /** Fixed for a whole reply, so that a command cannot fail after it has checked the limit. */
+  private int smallBytes = SMALL_BYTES;
+
   private int uncounted;
   private int[] ends = new int[4];
   private int count;
@@ -127,6 +130,7 @@ public final class Replies {
   public void begin(boolean inResp3) {
     resp3 = inResp3;
     bytes.truncate(start(count));
+    smallBytes = isFormat3() && room() < -EXCESS_BYTES ? SHORTEST_BYTES : SMALL_BYTES;
   }
 
   /** Ends a reply. */
@@ -159,7 +163,7 @@ public final class Replies {
   /** Writes an error. Each character stands for one byte. */
   public void error(String text) {
     boolean isCut = isFormat3() && !fits(text.length());
-    line('-', isCut ? text.substring(0, Math.min(text.length(), smallBytes())) : text);
+    line('-', isCut ? text.substring(0, Math.min(text.length(), smallBytes)) : text);
   }
 
   public void integer(long value) {
@@ -275,11 +279,7 @@ public final class Replies {
   }
 
   private boolean fits(long more) {
-    return more <= room() || unfinishedBytes() + more <= smallBytes();
-  }
-
-  private int smallBytes() {
-    return isFormat3() && room() < -EXCESS_BYTES ? SHORTEST_BYTES : SMALL_BYTES;
+    return more <= room() || unfinishedBytes() + more <= smallBytes;
   }
 
   private boolean isFormat3() {

@@ -2,10 +2,13 @@ package io.github.skywalker.examples.journey.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.examples.journey.commands.DataCommands;
+import io.github.skywalker.examples.journey.commands.Replies;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
+import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -14,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -128,6 +132,34 @@ class DeterminismTest {
         assertEquals(megabytes == 1 ? 1 : 0, replica.database.executedUpTo());
         assertEquals(megabytes == 1 ? "[first]" : "[]", replica.run("keys *"));
       }
+    }
+  }
+
+  @Test
+  void aCommandThatFailsAtTheLimitOfTheRepliesChangesNothing() throws IOException {
+    int count = 6000;
+    try (Replica replica = new Replica(directory.resolve("a"), Replica.LARGE_CACHE)) {
+      replica.run("setrange large " + (DataLimits.REPLY_BYTES - 1000) + " x");
+
+      Proposal proposal = new Proposal().add(Replica.words("get", "large"), false);
+      String line =
+          "bitfield count incrby i64 0 1"
+              + " get i64 0".repeat(17)
+              + " overflow fail incrby u1 0 5";
+
+      replica.run("bitfield count set i64 0 1000000000000000000");
+      for (int i = 0; i < count; i++) {
+        proposal.add(Replica.words(line.split(" ", 0)), false);
+      }
+      Replies replies = (Replies) replica.execute(proposal.encode());
+      long succeeded =
+          IntStream.rangeClosed(1, count)
+              .filter(i -> replies.bytes().get(replies.start(i)) == '*')
+              .count();
+      assertTrue(succeeded < count);
+      assertEquals(
+          "[" + (1_000_000_000_000_000_000L + succeeded) + "]",
+          replica.run("bitfield count get i64 0"));
     }
   }
 }
