@@ -109,7 +109,8 @@ final class SortCommand {
     // The number of an element is its index, negated in a descending order, so that equal elements
     // keep their order when the result is read backwards.
     int sign = isDescending ? -1 : 1;
-    ScoreOrder order = call.keys.newOrder(number -> name(elements.get((int) number * sign)));
+    ScoreOrder order =
+        call.keys.newOrder((number, length) -> name(elements.get((int) number * sign)));
     for (int i = 0; i < size; i++) {
       add(order, elements.get(i), (long) i * sign);
     }

@@ -140,7 +140,7 @@ public abstract sealed class Container permits ListValue, MemberTable, StringVal
   /** Deletes the parts. The container must not be used afterwards. */
   final void discard() {
     if (id != 0) {
-      parts.deleteAll(id);
+      parts.deleteAll(id, bytes);
     }
   }
 }

@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -249,7 +248,7 @@ public final class Keyspace {
   }
 
   /** Returns an empty order, which is deleted after the command. */
-  public ScoreOrder newOrder(LongFunction<byte[]> names) {
+  public ScoreOrder newOrder(ScoreOrder.Names names) {
     return new ScoreOrder(newList(), new Page(0), names);
   }
 

@@ -1,7 +1,5 @@
 package io.github.skywalker.examples.journey.keyspace;
 
-import static java.util.Objects.requireNonNull;
-
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -131,7 +129,7 @@ public final class ListValue extends Container {
   private byte[] elementOf(byte[] entry) {
     return entry[0] == 0
         ? Arrays.copyOfRange(entry, 1, entry.length)
-        : requireNonNull(parts.get(valueKey(entry)));
+        : parts.get(valueKey(entry), lengthOf(entry));
   }
 
   private byte[] valueKey(byte[] entry) {

@@ -51,7 +51,7 @@ public final class MemberTable extends Container {
 
     /** Returns the name. A long one is read at each call, and only until the member is removed. */
     public byte[] name() {
-      return nameLength <= NAME_BYTES ? shortName : longName(position);
+      return nameLength <= NAME_BYTES ? shortName : longName(position, nameLength);
     }
 
     /** A positive number that rises with each insertion, and serves as a cursor. */
@@ -63,7 +63,7 @@ public final class MemberTable extends Container {
     public byte[] value() {
       return valueLength <= VALUE_BYTES
           ? shortValue
-          : requireNonNull(parts.get(partKey(Layout.VALUE, position)));
+          : parts.get(partKey(Layout.VALUE, position), valueLength);
     }
 
     public int valueLength() {
@@ -297,8 +297,8 @@ public final class MemberTable extends Container {
     return partKey(length > NAME_BYTES ? Layout.HASH_INDEX : Layout.NAME_INDEX, shortName);
   }
 
-  private byte[] longName(long position) {
-    return requireNonNull(parts.get(partKey(Layout.NAME, position)));
+  private byte[] longName(long position, int length) {
+    return parts.get(partKey(Layout.NAME, position), length);
   }
 
   private long countedBytes(int nameLength, int valueLength) {

@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.keyspace;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -87,6 +88,12 @@ final class Parts {
     return value;
   }
 
+  /** Returns a value that exists. Before it reads a long one, it waits for the memory. */
+  byte[] get(byte[] key, int length) {
+    records.beforeReading(length);
+    return requireNonNull(get(key));
+  }
+
   void put(byte[] key, byte[] value) {
     forget(new Bytes(key));
     records.put(key, value);
@@ -100,7 +107,8 @@ final class Parts {
   }
 
   /** Deletes all parts of a container. Cached ones stay until they are evicted. */
-  void deleteAll(long id) {
+  void deleteAll(long id, long containerBytes) {
+    records.beforeReading(Ints.saturatedCast(containerBytes)); // A deletion reads the first parts.
     Map<Bytes, Page> own = dirty.remove(id);
     dirtyBytes -= own == null ? 0 : (long) own.size() * Tree.PAGE_BYTES;
     records.deleteRange(
@@ -110,6 +118,7 @@ final class Parts {
 
   /** Deletes the parts of all containers. */
   void clear() {
+    records.beforeReading(DataLimits.VALUE_BYTES);
     cache.clear();
     dirty.clear();
     bytes = 0;

@@ -29,6 +29,9 @@ public interface Records {
    */
   void beforeDiskAccess();
 
+  /** Announces that a record of this length is about to be read. */
+  void beforeReading(int length);
+
   /**
    * Returns the first records from one key up to another, which is excluded. The page ends early
    * when it has about a megabyte. It is empty only if the range is empty.

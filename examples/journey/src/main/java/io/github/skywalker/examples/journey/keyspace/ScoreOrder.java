@@ -3,7 +3,6 @@ package io.github.skywalker.examples.journey.keyspace;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.DoublePredicate;
-import java.util.function.LongFunction;
 
 /**
  * Numbers in the order of their scores, then of their names, then of the numbers themselves. An
@@ -20,11 +19,16 @@ public final class ScoreOrder {
   /** An entry. {@code shortName} is the name, unless that has more than {@link #NAME_BYTES}. */
   record Entry(double score, long number, int nameLength, byte[] shortName) {}
 
+  /** Finds the names that the entries do not contain completely. */
+  public interface Names {
+    byte[] of(long number, int length);
+  }
+
   final Tree tree;
-  private final LongFunction<byte[]> names;
+  private final Names names;
 
   /** Creates an order. {@code names} returns the name of a number, if its start does not decide. */
-  ScoreOrder(Container owner, Page root, LongFunction<byte[]> names) {
+  ScoreOrder(Container owner, Page root, Names names) {
     this.tree = new Tree(owner, Tree.WHOLE_ENTRY, root);
     this.names = names;
   }
@@ -82,7 +86,7 @@ public final class ScoreOrder {
     if (order == 0 && own != number) {
       order =
           Math.min(length, name.length) > NAME_BYTES
-              ? Arrays.compareUnsigned(names.apply(own), name)
+              ? Arrays.compareUnsigned(names.of(own, length), name)
               : length - name.length;
     }
     return order == 0 ? own < number : order < 0;

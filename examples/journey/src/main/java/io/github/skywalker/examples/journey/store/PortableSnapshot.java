@@ -8,6 +8,7 @@ import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.examples.journey.keyspace.PortableRecords;
 import io.github.skywalker.examples.journey.keyspace.Records;
+import io.github.skywalker.examples.journey.keyspace.Records.Row;
 import io.github.skywalker.examples.service.files.CheckpointFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -138,6 +139,9 @@ final class PortableSnapshot implements Checkpoint.Snapshot, StateDigest {
 
     @Override
     public void beforeDiskAccess() {}
+
+    @Override
+    public void beforeReading(int length) {}
 
     @Override
     public void put(byte[] key, byte[] value) {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.github.skywalker.examples.journey.keyspace.Records;
+import io.github.skywalker.examples.journey.keyspace.Records.Row;
 import io.github.skywalker.examples.journey.keyspace.Workspace;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -82,6 +83,11 @@ final class RocksRecords implements Records {
   @Override
   public void beforeDiskAccess() {
     workspace.beforeWaiting();
+  }
+
+  @Override
+  public void beforeReading(int length) {
+    workspace.use(length);
   }
 
   @Override
