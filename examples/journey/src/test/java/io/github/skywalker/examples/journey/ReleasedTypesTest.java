@@ -52,6 +52,10 @@ class ReleasedTypesTest {
       assertTrue(Files.exists(old));
       call(client, "JOURNEY", "FINALIZE");
       Conditions.await("the deletion of the old database", () -> !Files.exists(old));
+      String member = "m".repeat(2 << 20);
+      Conditions.await(
+          "the limits of format 3",
+          () -> KeyDump.text(KeyDump.send(client, "SISMEMBER", "none", member)).equals("0"));
       assertHolds(client, DATA);
       changeEveryType(client);
       changed = KeyDump.of(client);

@@ -78,7 +78,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Sub
     this.tls = tls;
     this.clients = services.clients;
     this.client = clients.add(channel);
-    this.pipeline = new Pipeline(access, client, this::serveSoon);
+    this.pipeline = new Pipeline(access, services.largeWrites, client, this::serveSoon);
     this.dispatcher = new Dispatcher(services, access, client, pipeline, this);
   }
 
@@ -220,6 +220,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Sub
     }
     long held =
         parser.heldBytes()
+            + (waiting instanceof Request.Call call ? call.bytes() : 0)
             + pipeline.heldBytes()
             + dispatcher.heldBytes()
             + client.heldBytes()
@@ -275,6 +276,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Sub
   public void channelInactive(ChannelHandlerContext context) {
     dispatcher.close();
     parser.discard();
+    waiting = null;
     clients.count(0, -countedCommandBytes);
     countedCommandBytes = 0;
     if (output != null) {

@@ -11,6 +11,7 @@ import io.github.skywalker.examples.journey.server.session.ClientState;
 import io.github.skywalker.examples.journey.server.wire.EncodedReply;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.Request;
+import io.github.skywalker.examples.journey.store.Store;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -46,6 +47,9 @@ final class DataDispatcher {
 
   /** Begins a command; returns false if it must wait for earlier ones. */
   boolean start(CommandSpec spec, Request.Call call) {
+    if (groups.store().isLoading()) {
+      return refuse(Store.LOADING);
+    }
     String refusal = groups.usesFormat1() ? Format1Commands.refusal(spec, call) : null;
     if (refusal != null) {
       return refuse(refusal);
@@ -124,7 +128,7 @@ final class DataDispatcher {
   }
 
   private boolean propose(int group, Request.Call call, int expectedBytes) {
-    if (pipeline.hasReads(group)) {
+    if (!pipeline.admitsWrite(group, call.bytes())) {
       return false;
     }
     access

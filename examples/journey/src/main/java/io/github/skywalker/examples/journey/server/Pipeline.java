@@ -57,6 +57,10 @@ final class Pipeline {
       this.bytes = bytes;
     }
 
+    final int largeBytes() {
+      return bytes > LargeWrites.BYTES ? bytes : 0;
+    }
+
     final void complete(Reply answer, int answerBytes) {
       reply = answer;
       replyBytes = answerBytes;
@@ -163,6 +167,9 @@ final class Pipeline {
     @Override
     public void accept(Outcome outcome) {
       writeBytes[group % COUNTERS] -= commandBytes;
+      if (commandBytes > LargeWrites.BYTES) {
+        largeWrites.end();
+      }
       if (group != 0) {
         writesOutsideGroup0--;
       }
@@ -173,6 +180,8 @@ final class Pipeline {
   private final GroupAccess access;
   private final ClientState client;
   private final Runnable onProgress;
+  private final LargeWrites largeWrites;
+  private final Runnable grant;
   private final Queue<Pending> pending = new ArrayDeque<>();
   private final int[] reads = new int[COUNTERS];
   private final int[] writeBytes = new int[COUNTERS];
@@ -180,6 +189,7 @@ final class Pipeline {
   private int writesOutsideGroup0;
   private long bytes;
   private long heldBytes;
+  private int grantedTurns;
   private boolean isAlone;
   private @Nullable Runnable unblock;
 
@@ -188,7 +198,9 @@ final class Pipeline {
    *
    * @param onProgress called when a reply may be ready, or a waiting command may begin
    */
-  Pipeline(GroupAccess access, ClientState client, Runnable onProgress) {
+  Pipeline(GroupAccess access, LargeWrites largeWrites, ClientState client, Runnable onProgress) {
+    this.largeWrites = largeWrites;
+    this.grant = () -> access.loop().execute(this::granted);
     this.access = access;
     this.client = client;
     this.onProgress = onProgress;
@@ -208,12 +220,12 @@ final class Pipeline {
     return bytes;
   }
 
-  /** The size of the replies that wait to be written. */
+  /** The size of the large commands, and of the replies that wait to be written. */
   long heldBytes() {
     return heldBytes;
   }
 
-  boolean hasReads(int group) {
+  private boolean hasReads(int group) {
     return reads[group % COUNTERS] > 0;
   }
 
@@ -237,6 +249,7 @@ final class Pipeline {
   private void add(Pending command) {
     pending.add(command);
     bytes += command.bytes;
+    heldBytes += command.largeBytes();
   }
 
   /** Adds a command that is answered already. */
@@ -260,8 +273,34 @@ final class Pipeline {
     }
   }
 
+  /** Returns whether a command may be proposed now. If so, the caller must call {@link #write}. */
+  boolean admitsWrite(int group, int commandBytes) {
+    return !hasReads(group)
+        && (commandBytes <= LargeWrites.BYTES || takeGrantedTurn() || largeWrites.tryBegin(grant));
+  }
+
+  /** Lets the connection use a turn for a large write, and returns the turn if it does not. */
+  private void granted() {
+    grantedTurns++;
+    onProgress.run();
+    access
+        .loop()
+        .execute(
+            () -> {
+              if (takeGrantedTurn()) {
+                largeWrites.end();
+              }
+            });
+  }
+
+  private boolean takeGrantedTurn() {
+    boolean hasTurn = grantedTurns > 0;
+    grantedTurns -= hasTurn ? 1 : 0;
+    return hasTurn;
+  }
+
   /**
-   * Adds a command that the caller proposes. The group must have no reads of this connection.
+   * Adds a command that {@link #admitsWrite} has admitted, and that the caller proposes.
    *
    * @param commandBytes the size of the command; at least 1
    * @param expectedBytes the memory to reserve for the reply
@@ -339,7 +378,7 @@ final class Pipeline {
     if (reply != null) {
       pending.remove();
       bytes -= next.bytes;
-      heldBytes -= next.replyBytes;
+      heldBytes -= (long) next.replyBytes + next.largeBytes();
       isAlone &= !pending.isEmpty();
       reply.write(new ReplyWriter(to, next.protocol));
     }

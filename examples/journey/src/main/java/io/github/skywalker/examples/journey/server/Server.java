@@ -25,7 +25,7 @@ import java.util.List;
  */
 public final class Server implements AutoCloseable {
 
-  /** The smallest queue for messages in which the longest proposal fits beside the votes. */
+  /** The smallest queue in which the longest proposal fits beside votes and short proposals. */
   private static final long QUEUE_BYTES = Limits.PROPOSAL_BYTES / 2L * 3;
 
   /** Closes the opened resources in reverse order. */
@@ -126,7 +126,7 @@ public final class Server implements AutoCloseable {
                 (int) MemoryBudget.share(16, 2L * Limits.PROPOSAL_BYTES + (1 << 20), 64 << 20)
                     / 8
                     * 8)
-            .maxPendingBytes(MemoryBudget.share(8, 2L * Limits.PROPOSAL_BYTES, 256 << 20))
+            .maxPendingBytes(MemoryBudget.share(12, QUEUE_BYTES, 256 << 20))
             .maxIncomingBytes(MemoryBudget.share(16, QUEUE_BYTES, 64 << 20))
             .maxOutgoingBytes(MemoryBudget.share(16, QUEUE_BYTES, 64 << 20));
     if (options.listen() != null) {

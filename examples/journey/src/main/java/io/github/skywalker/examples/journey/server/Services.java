@@ -34,6 +34,7 @@ final class Services implements KeyspaceListener, AutoCloseable {
 
   final Groups groups;
   final Clients clients;
+  final LargeWrites largeWrites;
   final KeyRouter router;
   final BlockedClients blocked = new BlockedClients();
   final Subscriptions subscriptions = new Subscriptions();
@@ -53,6 +54,7 @@ final class Services implements KeyspaceListener, AutoCloseable {
   private Services(Groups groups, ClientOptions options, int port) {
     this.groups = groups;
     clients = new Clients(options);
+    largeWrites = new LargeWrites(options.maxMemory());
     topology = new Topology(groups, options.announcedPort() == 0 ? port : options.announcedPort());
     router = new KeyRouter(groups, topology, options.redirect());
     clusterCommands = new ClusterCommands(groups, topology);

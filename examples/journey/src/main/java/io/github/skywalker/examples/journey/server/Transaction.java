@@ -126,7 +126,7 @@ final class Transaction {
   /** Returns the reason why a command cannot be added; otherwise null. */
   private @Nullable String refusal(Request.Call call, int bytes, List<byte[]> ownKeys) {
     if (services.groups.usesFormat1()) {
-      return Store.NOT_FINALIZED;
+      return format1Error();
     }
     if (heldBytes() + bytes > MAX_BYTES || words + call.size() > Limits.REQUEST_WORDS) {
       return TOO_LONG;
@@ -138,6 +138,10 @@ final class Transaction {
       return services.router.crossSlot();
     }
     return ownKeys.isEmpty() ? null : services.router.redirection(groupOf(ownKeys), ownKeys.get(0));
+  }
+
+  private String format1Error() {
+    return services.groups.store().isLoading() ? Store.LOADING : Store.NOT_FINALIZED;
   }
 
   private int groupOf(List<byte[]> together) {
@@ -241,10 +245,10 @@ final class Transaction {
     } else if (!services.router.areTogether(keys)) {
       pipeline.refuse(services.router.crossSlot());
     } else if (services.groups.usesFormat1()) {
-      pipeline.refuse(Store.NOT_FINALIZED);
+      pipeline.refuse(format1Error());
     } else if (hasFailedWatch) {
       pipeline.answer(ReplyWriter::noArray, 0);
-    } else if (pipeline.hasReads(groupOf(keys))) {
+    } else if (!pipeline.admitsWrite(groupOf(keys), heldBytes())) {
       return false;
     } else {
       propose(groupOf(keys), local);

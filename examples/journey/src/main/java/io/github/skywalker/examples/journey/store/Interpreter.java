@@ -146,7 +146,7 @@ final class Interpreter implements Command.Handler<Object> {
         command.check(words, keys.limits());
         out.bulk(oldString(words[1]));
       } else {
-        out.error(Store.NOT_FINALIZED);
+        out.error(Store.LOADING); // Group 0 has left format 1 before this one.
       }
     } catch (CommandException error) {
       out.error(error.text());

@@ -30,6 +30,9 @@ public final class Store implements AutoCloseable {
       "ERR only GET, SET without options and DEL work until the upgrade is finalized; when all"
           + " servers run this version, run \"journey shell finalize-upgrade\"";
 
+  /** The error for a command while {@link #isLoading}. */
+  public static final String LOADING = "TRYAGAIN this server is still loading its data";
+
   /** The beginning of the result of {@link #reshard} once the cluster uses slots. */
   public static final String RESHARDED = "The cluster uses hash slots";
 
@@ -99,6 +102,16 @@ public final class Store implements AutoCloseable {
     return !started.isDone();
   }
 
+  /** Returns whether this server is in format 1 only because it has not caught up yet. */
+  public boolean isLoading() {
+    return distribution() == Distribution.FORMAT_1
+        && (hasFormat2() || (!hasExecuted() && !node.ready().isDone()));
+  }
+
+  private boolean hasExecuted() {
+    return databases.stream().anyMatch(database -> database.executedUpTo() > 0);
+  }
+
   /**
    * Completes when the distribution of the cluster is known, or after a few seconds. Commands wait
    * for it, because a new cluster switches to slots only if it has no key. The timeout restarts
@@ -155,8 +168,7 @@ public final class Store implements AutoCloseable {
   private synchronized void checkStarted() {
     boolean isKnown =
         switch (distribution()) {
-          case FORMAT_1 ->
-              databases.stream().anyMatch(database -> database.executedUpTo() > 0) && !hasFormat2();
+          case FORMAT_1 -> hasExecuted() && !hasFormat2();
           case MOVING -> keyCount() > 0;
           case CHECKSUM, SLOTS -> true;
         };
@@ -238,6 +250,13 @@ public final class Store implements AutoCloseable {
         results.add(
             propose(group, Maintenance.of(Maintenance.CONVERT))
                 .thenApply(Keyspace.Summary::isConverting));
+      }
+      if (summary.limits() == DataLimits.FORMAT_2
+          && summary.distribution() != Distribution.FORMAT_1
+          && hasFormat3()
+          && node.isMaster(group)) {
+        // Any value switches the group to format 3, so that reads and checkpoints use it too.
+        results.add(propose(group, Maintenance.of(Maintenance.EXPIRE)).thenApply(after -> false));
       }
       if (summary.expiringKeys() > 0
           && summary.distribution() != Distribution.MOVING

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -158,6 +160,27 @@ class BadClientsTest {
     }
     Conditions.await("closed clients", () -> bystander.info("evicted_clients") >= 30);
     assertTrue(bystander.info("mem_clients_normal") <= 1 << 20);
+  }
+
+  @Test
+  void largeWritesOfManyClientsWaitForEachOtherAndShareTheLimit() throws Exception {
+    start(100, 20 << 20);
+    server.node().hold();
+    int started = server.node().started();
+    List<RawClient> writers = new ArrayList<>();
+    for (int i = 1; i <= 6; i++) {
+      writers.add(server.connect());
+      writers.get(i - 1).sendWords("RPUSH", "list", MEGABYTE.repeat(3));
+      long held = i * (3L << 20);
+      Conditions.await("the command", () -> bystander.info("mem_clients_normal") >= held);
+    }
+    server.node().awaitStarted(started + 1);
+    assertEquals(started + 1, server.node().started());
+    server.node().release();
+    for (RawClient writer : writers) {
+      writer.expectStartOfLine(":");
+    }
+    assertEquals(":6", bystander.call("LLEN list"));
   }
 
   @Test

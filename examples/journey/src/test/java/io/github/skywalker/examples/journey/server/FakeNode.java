@@ -50,6 +50,7 @@ public final class FakeNode implements Node {
   private final SortedMap<Integer, Long> instances = new TreeMap<>();
   private final Queue<ProposeResult> refusals = new ArrayDeque<>();
   private final Queue<Runnable> held = new ArrayDeque<>();
+  private volatile boolean leads = true;
   private boolean holding;
   private int started;
   private boolean closed;
@@ -67,7 +68,16 @@ public final class FakeNode implements Node {
 
   /** Starts a node whose groups use hash slots. */
   public static FakeNode start(NodeOptions options) {
-    return new FakeNode(options, true, Maintenance.found());
+    byte[] first = Maintenance.found();
+    first[0] = 3; // The format.
+    return new FakeNode(options, true, first);
+  }
+
+  /** Starts a node of a finalized cluster, which has not received the state of its groups yet. */
+  static FakeNode startLoading(NodeOptions options) {
+    FakeNode node = new FakeNode(options, true, new Command.Delete(List.of()).encode());
+    node.leads = false;
+    return node;
   }
 
   static FakeNode startInFormat1(NodeOptions options) {
@@ -241,7 +251,7 @@ public final class FakeNode implements Node {
 
   @Override
   public boolean isMaster(int group) {
-    return true;
+    return leads;
   }
 
   @Override

@@ -50,6 +50,10 @@ final class FakeServer implements AutoCloseable {
     return new FakeServer(directory, ClientOptions.DEFAULT, FakeNode::startInFormat1);
   }
 
+  static FakeServer startLoading(Path directory) throws IOException {
+    return new FakeServer(directory, ClientOptions.DEFAULT, FakeNode::startLoading);
+  }
+
   static ClientOptions options(String password, boolean redirect, int maxClients, long maxMemory) {
     return new ClientOptions(
         password, redirect, maxClients, maxMemory, ClientAuth.REQUIRE, ASSUMED_PORT);

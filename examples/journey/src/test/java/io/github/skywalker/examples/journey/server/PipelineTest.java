@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -253,6 +254,19 @@ class PipelineTest {
       assertEquals(0, old.node().started());
       own.send("SET a 1\r\nGET a\r\nSET b 1\r\nSET c 1\r\nDEL a b c d\r\n");
       own.expect("+OK\r\n$1\r\n1\r\n+OK\r\n+OK\r\n:3\r\n");
+    }
+  }
+
+  @Test
+  @Tag("extended") // The first command waits for five seconds.
+  void aServerThatIsStillLoadingAsksItsClientsToTryAgain() throws IOException {
+    try (FakeServer loading = FakeServer.startLoading(directory.resolve("loading"))) {
+      RawClient own = loading.connect();
+      for (String command : List.of("INCR a", "SET a 1", "GET a", "DEL a b", "WATCH a")) {
+        assertEquals("-" + Store.LOADING, own.call(command));
+      }
+      assertEquals("+OK", own.call("MULTI"));
+      assertEquals("-" + Store.LOADING, own.call("INCR a"));
     }
   }
 }

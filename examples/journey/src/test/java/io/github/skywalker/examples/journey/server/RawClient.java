@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.server;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.io.BufferedInputStream;
 import java.io.EOFException;
@@ -10,6 +11,8 @@ import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.List;
+import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 
 /** A client that sends bytes to a server, and compares the bytes of the answer. */
@@ -60,11 +63,31 @@ public final class RawClient implements AutoCloseable {
 
   /** Sends a command as an array. */
   public void sendWords(String... words) throws IOException {
-    StringBuilder command = new StringBuilder("*" + words.length + "\r\n");
-    for (String word : words) {
-      command.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
-    }
+    StringBuilder command = new StringBuilder();
+    encode(List.of(words), command);
     send(command.toString());
+  }
+
+  private static void encode(List<String> words, StringBuilder to) {
+    to.append('*').append(words.size()).append("\r\n");
+    for (String word : words) {
+      to.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
+    }
+  }
+
+  /** Sends numbered commands as a pipeline. No reply may be an error. */
+  public void repeat(int count, int window, IntFunction<List<String>> command) throws IOException {
+    for (int first = 0; first < count + window; first += window) {
+      StringBuilder batch = new StringBuilder();
+      for (int i = first; i < Math.min(count, first + window); i++) {
+        encode(command.apply(i), batch);
+      }
+      send(batch.toString());
+      for (int i = Math.max(0, first - window); i < Math.min(count, first); i++) {
+        String reply = read();
+        assertFalse(reply.startsWith("-"), reply);
+      }
+    }
   }
 
   public void endOutput() throws IOException {

@@ -97,7 +97,7 @@ class MigrationTest {
       for (int i = 10; i < 50; i++) {
         replica.execute(DatabaseTest.set("k" + i, "v".repeat(100_000)).encode());
       }
-      assertEquals(Store.NOT_FINALIZED, replica.read(true, "strlen", "k49"));
+      assertEquals(Store.LOADING, replica.read(true, "strlen", "k49"));
       assertEquals("100001", replica.run("append k49 x"));
       assertEquals("2", replica.run("del k10 k48"));
       assertEquals("100000", replica.run("strlen k47"));
