@@ -115,6 +115,5 @@ final class Services implements KeyspaceListener, AutoCloseable {
   public void close() {
     monitor.shutdownNow();
     groups.store().close();
-    groups.readers().close();
   }
 }

@@ -462,15 +462,15 @@ public final class Database implements StateMachine, AutoCloseable {
     return requireNonNull(failure.getCause());
   }
 
-  /** Makes executions fail instead of waiting for disk space, so that the node can close. */
-  public void stopWaitingForSpace() {
-    records.db().stopWaitingForSpace();
+  /** Ends digests and the waiting for disk space, so that the node can close. */
+  public void beginStop() {
+    records.db().beginStop();
   }
 
   /** Writes all changes, and closes the files. A second call does nothing. */
   @Override
   public void close() throws IOException {
-    stopWaitingForSpace();
+    beginStop();
     lock.lock();
     try {
       if (records.isUsable()) {

@@ -53,7 +53,7 @@ final class RocksFiles {
   private final ReadWriteLock open = new ReentrantReadWriteLock();
 
   private final Set<Snapshot> snapshots = ConcurrentHashMap.newKeySet();
-  private volatile boolean waitsForSpace = true;
+  private volatile boolean isStopping;
   private boolean closed;
 
   RocksFiles(Path directory, Rocks rocks, int groups) throws IOException {
@@ -129,6 +129,9 @@ final class RocksFiles {
   /** Like {@link Records#page}, for the stored records with some changes. */
   List<Row> page(byte[] from, byte[] to, int limit, Changes changes, @Nullable Snapshot snapshot)
       throws IOException {
+    if (snapshot != null && isStopping) {
+      throw new IOException("the server is stopping");
+    }
     if (Arrays.compareUnsigned(from, to) >= 0) {
       return List.of();
     }
@@ -207,7 +210,7 @@ final class RocksFiles {
         }
         return;
       } catch (IOException failure) {
-        if (!isDiskFull(failure) || !waitsForSpace) {
+        if (!isDiskFull(failure) || isStopping) {
           throw failure;
         }
         if (attempt == 0) {
@@ -220,9 +223,9 @@ final class RocksFiles {
     }
   }
 
-  /** Makes {@link #write} fail on a full disk from now on. */
-  void stopWaitingForSpace() {
-    waitsForSpace = false;
+  /** From now on, {@link #write} fails on a full disk, and a snapshot cannot be scanned. */
+  void beginStop() {
+    isStopping = true;
   }
 
   /** Starts to write the buffers to files. On a full disk, RocksDB does so when there is space. */

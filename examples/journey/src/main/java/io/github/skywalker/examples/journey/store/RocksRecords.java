@@ -261,7 +261,7 @@ final class RocksRecords implements Records {
 
   /** Closes RocksDB without a commit. A second call does nothing. */
   void close() {
-    db.stopWaitingForSpace();
+    db.beginStop();
     var unused = writing.handle((written, failure) -> true).join();
     closed = true;
     db.close();

@@ -311,7 +311,7 @@ public final class Store implements AutoCloseable {
   /** Ends the background work. The databases stay open. */
   @Override
   public void close() {
-    databases.forEach(Database::stopWaitingForSpace);
+    databases.forEach(Database::beginStop);
     closed = true;
     waiting.forEach(answer -> answer.cancel(false));
     LockSupport.unpark(thread);

@@ -2,8 +2,10 @@ package io.github.skywalker.examples.journey.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.server.Conditions;
 import io.github.skywalker.storage.disk.SmallMount;
@@ -57,6 +59,17 @@ class DatabaseDiskTest {
         }
         loaded.database.checkpoint().orElseThrow().restore(1, files);
         assertEquals(each.getValue(), loaded.digest());
+      }
+    }
+  }
+
+  @Test
+  void aDigestDoesNotDelayAStop() throws IOException {
+    try (Replica replica = new Replica(directory.resolve("0"), Replica.TINY_CACHE)) {
+      replica.run("set k v");
+      try (StateDigest digest = replica.database.stateDigest().orElseThrow()) {
+        replica.database.beginStop();
+        assertThrows(IOException.class, digest::compute);
       }
     }
   }

@@ -19,9 +19,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the reads that have to wait for the disk or for a busy database, so that the event loops
- * never do. Each group has one thread while it has such reads. Thread: any.
+ * never do. Each group has one thread while it has such reads, so there is nothing to close.
+ * Thread: any.
  */
-public final class DiskReaders implements AutoCloseable {
+public final class DiskReaders {
   private static final Logger log = LoggerFactory.getLogger(DiskReaders.class);
   private static final long IDLE_SECONDS = 10;
 
@@ -56,11 +57,7 @@ public final class DiskReaders implements AutoCloseable {
     Function<T, CompletableFuture<?>> deliver =
         answer -> CompletableFuture.runAsync(() -> result.complete(answer), loop);
     Consumer<Throwable> fail = failure -> loop.execute(() -> result.completeExceptionally(failure));
-    try {
-      threads.get(group).execute(() -> ask(group, query, deliver, fail));
-    } catch (RejectedExecutionException closed) {
-      fail.accept(new IOException("the server is stopping", closed));
-    }
+    threads.get(group).execute(() -> ask(group, query, deliver, fail));
     return result;
   }
 
@@ -79,10 +76,5 @@ public final class DiskReaders implements AutoCloseable {
       log.error("A read of group {} has failed", group, failure);
       fail.accept(failure);
     }
-  }
-
-  @Override
-  public void close() {
-    threads.forEach(ThreadPoolExecutor::shutdown);
   }
 }
