@@ -234,7 +234,7 @@ final class NodeParts {
               new StateComparison(
                   options.self().nodeId(),
                   network,
-                  loops.ofCheckpoints(),
+                  loops.ofDigests(),
                   loops.background(),
                   world.clock(),
                   options.lease().toNanos(),

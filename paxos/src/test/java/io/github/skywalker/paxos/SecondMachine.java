@@ -23,6 +23,9 @@ final class SecondMachine implements StateMachine {
 
   final List<String> executed = new CopyOnWriteArrayList<>();
 
+  /** Runs while a digest is computed. */
+  volatile Runnable whileDigesting = () -> {};
+
   /** Stored in addition to each value: a fault if it differs between nodes. */
   private final String suffix;
 
@@ -48,7 +51,11 @@ final class SecondMachine implements StateMachine {
   @Override
   public Optional<StateDigest> stateDigest() {
     byte[] now = String.join("\n", executed).getBytes(UTF_8);
-    return Optional.of(() -> now);
+    return Optional.of(
+        () -> {
+          whileDigesting.run();
+          return now;
+        });
   }
 
   @Override

@@ -118,6 +118,31 @@ final class StateComparisonTest {
   }
 
   @Test
+  void aLongDigestDoesNotDelayACheckpoint() throws Exception {
+    CompletableFuture<Boolean> begun = new CompletableFuture<>();
+    CompletableFuture<Boolean> released = new CompletableFuture<>();
+    SecondMachine slow = new SecondMachine();
+    slow.whileDigesting =
+        () -> {
+          begun.complete(true);
+          released.join();
+        };
+    try (TestCluster cluster = cluster()) {
+      start(cluster, 1, slow);
+      start(cluster, 2, new SecondMachine());
+      start(cluster, 3, new SecondMachine());
+      try {
+        while (!begun.isDone()) {
+          propose(cluster, 10);
+        }
+        assertTrue(cluster.node(1).checkpoint(0).get(30, TimeUnit.SECONDS) >= 10);
+      } finally {
+        released.complete(true);
+      }
+    }
+  }
+
+  @Test
   void equalStatesAreNotReported() throws Exception {
     try (TestCluster cluster = cluster()) {
       for (int node = 1; node <= 3; node++) {

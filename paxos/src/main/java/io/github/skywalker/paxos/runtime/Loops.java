@@ -48,6 +48,7 @@ public final class Loops implements AutoCloseable {
   private final RunLoop network;
   private final RunLoop writer;
   private final RunLoop checkpoints;
+  private final RunLoop digests;
   private final TaskLoop callbackLoop;
   private final Executor callbacks;
 
@@ -61,6 +62,7 @@ public final class Loops implements AutoCloseable {
     start(background, options.backgroundThreads(), name + "-background", world);
     this.writer = world.loop(name + "-log");
     this.checkpoints = world.loop(name + "-checkpoints");
+    this.digests = world.loop(name + "-digests");
     if (shared) {
       groups.add(network);
     } else {
@@ -183,6 +185,11 @@ public final class Loops implements AutoCloseable {
     return checkpoints;
   }
 
+  /** Returns the loop that computes digests. Each one can read the whole state of a machine. */
+  public RunLoop ofDigests() {
+    return digests;
+  }
+
   /** Returns the loop for tasks that can take long. */
   public RunLoop slowTasks() {
     return background.get(background.size() - 1);
@@ -254,6 +261,7 @@ public final class Loops implements AutoCloseable {
     all.addAll(apply);
     all.add(writer);
     all.add(checkpoints);
+    all.add(digests);
     all.addAll(background);
     all.add(callbackLoop);
     return all;
@@ -299,12 +307,13 @@ public final class Loops implements AutoCloseable {
 
   /**
    * Returns whether all threads have ended that write to the data directory. Those that run
-   * machines and callbacks only read it.
+   * machines, digests and callbacks only read it.
    */
   public boolean haveWritersEnded() {
     List<TaskLoop> writers = all();
     writers.removeAll(apply);
     writers.remove(callbackLoop);
+    writers.remove(digests);
     return close(writers, 0);
   }
 
