@@ -22,9 +22,15 @@ record ProgramRun(Process process, Path outputFile) implements AutoCloseable {
 
   static ProgramRun start(Path directory, Map<String, String> variables, Class<?> main, String line)
       throws IOException {
+    return start(directory, variables, System.getProperty("java.class.path"), main, line);
+  }
+
+  static ProgramRun start(
+      Path directory, Map<String, String> variables, String classPath, Class<?> main, String line)
+      throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-Xmx256m", "-cp", System.getProperty("java.class.path")));
+    command.addAll(List.of("-Xmx256m", "-cp", classPath));
     command.add(main.getName());
     command.addAll(List.of(line.split(" ", 0)));
     Path output = Files.createTempFile("journey-", ".log");
