@@ -4,10 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Runs the command line tools of Redis. */
 public final class Programs {
+
+  /** The settings of malloc that the launcher script makes for a server. */
+  public static final Map<String, String> LAUNCHER_VARIABLES =
+      Map.of("MALLOC_ARENA_MAX", "2", "MALLOC_MMAP_THRESHOLD_", "131072");
 
   private Programs() {}
 
@@ -22,7 +27,7 @@ public final class Programs {
   }
 
   /** Like {@link #run(String)}, with another time limit. */
-  static String run(String line, Duration limit) throws IOException, InterruptedException {
+  public static String run(String line, Duration limit) throws IOException, InterruptedException {
     Process process = new ProcessBuilder(line.trim().split(" +")).redirectErrorStream(true).start();
     var unused =
         process

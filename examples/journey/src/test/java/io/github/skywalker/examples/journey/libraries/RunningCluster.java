@@ -46,6 +46,12 @@ final class RunningCluster implements AutoCloseable {
    * @param javaOptions options for all its JVMs
    */
   RunningCluster(Path directory, String javaOptions, List<String> flags) throws IOException {
+    this(System.getProperty("java.class.path"), directory, javaOptions, flags);
+  }
+
+  /** Starts the cluster of any build. */
+  RunningCluster(String classPath, Path directory, String javaOptions, List<String> flags)
+      throws IOException {
     List<String> words =
         new ArrayList<>(
             List.of(
@@ -55,9 +61,13 @@ final class RunningCluster implements AutoCloseable {
                 "--base-port",
                 Integer.toString(basePort)));
     words.addAll(flags);
-    ProcessBuilder builder =
-        new ProcessBuilder(LaunchCommand.command(words)).redirectErrorStream(true);
+    List<String> command = LaunchCommand.command(words);
+    command.set(command.indexOf("-cp") + 1, classPath);
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().put("JAVA_TOOL_OPTIONS", javaOptions);
+    if (classPath.equals(System.getProperty("java.class.path"))) {
+      builder.environment().putAll(Programs.LAUNCHER_VARIABLES);
+    }
     launcher = builder.start();
     StringBuilder output = new StringBuilder();
     while (output.indexOf("Every group has a master") < 0) {

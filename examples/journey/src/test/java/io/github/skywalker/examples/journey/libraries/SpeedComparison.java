@@ -2,11 +2,16 @@ package io.github.skywalker.examples.journey.libraries;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.Strings;
 import com.google.common.io.Closer;
 import io.github.skywalker.examples.journey.keyspace.Slots;
 import io.github.skywalker.examples.journey.server.Conditions;
+import io.github.skywalker.examples.journey.server.RawClient;
 import io.github.skywalker.util.FreePorts;
+import io.github.skywalker.util.Releases;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -89,17 +94,35 @@ class SpeedComparison {
 
   @Test
   @Timeout(3600)
-  void measure() throws Exception {
+  void withRedisAndEtcd() throws Exception {
     Column redis = startRedis();
     Column etcd = startEtcd();
     round(List.of(redis, etcd));
-    List<Column> journey = startJourney();
+    List<Column> journey = startJourney("journey", System.getProperty("java.class.path"));
     List<Column> columns = new ArrayList<>(List.of(redis));
     columns.addAll(journey);
     for (int i = 0; i < WARM_UP_ROUNDS; i++) {
       round(List.of(journey.get(i % 2)));
     }
     columns.add(etcd);
+    compare(columns);
+  }
+
+  @Test
+  @Timeout(3600)
+  void withTheLastRelease() throws Exception {
+    List<Column> columns =
+        List.of(
+            startJourney("last release", Releases.jar()).get(0),
+            startJourney("this build", System.getProperty("java.class.path")).get(0));
+    for (int i = 0; i < WARM_UP_ROUNDS; i++) {
+      round(columns);
+    }
+    compare(columns);
+  }
+
+  /** Prints the rates, and their ratios to those of the first column. */
+  private static void compare(List<Column> columns) throws Exception {
     for (int i = 0; i < ROUNDS; i++) {
       round(columns);
     }
@@ -115,7 +138,7 @@ class SpeedComparison {
             Locale.ROOT,
             " %,.0f (%.2f) |",
             column.median(row),
-            column.median(row) / redis.median(row));
+            column.median(row) / columns.get(0).median(row));
       }
       System.out.println();
     }
@@ -149,16 +172,22 @@ class SpeedComparison {
     };
   }
 
-  private List<Column> startJourney() throws Exception {
+  private List<Column> startJourney(String name, String classPath) throws Exception {
     RunningCluster cluster =
-        new RunningCluster(directory.resolve("journey"), LAUNCHER_OPTIONS, List.of());
+        new RunningCluster(classPath, directory.resolve(name), LAUNCHER_OPTIONS, List.of());
     closer.register(cluster::close);
     List<Integer> masters = cluster.awaitMasters("");
     int group = Slots.groupOf(Slots.of("key:__rand_int__".getBytes(UTF_8)), masters.size());
+    try (RawClient client =
+        new RawClient(new InetSocketAddress(InetAddress.getLoopbackAddress(), masters.get(0)))) {
+      String value = "v".repeat(VALUE_BYTES);
+      client.repeat(
+          KEYS, 500, i -> List.of("SET", "key:" + Strings.padStart("" + i, 12, '0'), value));
+    }
     return List.of(
-        new Column("journey, at the master", redisBenchmark(masters.get(group))),
+        new Column(name + ", at the master", redisBenchmark(masters.get(group))),
         new Column(
-            "journey, at another server",
+            name + ", at another server",
             redisBenchmark(masters.get((group + 1) % masters.size()))));
   }
 
