@@ -24,7 +24,7 @@ public record Exit(int code, Request request, String crash, List<String> lastLin
 
   private static final Pattern STACK_TRACE = Pattern.compile("\\s+(at |\\.\\.\\. \\d+ ).*");
 
-  /** What this program can ask of a process. */
+  /** The requests that this program can send to a process. */
   public enum Request {
     NOTHING,
     STOP,
