@@ -54,6 +54,9 @@ public final class LevelDbIndex implements SegmentIndex {
 
   private static final Logger log = LoggerFactory.getLogger(LevelDbIndex.class);
 
+  /** The files that the Java port has open while it starts. */
+  private static final int START_DESCRIPTORS = 8;
+
   private final Path directory;
   private final long reserveBytes;
   private final @Nullable DB db;
@@ -122,6 +125,16 @@ public final class LevelDbIndex implements SegmentIndex {
     }
   }
 
+  /** Fails unless descriptors are free. If the Java port lacks one, it leaks its lock and files. */
+  @SuppressWarnings("try") // The streams are only held.
+  private static void requireDescriptors(Path directory, int count) throws IOException {
+    if (count > 0) {
+      try (DirectoryStream<Path> held = Files.newDirectoryStream(directory)) {
+        requireDescriptors(directory, count - 2); // A stream uses two.
+      }
+    }
+  }
+
   /** Returns a database whose compactions are suspended. */
   private static DB openDatabase(Path directory) throws IOException {
     Options options =
@@ -129,6 +142,7 @@ public final class LevelDbIndex implements SegmentIndex {
             .createIfMissing(true)
             .maxOpenFiles(MAX_OPEN_FILES)
             .compressionType(CompressionType.NONE);
+    requireDescriptors(directory, START_DESCRIPTORS);
     DB db = LevelDbLibrary.javaPort().open(directory.toFile(), options);
     try {
       suspendCompactions(db);
