@@ -32,10 +32,6 @@
     </dependency>
     <dependency>
       <groupId>io.github.skywalker</groupId>
-      <artifactId>skywalker-storage</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.github.skywalker</groupId>
       <artifactId>skywalker-service</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -26,14 +26,6 @@
     </dependency>
     <dependency>
       <groupId>io.github.skywalker</groupId>
-      <artifactId>skywalker-storage</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.github.skywalker</groupId>
-      <artifactId>skywalker-util</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.github.skywalker</groupId>
       <artifactId>skywalker-admin</artifactId>
     </dependency>
     <dependency>

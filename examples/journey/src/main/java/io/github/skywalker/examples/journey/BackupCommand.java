@@ -5,7 +5,7 @@ import io.github.skywalker.examples.journey.client.Servers;
 import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.paxos.backup.BackupManifest;
 import io.github.skywalker.paxos.backup.ClusterBackup;
-import io.github.skywalker.storage.disk.Directories;
+import io.github.skywalker.paxos.runtime.DataPaths;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -69,7 +69,7 @@ final class BackupCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "--rate must be between 1 and " + MAX_MEBIBYTES + "; got " + mebibytes);
     }
-    Path directory = Directories.resolve(target);
+    Path directory = DataPaths.resolve(target);
     PrintWriter out = spec.commandLine().getOut();
     try (Servers.Connection server = connect(out)) {
       BackupManifest content =

@@ -1,7 +1,6 @@
 package io.github.skywalker.examples.journey;
 
-import io.github.skywalker.storage.disk.Directories;
-import io.github.skywalker.storage.node.NodeDirectory;
+import io.github.skywalker.paxos.runtime.DataPaths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +17,7 @@ record DataDirectory(Path path) {
   private static final String DATABASES = "journey";
 
   static DataDirectory of(Path given) throws IOException {
-    return new DataDirectory(Directories.resolve(given, NODE + "/" + NodeDirectory.META));
+    return new DataDirectory(DataPaths.resolve(given, NODE + "/" + DataPaths.NODE_FILE));
   }
 
   /** Returns the subdirectory of the library. */
@@ -32,7 +31,7 @@ record DataDirectory(Path path) {
    */
   void requireEmpty() throws IOException {
     requireOnly(path, Set.of(NODE, DATABASES));
-    requireOnly(Directories.resolve(path.resolve(DATABASES)), Set.of());
+    requireOnly(DataPaths.resolve(path.resolve(DATABASES)), Set.of());
   }
 
   private void requireOnly(Path directory, Set<String> allowed) throws IOException {

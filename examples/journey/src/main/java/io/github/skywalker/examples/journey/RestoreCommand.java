@@ -2,7 +2,7 @@ package io.github.skywalker.examples.journey;
 
 import io.github.skywalker.paxos.backup.BackupManifest;
 import io.github.skywalker.paxos.backup.Restore;
-import io.github.skywalker.storage.disk.Directories;
+import io.github.skywalker.paxos.runtime.DataPaths;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -40,7 +40,7 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    try (Restore restore = Restore.fromBackup(Directories.resolve(backup, BackupManifest.FILE))) {
+    try (Restore restore = Restore.fromBackup(DataPaths.resolve(backup, BackupManifest.FILE))) {
       node.create(restore, spec.commandLine().getOut());
     }
     return 0;

@@ -3,7 +3,7 @@ package io.github.skywalker.examples.journey.store;
 import com.google.common.io.ByteStreams;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
-import io.github.skywalker.storage.disk.Directories;
+import io.github.skywalker.paxos.runtime.DataPaths;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -36,7 +36,7 @@ final class DatabaseFiles {
    * for a rebuild.
    */
   RocksFiles open() throws IOException {
-    Directories.create(directory);
+    DataPaths.create(directory);
     delete(sibling(".damaged"));
     delete(sibling(".new"));
     delete(sibling(".links"));

@@ -4,7 +4,7 @@ import com.google.common.base.Throwables;
 import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
 import com.google.common.primitives.Longs;
-import io.github.skywalker.storage.disk.Directories;
+import io.github.skywalker.paxos.runtime.DataPaths;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.JarURLConnection;
@@ -123,7 +123,7 @@ final class Rocks {
       if (packed == null || !(packed.openConnection() instanceof JarURLConnection jar)) {
         return false;
       }
-      Directories.create(directory);
+      DataPaths.create(directory);
       Path file = directory.resolve(Environment.getJniLibraryFileName("rocksdbjni"));
       if (!Files.exists(file)
           || MoreFiles.asByteSource(file).hash(Hashing.crc32()).padToLong()

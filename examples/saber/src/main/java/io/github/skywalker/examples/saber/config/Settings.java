@@ -3,8 +3,7 @@ package io.github.skywalker.examples.saber.config;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.examples.service.net.ListenAddress;
-import io.github.skywalker.storage.disk.Directories;
-import io.github.skywalker.storage.node.NodeDirectory;
+import io.github.skywalker.paxos.runtime.DataPaths;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -79,7 +78,7 @@ public record Settings(
     return new Settings(
         self,
         servers.isEmpty() ? List.of(member) : servers.stream().map(ServerLine::member).toList(),
-        Directories.resolve(data, SUBDIRECTORY + "/" + NodeDirectory.META).resolve(SUBDIRECTORY),
+        DataPaths.resolve(data, SUBDIRECTORY + "/" + DataPaths.NODE_FILE).resolve(SUBDIRECTORY),
         listenAddress(file, member),
         file.number("masterLease", 1000, 200, 60_000),
         minTimeout,

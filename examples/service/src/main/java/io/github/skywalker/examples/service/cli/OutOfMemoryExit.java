@@ -7,7 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
-import io.github.skywalker.util.MemoryAlarm;
+import io.github.skywalker.paxos.runtime.OutOfMemoryWatch;
 import java.io.PrintStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -34,7 +34,7 @@ final class OutOfMemoryExit {
                   + " or raise the limit that the error names.%n")
           .getBytes(UTF_8);
 
-  private final MemoryAlarm alarm = MemoryAlarm.start("exit-out-of-memory", this::exit);
+  private final OutOfMemoryWatch alarm = new OutOfMemoryWatch("exit-out-of-memory", this::exit);
 
   private OutOfMemoryExit() {}
 
@@ -44,7 +44,7 @@ final class OutOfMemoryExit {
     org.slf4j.Logger log = LoggerFactory.getLogger(OutOfMemoryExit.class);
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, failure) -> {
-          MemoryAlarm.check(failure);
+          OutOfMemoryWatch.check(failure);
           log.error("The thread {} has ended with an exception", thread.getName(), failure);
         });
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
@@ -83,11 +83,11 @@ final class OutOfMemoryExit {
         @Nullable Object @Nullable [] arguments,
         @Nullable Throwable failure) {
       if (failure != null) {
-        MemoryAlarm.check(failure);
+        OutOfMemoryWatch.check(failure);
       } else if (arguments != null
           && arguments.length > 0
           && arguments[arguments.length - 1] instanceof Throwable last) {
-        MemoryAlarm.check(last);
+        OutOfMemoryWatch.check(last);
       }
       return FilterReply.NEUTRAL;
     }

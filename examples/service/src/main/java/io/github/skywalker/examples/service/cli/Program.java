@@ -1,7 +1,7 @@
 package io.github.skywalker.examples.service.cli;
 
 import io.github.skywalker.paxos.PaxosNode;
-import io.github.skywalker.util.MemoryAlarm;
+import io.github.skywalker.paxos.runtime.OutOfMemoryWatch;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.util.Locale;
@@ -75,7 +75,7 @@ public final class Program {
     try {
       status = program.execute(words);
     } catch (Error failure) {
-      MemoryAlarm.check(failure);
+      OutOfMemoryWatch.check(failure);
       failure.printStackTrace(program.getErr());
       program.getErr().flush();
     } finally {

@@ -1,7 +1,7 @@
 package io.github.skywalker.examples.service.cluster;
 
 import io.github.skywalker.examples.service.net.Addresses;
-import io.github.skywalker.storage.disk.Directories;
+import io.github.skywalker.paxos.runtime.DataPaths;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -64,7 +64,7 @@ public record ClusterPlan(Path data, int nodes, int groups, int basePort) {
   public static ClusterPlan of(
       Path given, OptionalInt nodes, OptionalInt groups, OptionalInt basePort, Defaults defaults)
       throws IOException {
-    Path data = Directories.resolve(given, FILE);
+    Path data = DataPaths.resolve(given, FILE);
     Path file = data.resolve(FILE);
     if (!Files.exists(file)) {
       ClusterPlan created =
@@ -117,7 +117,7 @@ public record ClusterPlan(Path data, int nodes, int groups, int basePort) {
   }
 
   private void store(Path file) throws IOException {
-    Directories.create(data);
+    DataPaths.create(data);
     Properties stored = new Properties();
     stored.setProperty("nodes", Integer.toString(nodes));
     stored.setProperty("groups", Integer.toString(groups));

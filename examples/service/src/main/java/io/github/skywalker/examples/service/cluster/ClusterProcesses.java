@@ -5,7 +5,7 @@ import io.github.skywalker.examples.service.cli.ServerLifetime;
 import io.github.skywalker.examples.service.files.DataLock;
 import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.examples.service.shell.TextTable;
-import io.github.skywalker.storage.disk.Directories;
+import io.github.skywalker.paxos.runtime.DataPaths;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -82,7 +82,7 @@ public final class ClusterProcesses {
     // The standard input of the node is a pipe from this process. It ends when this process exits,
     // even if it is killed. Then the node stops.
     words.add(ServerLifetime.STOP_AT_END_OF_INPUT);
-    Directories.create(plan.dataOf(node));
+    DataPaths.create(plan.dataOf(node));
     ProcessBuilder builder =
         new ProcessBuilder(LaunchCommand.command(words))
             .redirectErrorStream(true)

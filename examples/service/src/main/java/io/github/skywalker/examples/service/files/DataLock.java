@@ -1,6 +1,6 @@
 package io.github.skywalker.examples.service.files;
 
-import io.github.skywalker.storage.disk.Directories;
+import io.github.skywalker.paxos.runtime.DataPaths;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -28,7 +28,7 @@ public final class DataLock implements AutoCloseable {
    * @throws IOException if another process holds the lock
    */
   public static DataLock take(Path directory) throws IOException {
-    Directories.create(directory);
+    DataPaths.create(directory);
     Path file = directory.resolve("lock");
     FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);

@@ -1,0 +1,28 @@
+package io.github.skywalker.paxos.runtime;
+
+import io.github.skywalker.util.MemoryAlarm;
+import org.jspecify.annotations.Nullable;
+
+/** Tells a program of each {@code OutOfMemoryError} that the library catches. Thread: any. */
+public final class OutOfMemoryWatch {
+
+  private final MemoryAlarm alarm;
+
+  /** Starts a daemon thread that runs the action after the first error. */
+  public OutOfMemoryWatch(String threadName, Runnable action) {
+    this.alarm = MemoryAlarm.start(threadName, action);
+  }
+
+  /**
+   * Reports an exception that the program has caught. If a lack of memory has caused it, all nodes
+   * of the process close, and all actions run. Allocates no memory.
+   */
+  public static void check(Throwable failure) {
+    MemoryAlarm.check(failure);
+  }
+
+  /** Returns the latest error; null if there is none. */
+  public @Nullable OutOfMemoryError cause() {
+    return alarm.cause();
+  }
+}
