@@ -40,8 +40,11 @@ final class Rocks {
 
   private static @Nullable Rocks shared;
 
-  /** Writes skip the log of RocksDB, because the log of the group makes them durable. */
-  final WriteOptions writes = new WriteOptions().setDisableWAL(true);
+  /**
+   * Writes skip the log of RocksDB, because the log of the group makes them durable. They fail
+   * instead of stalling, because a stall on a full disk could be neither reported nor ended.
+   */
+  final WriteOptions writes = new WriteOptions().setDisableWAL(true).setNoSlowdown(true);
 
   final FlushOptions backgroundFlush =
       new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true);

@@ -39,7 +39,10 @@ import org.slf4j.LoggerFactory;
 final class RocksFiles {
   private static final Logger log = LoggerFactory.getLogger(RocksFiles.class);
   private static final int PAGE_BYTES = 1 << 20;
-  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  /** A stall with less free space than this is attributed to the full disk. */
+  private static final long FULL_BYTES = 64 << 20;
 
   /** The key of the last instance whose changes are stored; 0 in the middle of a large change. */
   private static final byte[] APPLIED = {'a'};
@@ -100,6 +103,12 @@ final class RocksFiles {
     return failure.getCause() instanceof RocksDBException cause
         && cause.getStatus() != null
         && cause.getStatus().getSubCode() == Status.SubCode.NoSpace;
+  }
+
+  private static boolean isStall(IOException failure) {
+    return failure.getCause() instanceof RocksDBException cause
+        && cause.getStatus() != null
+        && cause.getStatus().getCode() == Status.Code.Incomplete;
   }
 
   /** Returns the last stored instance; 0 for an empty database. */
@@ -194,7 +203,8 @@ final class RocksFiles {
 
   /** Writes changes and their last instance atomically. While the disk is full, the call waits. */
   void write(Changes changes, long instance) throws IOException {
-    for (int attempt = 0; ; attempt++) {
+    boolean wasFull = false;
+    while (true) {
       try {
         use(
             () -> {
@@ -205,15 +215,19 @@ final class RocksFiles {
               }
               return true;
             });
-        if (attempt > 0) {
+        if (wasFull) {
           log.info("The database {} has disk space again", directory);
         }
         return;
       } catch (IOException failure) {
-        if (!isDiskFull(failure) || isStopping) {
+        boolean isStall = isStall(failure);
+        boolean isFull =
+            isDiskFull(failure) || (isStall && directory.toFile().getUsableSpace() < FULL_BYTES);
+        if (isFull ? isStopping : !isStall) {
           throw failure;
         }
-        if (attempt == 0) {
+        if (isFull && !wasFull) {
+          wasFull = true;
           log.warn(
               "The disk of the database {} is full. Free some space; the group then continues.",
               directory);
