@@ -42,7 +42,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Runs every data command on a server that has the smallest heap of the manual, and ten times as
  * much data. The server exits if it runs out of memory.
  */
-@Tag("extended")
 class SmallHeapTest {
   private static final String BIG = "b".repeat(DataLimits.VALUE_BYTES);
   private static final int ELEMENTS = 75_000;
@@ -59,6 +58,7 @@ class SmallHeapTest {
   private final List<String> failures = new ArrayList<>();
 
   @Test
+  @Tag("long")
   @Timeout(1800)
   void everyCommandRuns() throws Exception {
     Set<String> untested = new TreeSet<>();
@@ -89,6 +89,7 @@ class SmallHeapTest {
 
   /** A replay holds the last value of each group, so only the default groups are restarted. */
   @ParameterizedTest
+  @Tag("extended")
   @CsvSource({"3, 3", "24, 1"})
   void groupsWithLongValuesShareTheHeap(int groups, int starts) throws Exception {
     Map<Integer, String> keys = new TreeMap<>();
