@@ -171,6 +171,23 @@ class MainTest {
       }
     }
 
+    /**
+     * Kills the nodes, and no other child such as umount. A new child has the executable of its
+     * parent until it has loaded its own program, so only the arguments identify a node.
+     */
+    void killNodes() {
+      process.children().filter(Run::isNode).forEach(ProcessHandle::destroyForcibly);
+    }
+
+    private static boolean isNode(ProcessHandle child) {
+      // ProcessHandle.info() omits the arguments behind a long class path.
+      try {
+        return Files.readString(Path.of("/proc/" + child.pid() + "/cmdline")).contains("--self=");
+      } catch (IOException exited) {
+        return false;
+      }
+    }
+
     @Override
     public void close() {
       process.destroyForcibly();
@@ -224,7 +241,7 @@ class MainTest {
     Path where = directory.resolve("run");
     try (Run run = new Run(2, where)) {
       run.readUntil(line -> line.startsWith("the faults have ended"));
-      run.process.children().forEach(ProcessHandle::destroyForcibly);
+      run.killNodes();
       run.readUntil(line -> false);
       assertEquals(1, run.process.waitFor(), run.lines::toString);
       String last = run.lines.get(run.lines.size() - 1);
@@ -243,10 +260,7 @@ class MainTest {
     try (Run run = new Run(600, where)) {
       run.awaitAnswers();
       while (!run.process.waitFor(20, TimeUnit.MILLISECONDS)) {
-        run.process
-            .children()
-            .filter(child -> child.info().command().orElse("").endsWith("/java"))
-            .forEach(ProcessHandle::destroyForcibly);
+        run.killNodes();
       }
       run.readUntil(line -> false);
       assertEquals(1, run.process.waitFor(), run.lines::toString);
