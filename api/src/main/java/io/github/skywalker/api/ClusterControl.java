@@ -1,5 +1,7 @@
 package io.github.skywalker.api;
 
+import java.util.Collections;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 
@@ -60,6 +62,32 @@ public interface ClusterControl {
    *     {@link Status#TIMEOUT} if writing takes longer than a minute; the node then continues.
    */
   CompletableFuture<ProposeResult> checkpoint(int nodeId, int group);
+
+  /**
+   * Asks whether a node can be stopped now without stopping a group. That is so if each group in
+   * which the node is a member keeps a majority of other members that are connected to the node,
+   * have opened the group, vote in it, have caught up, and are not closing.
+   *
+   * <p>The answer reserves nothing: stop one node at a time. A member that has failed without
+   * closing its connections counts for up to one more lease.
+   *
+   * @param nodeId the id of any node of the cluster
+   * @return the answer of that node. The future fails with {@link NodeException} as for {@link
+   *     #report}, and if the node runs version 0.2.0.
+   */
+  default CompletableFuture<StopCheck> checkStop(int nodeId) {
+    return CompletableFuture.failedFuture(
+        new UnsupportedOperationException("This node cannot check a stop"));
+  }
+
+  /**
+   * Returns the groups that are open on connected nodes but not on this one, each with the ids of
+   * these nodes. A group with the id of an own group and other founders counts too. Calls that work
+   * on all groups of this node do not cover them.
+   */
+  default SortedMap<Integer, SortedSet<Integer>> otherGroups() {
+    return Collections.emptySortedMap();
+  }
 
   /**
    * Selects some groups of a node, because there can be thousands. Groups with a problem come

@@ -152,7 +152,7 @@ public final class GroupOptions {
    * The total size, in bytes, of the proposals in this group that may wait for their result on this
    * node. Further proposals are refused with {@link Status#OVERLOADED}.
    *
-   * <p>Default: 64 MiB.
+   * <p>Default: an eighth of the heap, between 16 and 64 MiB.
    */
   public long maxPendingBytes() {
     return values.maxPendingBytes;
@@ -176,7 +176,8 @@ public final class GroupOptions {
    * approximately, the memory for such values: further ones are not kept in memory, but read from
    * the log when the machines reach them.
    *
-   * <p>Default: 64 MiB. Increase it if the machines pause for long.
+   * <p>Default: a sixteenth of the heap, between 16 and 64 MiB. Increase it if the machines pause
+   * for long.
    */
   public long maxUnappliedBytes() {
     return values.maxUnappliedBytes;
@@ -320,9 +321,9 @@ public final class GroupOptions {
     private int maxValueBytes = 256 << 10;
     private int maxProposalBytes = 1 << 20;
     private int maxPendingProposals = 1 << 16;
-    private long maxPendingBytes = 64L << 20;
+    private long maxPendingBytes = HeapShare.of(8, 64L << 20);
     private int maxPendingReads = 1 << 16;
-    private long maxUnappliedBytes = 64L << 20;
+    private long maxUnappliedBytes = HeapShare.of(16, 64L << 20);
     private Duration proposeTimeout = Duration.ofSeconds(10);
     private Duration retryPeriod = Duration.ofMillis(100);
     private Duration maxElectionDelay = Duration.ofMillis(300);

@@ -6,13 +6,17 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Whether a node can serve all its groups, and if not, the reasons. See {@link Node#health}.
  *
  * @param problems the reasons; empty if the node is ready
+ * @param warnings replicas that are missing: a group that is on the disk of this node but not open,
+ *     a connected member that has not opened a group of this node, and a connected node whose group
+ *     with the same id has other founding members. They do not keep the node from being ready.
  */
-public record Health(List<Problem> problems) {
+public record Health(List<Problem> problems, List<Problem> warnings) {
 
   /**
    * A reason why the node cannot serve some of its groups.
@@ -62,9 +66,15 @@ public record Health(List<Problem> problems) {
     }
   }
 
-  /** Copies the problems. */
+  /** Copies the lists. */
   public Health {
     problems = List.copyOf(problems);
+    warnings = List.copyOf(warnings);
+  }
+
+  /** Creates a health without warnings. */
+  public Health(List<Problem> problems) {
+    this(problems, List.of());
   }
 
   /** Whether the node can serve all its groups. */
@@ -72,11 +82,12 @@ public record Health(List<Problem> problems) {
     return problems.isEmpty();
   }
 
-  /** Returns "ready", or the problems, one on each line. */
+  /** Returns "ready" or the problems, and then the warnings, one on each line. */
   @Override
   public String toString() {
-    return isReady()
-        ? "ready"
-        : problems.stream().map(Problem::toString).collect(Collectors.joining("\n"));
+    return Stream.concat(
+            isReady() ? Stream.of("ready") : problems.stream().map(Problem::toString),
+            warnings.stream().map(warning -> "warning: " + warning))
+        .collect(Collectors.joining("\n"));
   }
 }

@@ -173,7 +173,10 @@ public interface Node extends AutoCloseable {
    *           far it is.
    *       <li>otherwise as {@link #changeMembership(int, long, List)}
    *     </ul>
-   *     It is safe to repeat the call after any result.
+   *     The result also has each group that is open only on connected nodes. Such a group is not
+   *     changed. Its status is {@link Status#INVALID_NODE} if it lacks the change, with the nodes
+   *     on which to repeat the call, and otherwise {@link Status#OK} without a version. It is safe
+   *     to repeat the call after any result.
    */
   CompletableFuture<SortedMap<Integer, ProposeResult>> changeEverywhere(MembershipChange change);
 
@@ -196,7 +199,8 @@ public interface Node extends AutoCloseable {
    * keeps its address in the log. So does this node, unless it is the only member: only the others
    * know whether its address works.
    *
-   * @return the result for each group, as for {@link #changeEverywhere}. The call can be repeated.
+   * @return the result for each group of this node, as for {@link #changeEverywhere}. The call can
+   *     be repeated.
    */
   default CompletableFuture<SortedMap<Integer, ProposeResult>> updateAddresses() {
     return CompletableFuture.failedFuture(
@@ -321,15 +325,16 @@ public interface Node extends AutoCloseable {
    * is not far behind the others. In a group without a master (see {@link GroupOptions#useMaster}),
    * a majority of the members must be available instead.
    *
-   * <p>The call is cheap and can be used for a readiness probe.
+   * <p>The result also has warnings about missing replicas. The call is cheap and can be used for a
+   * readiness probe.
    */
   default Health health() {
     throw new UnsupportedOperationException("This node does not report its health");
   }
 
   /**
-   * Waits until this node can serve all its groups. Call it after the start, or during a rolling
-   * restart before the next node is stopped.
+   * Waits until this node can serve all its groups. Call it after the start. Before the next node
+   * of a rolling restart is stopped, also call {@link ClusterControl#checkStop}.
    *
    * @return completed when {@link #health} is ready for the first time after the call. The future
    *     fails with {@link NodeException} if a group has halted on this node, or the node is closed.

@@ -277,7 +277,7 @@ public final class NodeOptions {
    * dropped and reported to {@link NodeObserver#dropped}. The protocol repeats them if they are
    * needed. A quarter is reserved for heartbeats and votes.
    *
-   * <p>Default: 64 MiB.
+   * <p>Default: a sixteenth of the heap, between 16 and 64 MiB.
    */
   public long maxOutgoingBytes() {
     return values.maxOutgoingBytes;
@@ -289,7 +289,7 @@ public final class NodeOptions {
    * same happens while more than this number of bytes wait to be written to the log. The protocol
    * repeats the messages if they are needed. A quarter is reserved for heartbeats and votes.
    *
-   * <p>Default: 64 MiB.
+   * <p>Default: a sixteenth of the heap, between 16 and 64 MiB.
    */
   public long maxIncomingBytes() {
     return values.maxIncomingBytes;
@@ -312,7 +312,7 @@ public final class NodeOptions {
    * result on this node. Further proposals are refused with {@link Status#OVERLOADED}. Each group
    * also has its own limit: {@link GroupOptions#maxPendingBytes}.
    *
-   * <p>Default: 256 MiB.
+   * <p>Default: an eighth of the heap, between 16 and 256 MiB.
    */
   public long maxPendingBytes() {
     return values.maxPendingBytes;
@@ -370,7 +370,8 @@ public final class NodeOptions {
 
   /**
    * The longest pause before the first attempt to reconnect to a peer. The actual pause is random.
-   * The longest pause doubles with each failed attempt, up to 20 times this value.
+   * The longest pause doubles with each failed attempt, up to 20 times this value. It is at most 4
+   * times this value while nothing listens at the address of a member.
    *
    * <p>Default: 50 ms. Increase it to reduce the number of attempts while a peer is down.
    */
@@ -449,10 +450,10 @@ public final class NodeOptions {
     private long diskReserveBytes = 256L << 20;
     private long maxLogBytes = Long.MAX_VALUE;
     private int maxFrameBytes = 32 << 20;
-    private long maxOutgoingBytes = 64L << 20;
-    private long maxIncomingBytes = 64L << 20;
+    private long maxOutgoingBytes = HeapShare.of(16, 64L << 20);
+    private long maxIncomingBytes = HeapShare.of(16, 64L << 20);
     private int maxPendingProposals = 1 << 17;
-    private long maxPendingBytes = 256L << 20;
+    private long maxPendingBytes = HeapShare.of(8, 256L << 20);
     private int maxPendingReads = 1 << 17;
     private int maxConnections = 256;
     private int maxContendingGroups = 256;

@@ -18,6 +18,7 @@ import java.util.List;
  * @param problems the reasons why the node cannot serve some groups, at most {@link #MAX_PROBLEMS}
  * @param foundGroups the number of groups that match the search
  * @param shownGroups the selected part of them
+ * @param warnings the texts of {@link Health#warnings}, at most {@link #MAX_PROBLEMS}
  */
 public record NodeReport(
     Member node,
@@ -30,7 +31,8 @@ public record NodeReport(
     NodeStatistics statistics,
     List<Problem> problems,
     int foundGroups,
-    List<GroupState> shownGroups) {
+    List<GroupState> shownGroups,
+    List<String> warnings) {
 
   /** The most problems in one report. */
   public static final int MAX_PROBLEMS = 20;
@@ -39,6 +41,35 @@ public record NodeReport(
   public NodeReport {
     problems = List.copyOf(problems);
     shownGroups = List.copyOf(shownGroups);
+    warnings = List.copyOf(warnings);
+  }
+
+  /** Creates a report without warnings. */
+  public NodeReport(
+      Member node,
+      String libraryVersion,
+      Duration uptime,
+      boolean isClosing,
+      int haltedGroups,
+      long diskBytes,
+      long freeDiskBytes,
+      NodeStatistics statistics,
+      List<Problem> problems,
+      int foundGroups,
+      List<GroupState> shownGroups) {
+    this(
+        node,
+        libraryVersion,
+        uptime,
+        isClosing,
+        haltedGroups,
+        diskBytes,
+        freeDiskBytes,
+        statistics,
+        problems,
+        foundGroups,
+        shownGroups,
+        List.of());
   }
 
   /** Whether the node can serve all its groups. */
@@ -57,7 +88,9 @@ public record NodeReport(
     /** The state machines of the node lag behind the group. */
     LAGS,
     /** A kind that only a later version knows. */
-    OTHER
+    OTHER,
+    /** Another node holds a different value than this one has executed. */
+    DISPUTED
   }
 
   /**

@@ -16,9 +16,10 @@ import org.jspecify.annotations.Nullable;
  * on the same apply loop. {@code execute} must not wait for a proposal in its own group, because
  * that proposal is executed only after {@code execute} has returned.
  *
- * <p>Thread: apply loop, from the first execution on. {@link #machineId} and {@link #usesTime} may
- * also be called on other threads. The thread of the apply loop can change, but it never makes two
- * calls at the same time, and each call sees the effects of the previous ones.
+ * <p>Thread: apply loop, from the first execution on. {@link #machineId}, {@link #usesTime} and
+ * {@link #storesOwnState} may also be called on other threads. The thread of the apply loop can
+ * change, but it never makes two calls at the same time, and each call sees the effects of the
+ * previous ones.
  */
 public interface StateMachine {
 
@@ -106,6 +107,22 @@ public interface StateMachine {
    */
   default long executedUpTo() {
     return 0;
+  }
+
+  /**
+   * Whether the machine stores its own state. The machines of its group then execute a value only
+   * when the log of this node holds it on disk. So after a crash, the node knows the values that
+   * the state contains, and compares them with those of the other nodes.
+   *
+   * <p>Default: true if the class overrides {@link #executedUpTo}. A class that only passes the
+   * calls on to another machine should pass this call on, too.
+   */
+  default boolean storesOwnState() {
+    try {
+      return getClass().getMethod("executedUpTo").getDeclaringClass() != StateMachine.class;
+    } catch (NoSuchMethodException renamed) { // An obfuscator may have changed the name.
+      return true;
+    }
   }
 
   /**

@@ -138,8 +138,22 @@ public final class Applier {
   }
 
   /**
-   * Drops all unapplied values that are not kept in memory, and reports them as lost. Values in
-   * memory are still applied. Thread: any.
+   * Holds back the values and checkpoints above an instance, because the log does not hold their
+   * records on disk yet. Call it before such a value is added, and again when the log has synced.
+   * Initially, nothing is held back. Rule V6. Thread: the one that calls {@link #add}.
+   */
+  public void setLoggedUpTo(long instance) {
+    queue.setLoggedUpTo(instance);
+  }
+
+  /** Returns whether any machine stores its own state. */
+  public boolean storesOwnState() {
+    return machines.storeOwnState();
+  }
+
+  /**
+   * Drops the unapplied values that are not kept in memory or wait for the log, and reports them as
+   * lost. Earlier values are still applied. Thread: any.
    */
   public void abandon() {
     queue.abandon();
@@ -147,7 +161,7 @@ public final class Applier {
 
   /**
    * Stops calling machines. Does not wait for a call that has begun. Reports all unapplied values
-   * as lost, the value that is being applied possibly twice. Thread: any.
+   * as lost, including the value that is being applied. Thread: any.
    */
   public void close() {
     stopped = true;
@@ -245,6 +259,7 @@ public final class Applier {
    */
   public void restore(long instance, long time, CheckpointSource checkpoint, boolean trusted) {
     queue.restore(
+        instance,
         () -> {
           if (load(instance, time, checkpoint, trusted)) {
             appliedUpTo = instance;
@@ -320,16 +335,28 @@ public final class Applier {
       return;
     }
     applying = null;
-    for (int i = 0; i < entries.size(); i++) {
-      Object ticket = tickets.at(i);
-      if (ticket != null) {
-        listener.answered(ticket, verdicts.get(i), instance, outputs[i]);
-      }
+    if (tickets.claim()) {
+      answer(instance, tickets, verdicts, outputs);
     }
     appliedUpTo = instance;
     listener.applied(instance);
     tellWakeUp(instance, time);
     openBarriers();
+  }
+
+  private void answer(
+      long instance, Tickets tickets, List<Verdict> verdicts, @Nullable Object[] outputs) {
+    for (int i = 0; i < tickets.size(); i++) {
+      Object ticket = tickets.at(i);
+      try {
+        if (ticket != null) {
+          listener.answered(ticket, verdicts.get(i), instance, outputs[i]);
+        }
+      } catch (RuntimeException | Error fault) {
+        tickets.giveBack(i);
+        throw fault;
+      }
+    }
   }
 
   private void tellWakeUp(long instance, long time) {
@@ -348,6 +375,9 @@ public final class Applier {
   }
 
   private void reportLost(Tickets tickets) {
+    if (!tickets.claim()) {
+      return;
+    }
     for (int i = 0; i < tickets.size(); i++) {
       Object ticket = tickets.at(i);
       if (ticket != null) {
@@ -388,6 +418,9 @@ public final class Applier {
 
     @Override
     public void covered(Backlog.Waiting waiting) {
+      if (!waiting.tickets().claim()) {
+        return;
+      }
       for (int i = 0; i < waiting.tickets().size(); i++) {
         Object ticket = waiting.tickets().at(i);
         if (ticket != null) {

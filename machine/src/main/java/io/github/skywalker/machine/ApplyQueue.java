@@ -48,11 +48,12 @@ final class ApplyQueue {
 
   private final Executor loop;
   private final BacklogHandler handler;
+  private final LogGate gate;
   private final AtomicLong unappliedBytes = new AtomicLong();
   private final AtomicLong heldBytes = new AtomicLong();
 
-  // Guards `backlogs` and `abandoned`. Also held while tasks are passed to the loop, so that they
-  // stay in order.
+  // Guards `backlogs`, `gate` and `abandoned`. Also held while tasks are passed to the loop, so
+  // that they stay in order.
   private final Object lock = new Object();
 
   /**
@@ -67,6 +68,7 @@ final class ApplyQueue {
   ApplyQueue(Executor loop, BacklogHandler handler) {
     this.loop = loop;
     this.handler = handler;
+    this.gate = new LogGate(loop);
   }
 
   /**
@@ -85,14 +87,20 @@ final class ApplyQueue {
       heldBytes.addAndGet(value.heldBytes);
       addTask(
           null,
-          () -> {
-            try {
-              apply.run();
-            } finally {
-              heldBytes.addAndGet(-value.heldBytes);
-              unappliedBytes.addAndGet(-value.bytes);
-            }
-          });
+          new LogGate.AfterLog(
+              value.instance,
+              () -> finish(value, apply),
+              () -> finish(value, () -> handler.lost(value.waiting.tickets()))));
+    }
+  }
+
+  /** Runs the last step of a value that is kept in memory. */
+  private void finish(QueuedValue value, Runnable step) {
+    try {
+      step.run();
+    } finally {
+      heldBytes.addAndGet(-value.heldBytes);
+      unappliedBytes.addAndGet(-value.bytes);
     }
   }
 
@@ -103,7 +111,7 @@ final class ApplyQueue {
       if (last != null) {
         last.addTask(kind, task);
       } else {
-        loop.execute(task);
+        gate.execute(task);
       }
     }
   }
@@ -112,10 +120,10 @@ final class ApplyQueue {
    * Adds a task that loads a checkpoint. The checkpoint covers all instances that were added
    * before.
    */
-  void restore(Runnable load) {
+  void restore(long instance, Runnable load) {
     synchronized (lock) {
       backlogs.forEach(Backlog::markCovered);
-      addTask(null, load);
+      addTask(null, new LogGate.AfterLog(instance, load, load));
       continueIfWaiting();
     }
   }
@@ -129,7 +137,7 @@ final class ApplyQueue {
           backlogs.add(new Backlog(state.copy()));
           hasBacklog = true;
           if (last == null) {
-            loop.execute(this::catchUp);
+            gate.execute(this::catchUp);
           }
         }
       }
@@ -158,10 +166,19 @@ final class ApplyQueue {
     }
   }
 
-  /** Reports all instances of the backlogs as lost, instead of applying them. */
+  /** See {@link Applier#setLoggedUpTo}. */
+  void setLoggedUpTo(long instance) {
+    synchronized (lock) {
+      gate.setLoggedUpTo(instance);
+      continueIfWaiting();
+    }
+  }
+
+  /** Reports the instances of the backlogs, and those that wait for the log, as lost. */
   void abandon() {
     synchronized (lock) {
       abandoned = true;
+      gate.abandon();
     }
     setReadableUpTo(Long.MAX_VALUE);
   }
@@ -223,9 +240,13 @@ final class ApplyQueue {
   }
 
   private @Nullable Runnable next(Backlog current) {
-    Runnable task = current.pollTask();
+    Runnable task = current.peekTask();
     if (task != null) {
-      return task;
+      Runnable admitted = gate.admit(task);
+      if (admitted != null) {
+        current.removeTask();
+      }
+      return admitted;
     }
     long instance = current.pollInstance();
     if (instance == 0) {

@@ -105,10 +105,15 @@ final class Backlog {
     return next > upTo && tasks.isEmpty();
   }
 
-  /** Removes and returns the next task; null if an instance must be applied first. */
-  @Nullable Runnable pollTask() {
+  /** Returns the next task; null if an instance must be applied first. */
+  @Nullable Runnable peekTask() {
     Task first = tasks.peek();
-    return first == null || first.after >= next ? null : tasks.remove().run;
+    return first == null || first.after >= next ? null : first.run;
+  }
+
+  /** Removes the result of {@link #peekTask}. */
+  void removeTask() {
+    tasks.remove();
   }
 
   /** Removes and returns the next instance; 0 if its value cannot be read from the log yet. */

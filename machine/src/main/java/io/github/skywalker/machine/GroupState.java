@@ -89,6 +89,27 @@ public final class GroupState {
         executedUpTo, founding, membership, master, masterBallot, origins.rows(), time);
   }
 
+  /**
+   * Returns whether further values can lead from this state to an image. If not, the image is of a
+   * log that lacks values of this one.
+   */
+  public boolean canPrecede(GroupImage image) {
+    boolean keepsOrigins =
+        origins.rows().entrySet().stream()
+            .allMatch(own -> !isAbove(own.getValue(), image.origins().get(own.getKey())));
+    return keepsOrigins
+        && time <= image.time()
+        && membership.version() <= image.membership().version()
+        && !masterBallot.above(image.masterBallot());
+  }
+
+  private static boolean isAbove(OriginTable.Row one, OriginTable.@Nullable Row other) {
+    return other == null
+        || (one.boot() == other.boot()
+            ? one.sequence() > other.sequence()
+            : one.boot() > other.boot());
+  }
+
   /** Replaces this state by an image of a later instance. */
   public void restore(GroupImage image) {
     if (image.instance() <= executedUpTo) {

@@ -59,7 +59,9 @@ final class StateMachines {
 
   /**
    * The machines that have executed a value. Others are not asked for a time, because a new machine
-   * is installed at different instances on the nodes. Rule T3.
+   * is installed at different instances on the nodes. Only the log and checkpoints fill this set: a
+   * machine that has loaded a checkpoint returns its instance from {@code executedUpTo} without any
+   * execution. Rule T3.
    */
   private final Set<Integer> used = new TreeSet<>();
 
@@ -92,11 +94,7 @@ final class StateMachines {
     boolean interruptedBefore = Thread.currentThread().isInterrupted();
     for (StateMachine machine : machines) {
       this.machines.put(machine.machineId(), machine);
-      long held = machine.executedUpTo();
-      this.executedUpTo.put(machine.machineId(), held);
-      if (held > 0) {
-        used.add(machine.machineId());
-      }
+      this.executedUpTo.put(machine.machineId(), machine.executedUpTo());
     }
     if (!interruptedBefore) {
       // A machine may have interrupted the thread, which must not affect later calls.
@@ -109,6 +107,11 @@ final class StateMachines {
   /** Returns whether all machines support checkpoints. */
   boolean hasCheckpoints() {
     return machines.values().stream().allMatch(machine -> machine.checkpoint().isPresent());
+  }
+
+  /** Returns whether any machine stores its own state. */
+  boolean storeOwnState() {
+    return machines.values().stream().anyMatch(StateMachine::storesOwnState);
   }
 
   /** See {@link Applier#leastExecuted}. */
@@ -408,7 +411,8 @@ final class StateMachines {
       if (checkpoint.contains(id)) {
         behind.add(machine);
       } else {
-        executedUpTo.put(id, instance); // A new machine, which starts empty.
+        // A new machine. It is empty, or has executed only later instances.
+        executedUpTo.merge(id, instance, Math::max);
       }
     }
     if (behind.isEmpty()) {

@@ -1,5 +1,7 @@
 package io.github.skywalker.machine;
 
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +16,8 @@ public final class Tickets {
   public static final Tickets NONE = new Tickets(new Object[0]);
 
   private final @Nullable Object[] waiting;
+
+  private final AtomicBoolean claimed = new AtomicBoolean();
 
   private Tickets(@Nullable Object[] waiting) {
     this.waiting = waiting;
@@ -45,6 +49,20 @@ public final class Tickets {
       }
     }
     return waiting.length > 0;
+  }
+
+  /**
+   * Returns true for the one thread that may answer the callers. A node that closes reports a value
+   * as lost, while the apply loop may report the same value. Rule E5. Thread: any.
+   */
+  boolean claim() {
+    return waiting.length > 0 && claimed.compareAndSet(false, true);
+  }
+
+  /** Ends a {@link #claim} after a fault. The callers from this index on are not answered yet. */
+  void giveBack(int firstUnanswered) {
+    Arrays.fill(waiting, 0, firstUnanswered, null);
+    claimed.set(false);
   }
 
   int size() {

@@ -4,6 +4,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.MembershipChange;
 import java.util.Arrays;
 import java.util.List;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -114,6 +115,13 @@ public final class Value {
   /** Returns the encoded value. The caller must not change the array. */
   public byte[] bytes() {
     return bytes;
+  }
+
+  /** Returns the CRC32C of the encoded value. */
+  public int checksum() {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes, 0, bytes.length);
+    return (int) crc.getValue();
   }
 
   /** Returns the time in milliseconds since 1970; 0 if the value has none. Rule T1. */

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -260,6 +261,52 @@ class ApplierTest {
       lines.add("ticket " + i + " EXECUTE output " + i);
     }
     return lines;
+  }
+
+  /** Rule E5. */
+  @Test
+  void aCallerIsAnsweredOnceIfItsMachineFailsAndTheNodeThenCloses() {
+    decide(new Entry(1, 1, 1, MACHINE + 5, 0, new byte[1], 0, 1));
+    run();
+    applier.close();
+    run();
+    assertEquals(1, Collections.frequency(events, "ticket 1 lost"), events::toString);
+  }
+
+  /** Rule V6. */
+  @Test
+  void aValueAndAllLaterTasksWaitUntilTheLogHoldsIt() {
+    applier.setLoggedUpTo(1);
+    decide(1);
+    decide(2);
+    applier.inOrder(() -> events.add("task"));
+    decide(3);
+    run();
+    assertEquals(executed(1, 1), events);
+
+    events.clear();
+    applier.setLoggedUpTo(2);
+    applier.abandon();
+    run();
+    assertEquals(
+        List.of("execute 2", "ticket 2 EXECUTE output 2", "task", "ticket 3 lost"), events);
+    assertEquals(0, applier.heldBytes());
+  }
+
+  @Test
+  void aValueBehindACheckpointThatCoversABacklogWaitsForTheLog() {
+    for (int i = 1; i <= 10; i++) {
+      decide(i);
+    }
+    run();
+    applier.restore(10, 0, source, true);
+    applier.setLoggedUpTo(10);
+    decide(11);
+    run();
+    assertEquals("restored 10", events.get(events.size() - 1));
+    applier.setLoggedUpTo(11);
+    run();
+    assertEquals("ticket 11 EXECUTE output 11", events.get(events.size() - 1));
   }
 
   @Test

@@ -88,4 +88,10 @@ public interface Admission {
    * @param refusal the answer
    */
   default void refusedBy(int node, Hello refusal) {}
+
+  /**
+   * Called when a node was refused because it knows another data directory for this one. Its log
+   * names a member with the id and the address of this node. Thread: network loop.
+   */
+  default void otherDirectoryExpected(int byNode) {}
 }

@@ -13,6 +13,8 @@ final class Backoff {
   /** The longest pause, in periods. */
   static final int MAX_PERIODS = 20;
 
+  private static final int MEMBER_PERIODS = 4;
+
   private final long periodNanos;
   private int failures;
 
@@ -35,5 +37,13 @@ final class Backoff {
   /** The longest pause. Only a connection that lasted longer than this counts as stable. */
   long maxPauseNanos() {
     return MAX_PERIODS * periodNanos;
+  }
+
+  /**
+   * The longest pause while nothing listens at the address of a member. A founder that returns with
+   * an empty directory knows no peers, and waits only a little longer for them to call it. Rule S5.
+   */
+  long memberPauseNanos() {
+    return MEMBER_PERIODS * periodNanos;
   }
 }

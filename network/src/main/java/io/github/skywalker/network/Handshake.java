@@ -39,10 +39,18 @@ final class Handshake {
     this.admission = admission;
   }
 
-  /** Returns the handshake message with which this node begins a connection. */
-  Hello introduction(Lane lane, int expectedNode) {
-    Hello.Builder hello = hello(lane, expectedNode).setExpectedNode(expectedNode);
-    byte[] dataId = admission.dataIdOf(expectedNode);
+  /**
+   * Returns the handshake message with which this node begins a connection.
+   *
+   * @param to the expected node, with the address that is dialled
+   * @param isMember whether the log names that node as a member with this address
+   */
+  Hello introduction(Lane lane, Member to, boolean isMember) {
+    Hello.Builder hello = hello(lane, to.nodeId()).setExpectedNode(to.nodeId());
+    if (isMember) {
+      hello.getExpectedMemberBuilder().setNode(to.nodeId()).setHost(to.host()).setPort(to.port());
+    }
+    byte[] dataId = admission.dataIdOf(to.nodeId());
     return dataId.length == 0 ? hello.build() : hello.setExpectedData(hash(dataId)).build();
   }
 
@@ -90,19 +98,28 @@ final class Handshake {
               + ", but this is node "
               + self.nodeId();
     }
-    if (flaw == null && !hello.getExpectedData().isEmpty() && !isExpected(hello)) {
-      // Two clusters can have the same name and the same node ids. Without this check, an old
-      // address that leads from one to the other would mix their nodes.
-      flaw =
-          "the connection is for the node "
-              + self.nodeId()
-              + " of another cluster, or for its earlier data directory";
-    }
     return flaw;
   }
 
-  private boolean isExpected(Hello hello) {
-    return hello.getExpectedData().equals(hash(self.dataId().toByteArray()));
+  /**
+   * Returns the reason to refuse a connecting node that knows this node with another data
+   * directory; null if it does not. Two clusters can have the same name and the same node ids.
+   * Without this check, an old address that leads from one to the other would mix their nodes.
+   *
+   * @param hello a message that has passed all other checks
+   */
+  @Nullable String flawOfExpectation(Hello hello) {
+    ByteString expected = hello.getExpectedData();
+    if (expected.isEmpty() || expected.equals(hash(self.dataId().toByteArray()))) {
+      return null;
+    }
+    var member = hello.getExpectedMember();
+    if (member.getHost().equals(self.member().host()) && member.getPort() == self.member().port()) {
+      admission.otherDirectoryExpected(hello.getNodeId());
+    }
+    return "the connection is for the node "
+        + self.nodeId()
+        + " of another cluster, or for its earlier data directory";
   }
 
   /** Returns the reason to refuse the node that has answered; null if there is none. */

@@ -67,6 +67,9 @@ final class IncomingConnection extends Connection {
     if (flaw == null) {
       flaw = flawOfCertificate(hello.getNodeId());
     }
+    if (flaw == null) {
+      flaw = handshake().flawOfExpectation(hello);
+    }
     if (flaw != null) {
       refused(flaw);
       return;

@@ -106,6 +106,11 @@ final class Link {
     return state == State.OPEN ? other : null;
   }
 
+  /** Whether the log names the peer as a member with this address. */
+  boolean isLogged(Member address) {
+    return addresses.isLogged(address);
+  }
+
   boolean isStale(int boot) {
     return peer.isStale(boot);
   }
@@ -193,6 +198,7 @@ final class Link {
     if (by != connection) {
       return;
     }
+    boolean isAbsent = state == State.CONNECTING && by.foundNobody();
     if (state == State.CONNECTING) {
       peer.attemptFailed(this, by.address(), reason);
     } else if (System.nanoTime() - openedNanos > backoff.maxPauseNanos()) {
@@ -200,6 +206,9 @@ final class Link {
     }
     drop(Outbox.NOT_CONNECTED);
     long pause = backoff.nextNanos();
+    if (lane == Lane.PROMPT && isAbsent && addresses.isLogged(by.address())) {
+      pause = Math.min(pause, backoff.memberPauseNanos());
+    }
     if (peer.isDialledOften()) {
       retry = loop.schedule(this::connectNow, pause, TimeUnit.NANOSECONDS);
     } else if (lane == Lane.PROMPT) { // The bulk lane connects again after the prompt one.

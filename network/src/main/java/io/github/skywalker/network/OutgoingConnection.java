@@ -45,6 +45,11 @@ final class OutgoingConnection extends Connection {
     this.stallMillis = timeouts.stallMillis();
   }
 
+  /** Whether no node was behind the address. A proxy accepts the connection then, and closes it. */
+  boolean foundNobody() {
+    return !established || failure == null;
+  }
+
   /** The id of the expected node, and the address that this connection leads to. */
   Member address() {
     return address;
@@ -69,7 +74,7 @@ final class OutgoingConnection extends Connection {
       refused(flaw);
       return;
     }
-    Hello hello = handshake().introduction(lane, address.nodeId());
+    Hello hello = handshake().introduction(lane, address, link.isLogged(address));
     var unused =
         channel().writeAndFlush(Frames.of(channel().alloc(), hello), channel().voidPromise());
   }

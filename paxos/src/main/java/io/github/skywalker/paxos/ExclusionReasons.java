@@ -1,10 +1,15 @@
 package io.github.skywalker.paxos;
 
 import io.github.skywalker.proto.RefusalKind;
+import io.github.skywalker.storage.node.NodeDirectory;
 import java.nio.file.Path;
 
-/** The messages for an operator when other nodes exclude this node (Rules S1, S2, S3). */
+/** The messages for an operator when other nodes exclude this node (Rules S1, S2, S3, S5). */
 final class ExclusionReasons {
+
+  private static final String WITHOUT_MAJORITY =
+      ". If the other members are no majority, or report different values, make a new cluster from"
+          + " their data directories instead, with Restore.fromSurvivors or \"journey recover\"";
 
   private ExclusionReasons() {}
 
@@ -22,7 +27,8 @@ final class ExclusionReasons {
             + ", so it must not be used again. Start a new node with a new id and an empty data"
             + " directory, and replace this node by it with replaceEverywhere("
             + node
-            + ", …)";
+            + ", …)"
+            + WITHOUT_MAJORITY;
     return switch (kind) {
       case OTHER_DIRECTORY ->
           "node "
@@ -56,7 +62,8 @@ final class ExclusionReasons {
               + " learns and serves reads again, but never votes. To replace it, start a new node"
               + " with a new id and an empty data directory, and call replaceEverywhere("
               + node
-              + ", …)";
+              + ", …)"
+              + WITHOUT_MAJORITY;
       case SECOND_PROCESS ->
           "node "
               + by
@@ -68,5 +75,16 @@ final class ExclusionReasons {
       case OTHER_REASON, EARLIER_START_WANTED, NEWER_FORMAT_WANTED, UNRECOGNIZED ->
           throw new IllegalArgumentException(kind + " excludes no node");
     };
+  }
+
+  /** Describes why a node halts that another one has taken for its earlier directory. Rule S5. */
+  static String replaced(int node, Path directory, int by) {
+    return reason(RefusalKind.OTHER_DIRECTORY, node, directory, by)
+        + ". Proposals that this directory has acknowledged are not in the cluster. If node "
+        + by
+        + " belongs to another cluster with the same name, remove this address from its members,"
+        + " delete "
+        + directory.resolve(NodeDirectory.EXCLUDED)
+        + ", and restart this node";
   }
 }

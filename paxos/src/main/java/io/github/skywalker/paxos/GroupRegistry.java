@@ -5,9 +5,12 @@ import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.Network.AddressSource;
+import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupOpener;
 import io.github.skywalker.paxos.group.ProposalAdmission;
+import io.github.skywalker.storage.LogRecord;
+import io.github.skywalker.storage.disk.DamagedException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,6 +35,12 @@ final class GroupRegistry {
    * the bound is low.
    */
   private static final long MAX_TAIL_BYTES = 16L << 20;
+
+  /**
+   * The reconnect periods for which a sole founder waits at its first start. Members call an
+   * address every four periods while nothing listens there.
+   */
+  private static final int CALL_PERIODS = 6;
 
   private final NodeOptions options;
   private final NodeParts parts;
@@ -89,15 +98,36 @@ final class GroupRegistry {
     for (GroupOptions group : options.groups()) {
       opened.add(open(group, false));
     }
+    noteStoredGroups();
     opened.forEach(this::add);
-    parts.startCheck.whenAnswered(
-        peersOf(opened),
-        electionNanos(options.groups()),
+    whenChecked(
+        opened,
+        options.groups(),
         () -> {
           opened.forEach(this::start);
           parts.router.open(parts.heartbeatLoop, parts.writer::waitingBytes);
           parts.heartbeatLoop.start();
         });
+  }
+
+  /** Finds the groups in the log that the options do not name, unless they were removed. */
+  private void noteStoredGroups() throws IOException {
+    Set<Integer> others = new TreeSet<>(parts.storage.log().groups());
+    options.groups().forEach(group -> others.remove(group.id()));
+    for (int group : others) {
+      if (!wasRemoved(group)) {
+        parts.replicaCheck.stored(group);
+      }
+    }
+  }
+
+  private boolean wasRemoved(int group) throws IOException {
+    try {
+      LogRecord state = parts.storage.log().state(group);
+      return state != null && LogRecordCodec.readState(state).dropped();
+    } catch (DamagedException unknown) {
+      return false; // Opening the group reports the damage.
+    }
   }
 
   private Group open(GroupOptions group, boolean isNew) throws IOException {
@@ -121,8 +151,9 @@ final class GroupRegistry {
     group.followed().forEach(node -> parts.network.know(node, AddressSource.SEEDS));
     group.membership().members().forEach(parts.network::know);
     parts.groups.put(group.id(), group);
+    parts.replicaCheck.opened(group.id());
     parts.peerDirectory.groupsChanged();
-    String excluded = parts.exclusion();
+    String excluded = parts.exclusion.reason();
     if (excluded != null) { // The node was excluded while it opened the group.
       group.shutdown().leave(excluded);
     }
@@ -130,6 +161,7 @@ final class GroupRegistry {
 
   private void start(Group group) {
     group.groupLoop().start();
+    group.announce();
     group.groupLoop().grantsChanged(); // Earlier changes were not reported to the group.
     if (group.newMachines().isAnyNew()) {
       long now = parts.services.world().clock().nanos();
@@ -137,6 +169,18 @@ final class GroupRegistry {
           .loops
           .ofGroup(group.id())
           .at(now + options.lease().toNanos(), group.newMachines()::ignoreSilent);
+    }
+  }
+
+  /** Runs a task when other nodes have had the chance to exclude this one. Rules S4, S5. */
+  private void whenChecked(List<Group> opened, List<GroupOptions> theirs, Runnable then) {
+    Runnable check =
+        () -> parts.startCheck.whenAnswered(peersOf(opened), electionNanos(theirs), then);
+    if (parts.storage.boot() == 1 && opened.stream().anyMatch(Group::isSoleMember)) {
+      long calls = CALL_PERIODS * options.reconnectPeriod().toNanos();
+      parts.startCheck.afterStart(calls, check);
+    } else {
+      check.run();
     }
   }
 
@@ -172,15 +216,14 @@ final class GroupRegistry {
       throw new IOException(
           "Group " + group.id() + " was removed from this node. Give the new group another id");
     }
-    String excluded = parts.exclusion();
+    String excluded = parts.exclusion.reason();
     if (excluded != null) {
       throw new IOException(excluded);
     }
     Group opened = open(group, true);
     parts.peerDirectory.addFounders(List.of(group));
     add(opened);
-    parts.startCheck.whenAnswered(
-        peersOf(List.of(opened)), electionNanos(List.of(group)), () -> start(opened));
+    whenChecked(List.of(opened), List.of(group), () -> start(opened));
   }
 
   /** Removes a group from this node; see {@link io.github.skywalker.api.Node#removeGroup}. */

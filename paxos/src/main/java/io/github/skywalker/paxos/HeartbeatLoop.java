@@ -1,21 +1,25 @@
 package io.github.skywalker.paxos;
 
 import io.github.skywalker.network.Network;
-import io.github.skywalker.paxos.codec.MessageCodec;
+import io.github.skywalker.paxos.codec.HeartbeatCodec;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.Grants;
 import io.github.skywalker.paxos.core.Heartbeats;
+import io.github.skywalker.paxos.core.Hosting;
 import io.github.skywalker.paxos.core.WallClocks;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.group.GroupView;
+import io.github.skywalker.paxos.monitoring.PeerGroups;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.Mailbox;
+import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.LongSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +43,8 @@ final class HeartbeatLoop {
   private final Network network;
   private final Map<Integer, Group> groups;
   private final PeerDirectory peerDirectory;
-  private final LongSupplier syncedBatch;
+  private final PeerGroups peerGroups;
+  private final Function<Heartbeats.Heartbeat, Envelope> encode;
   private final Runnable onBeat;
 
   /** The groups whose progress the next heartbeat reports. */
@@ -62,7 +67,7 @@ final class HeartbeatLoop {
    * Creates the loop of a node. It sends nothing before {@link #start}.
    *
    * @param groups a view of the groups that are open on the node
-   * @param syncedBatch returns the newest synced batch of the log, which the peers store (Rule S1)
+   * @param encode encodes a heartbeat, and adds the facts that the peers need for Rule S1
    * @param onBeat runs after each heartbeat
    */
   HeartbeatLoop(
@@ -75,7 +80,8 @@ final class HeartbeatLoop {
       Network network,
       Map<Integer, Group> groups,
       PeerDirectory peerDirectory,
-      LongSupplier syncedBatch,
+      PeerGroups peerGroups,
+      Function<Heartbeats.Heartbeat, Envelope> encode,
       Runnable onBeat) {
     this.heartbeats = heartbeats;
     this.grants = grants;
@@ -87,7 +93,8 @@ final class HeartbeatLoop {
     this.network = network;
     this.groups = groups;
     this.peerDirectory = peerDirectory;
-    this.syncedBatch = syncedBatch;
+    this.peerGroups = peerGroups;
+    this.encode = encode;
     this.onBeat = onBeat;
   }
 
@@ -135,16 +142,30 @@ final class HeartbeatLoop {
   }
 
   private void send(int node, Heartbeats.Heartbeat beat) {
-    network.sendFirst(node, MessageCodec.write(beat, syncedBatch.getAsLong()));
+    network.sendFirst(node, encode.apply(beat));
   }
 
   private void collectChanges() {
     for (Group group = changed.poll(); group != null; group = changed.poll()) {
       group.clearChanged();
+      GroupView view = group.view();
       heartbeats.changed(
-          group.id(), group.chosenUpTo(), group.view().participation(), group.newMachines().told());
+          new Heartbeats.GroupProgress(
+              group.id(),
+              view.chosenUpTo(),
+              view.participation(),
+              group.newMachines().told(),
+              view.foundersHash(),
+              hosting(group, view)));
       busy.add(group);
     }
+  }
+
+  private Hosting hosting(Group group, GroupView view) {
+    if (!groups.containsKey(group.id())) {
+      return Hosting.REMOVED;
+    }
+    return view.prepared().isZero() ? Hosting.OPEN : Hosting.LEADING;
   }
 
   /** Called when a node was connected. Thread: any. */
@@ -152,6 +173,7 @@ final class HeartbeatLoop {
     loop.execute(
         () -> {
           heartbeats.connected(node, clock.nanos());
+          peerGroups.connected(node);
           askForGrant(node, FIRST_PAUSE_NANOS);
         });
   }
@@ -187,6 +209,7 @@ final class HeartbeatLoop {
     loop.execute(
         () -> {
           heartbeats.disconnected(node);
+          peerGroups.disconnected(node);
           groups.values().forEach(group -> group.newMachines().disconnected(node));
         });
   }
@@ -224,11 +247,13 @@ final class HeartbeatLoop {
       return;
     }
     boolean isNew = !grants.hears(from, fromBoot, clock.nanos());
+    peerGroups.heard(
+        from, fromBoot, heartbeat, isNew); // Before the grant, which the health check reads first.
     Heartbeats.Grant grant = heartbeats.answer(from, fromBoot, heartbeat, clock.nanos());
     if (grant == null) {
       return;
     }
-    network.sendFirst(from, MessageCodec.write(grant));
+    network.sendFirst(from, HeartbeatCodec.write(grant));
     setLapseTimer();
     if (isNew) {
       wakeGroups();
@@ -236,6 +261,10 @@ final class HeartbeatLoop {
     for (Heartbeats.GroupProgress mark : heartbeat.progress()) {
       Group group = groups.get(mark.group());
       if (group == null) {
+        continue;
+      }
+      group.heardFounders(from, mark.founders());
+      if (group.isStranger(from)) {
         continue;
       }
       group.newMachines().heard(from, fromBoot, mark.machines(), group.membership());

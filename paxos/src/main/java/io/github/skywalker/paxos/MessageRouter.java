@@ -3,6 +3,7 @@ package io.github.skywalker.paxos;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.network.Network;
+import io.github.skywalker.paxos.codec.HeartbeatCodec;
 import io.github.skywalker.paxos.codec.MessageCodec;
 import io.github.skywalker.paxos.codec.Phase2Codec;
 import io.github.skywalker.paxos.core.Event;
@@ -122,8 +123,7 @@ final class MessageRouter implements Network.Receiver {
   public void received(int node, int boot, Envelope message) {
     switch (message.getMessageCase()) {
       case HEARTBEAT ->
-          Objects.requireNonNull(peerAdmission)
-              .reported(node, message.getHeartbeat().getSyncedBatch());
+          Objects.requireNonNull(peerAdmission).reported(node, message.getHeartbeat());
       case GRANT ->
           Objects.requireNonNull(peerAdmission).heard(node, message.getGrant().getSentNanos());
       case UPGRADE, UPGRADE_ANSWER -> {
@@ -151,10 +151,11 @@ final class MessageRouter implements Network.Receiver {
       return false;
     }
     Group group = groups.get(decoded.group());
-    if (group != null) {
-      passToReplica(node, group, decoded.message(), Mailbox.cost(length));
+    if (group == null || group.isStranger(node)) {
+      return false;
     }
-    return group != null;
+    passToReplica(node, group, decoded.message(), Mailbox.cost(length));
+    return true;
   }
 
   /** Stores or drops a message that has arrived before {@link #open}; returns false after it. */
@@ -181,11 +182,11 @@ final class MessageRouter implements Network.Receiver {
       switch (message.getMessageCase()) {
         case HEARTBEAT -> {
           long cost = Mailbox.cost(message);
-          heartbeatLoop().received(node, boot, cost, MessageCodec.read(message.getHeartbeat()));
+          heartbeatLoop().received(node, boot, cost, HeartbeatCodec.read(message.getHeartbeat()));
         }
         case GRANT ->
             heartbeatLoop()
-                .received(node, Mailbox.cost(message), MessageCodec.read(message.getGrant()));
+                .received(node, Mailbox.cost(message), HeartbeatCodec.read(message.getGrant()));
         default -> passToGroup(node, message);
       }
     } catch (MessageCodec.MalformedMessageException malformed) {
@@ -198,6 +199,10 @@ final class MessageRouter implements Network.Receiver {
     Group group = groups.get(message.getGroup());
     if (group == null) {
       observer.refused("node " + node, "group " + message.getGroup() + " is not open on this node");
+      return;
+    }
+    if (group.isStranger(node)) { // Rule M8.
+      observer.refused("node " + node, "its group " + group.id() + " has other founding members");
       return;
     }
     if (CheckpointTransfers.isTransfer(message)) {

@@ -7,6 +7,7 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.BoundAddress;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.checkpoint.CheckpointTransport;
+import io.github.skywalker.paxos.codec.HeartbeatCodec;
 import io.github.skywalker.paxos.core.ElectionLimit;
 import io.github.skywalker.paxos.core.Grants;
 import io.github.skywalker.paxos.core.Heartbeats;
@@ -25,9 +26,12 @@ import io.github.skywalker.paxos.masters.MasterBalancer;
 import io.github.skywalker.paxos.monitoring.CountingObserver;
 import io.github.skywalker.paxos.monitoring.HealthCheck;
 import io.github.skywalker.paxos.monitoring.LogObserver;
+import io.github.skywalker.paxos.monitoring.PeerGroups;
 import io.github.skywalker.paxos.monitoring.ReadySignal;
+import io.github.skywalker.paxos.monitoring.ReplicaCheck;
 import io.github.skywalker.paxos.monitoring.ServiceMonitor;
 import io.github.skywalker.paxos.monitoring.StatisticsReader;
+import io.github.skywalker.paxos.monitoring.WarningLog;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeStorage;
 import io.github.skywalker.paxos.runtime.Quota;
@@ -42,7 +46,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -69,11 +72,14 @@ final class NodeParts {
   final MasterBalancer masterBalancer;
   final HeartbeatLoop heartbeatLoop;
   final HealthCheck healthCheck;
+  final ReplicaCheck replicaCheck;
   final ReadySignal readySignal;
   private final ServiceMonitor serviceMonitor;
+  private final WarningLog warningLog;
   private final ClockWatch clockWatch;
   final PeerAdmission peerAdmission;
   final StartCheck startCheck;
+  final OwnExclusion exclusion;
   final FormatUpgrade formatUpgrade;
   final PeerDirectory peerDirectory;
   final BulkMembershipChange bulkChange;
@@ -84,14 +90,7 @@ final class NodeParts {
   /** The groups that are open on this node, by id. {@link GroupRegistry} adds and removes them. */
   final Map<Integer, Group> groups = new ConcurrentHashMap<>();
 
-  private final NodeOptions options;
   private final BoundAddress address;
-
-  /** The reason for which this node must not take part any more; null as long as it may. */
-  private final AtomicReference<@Nullable String> exclusion = new AtomicReference<>();
-
-  /** Completes when all parts exist. Other nodes may exclude this one earlier. */
-  private final CompletableFuture<Void> complete = new CompletableFuture<>();
 
   /**
    * Opens the data directory and the network, and starts all threads. No group is open yet, and no
@@ -101,7 +100,7 @@ final class NodeParts {
    *     then
    */
   NodeParts(NodeOptions options, World world, Probe probe) throws IOException {
-    this.options = options;
+
     this.loops = new Loops(world, options);
     CountingObserver events = new CountingObserver(options.observer());
     this.bulkChange =
@@ -128,6 +127,8 @@ final class NodeParts {
       this.writer = writing;
       this.electionLimit = new ElectionLimit(options.maxContendingGroups());
       this.startCheck = new StartCheck(loops.ofHeartbeats(), world.clock());
+      this.exclusion =
+          new OwnExclusion(options, storage.directory(), groups.values(), loops.background());
       this.peerAdmission =
           new PeerAdmission(
               storage.directory(),
@@ -164,11 +165,17 @@ final class NodeParts {
       router.setPeerDirectory(peerDirectory);
       boolean isNew = storage.directory().format() == 1 && storage.directory().madeForFormat() > 1;
       BooleanSupplier hasTime = () -> storage.directory().finalizedFormat() >= 2;
+      PeerGroups peerGroups = new PeerGroups();
+      this.replicaCheck =
+          new ReplicaCheck(options.self().nodeId(), groups, peerGroups, grants, world.clock());
+      this.warningLog = new WarningLog(replicaCheck::warnings, world.clock());
       this.healthCheck =
           new HealthCheck(
               options.self().nodeId(),
               groups.values(),
               grants,
+              peerGroups,
+              replicaCheck,
               network,
               world.clock(),
               () -> isNew || hasTime.getAsBoolean());
@@ -209,7 +216,10 @@ final class NodeParts {
               network,
               groups,
               peerDirectory,
-              storage.log()::syncedBatch,
+              peerGroups,
+              beat ->
+                  peerAdmission.addRefusals(
+                      HeartbeatCodec.write(beat, storage.log().syncedBatch())),
               this::afterBeat);
       this.shutdown =
           new NodeShutdown(
@@ -255,7 +265,11 @@ final class NodeParts {
       this.statistics =
           new StatisticsReader(
               options, groups.values(), services, storage.log(), written, events, healthCheck);
-      complete.complete(null);
+      exclusion.onExclusion(
+          () -> {
+            heartbeatLoop.stop();
+            network.close();
+          });
     } catch (IOException | RuntimeException | Error failed) {
       abandon(loops, bound, opened, writing, listening);
       throw failed;
@@ -303,12 +317,17 @@ final class NodeParts {
 
     @Override
     public void excluded(RefusalKind kind, int by) {
-      exclude(
-          ExclusionReasons.reason(
-              kind,
-              options.self().nodeId(),
-              options.dataDirectory().toAbsolutePath().normalize(),
-              by));
+      exclusion.refused(kind, by);
+    }
+
+    @Override
+    public void directoryReplaced(int by) {
+      exclusion.replaced(by);
+    }
+
+    @Override
+    public void judged(int peer, boolean isExcluded) {
+      grants.setExcluded(peer, isExcluded);
     }
 
     @Override
@@ -320,30 +339,6 @@ final class NodeParts {
     public void newerFormatWanted(int format) {
       formatUpgrade.follow(format);
     }
-  }
-
-  /** Halts all groups and closes the network (Rule S3). Users still get answers. */
-  private void exclude(String why) {
-    if (!exclusion.compareAndSet(null, why)) {
-      return;
-    }
-    log.error(
-        "Node {} halts all its groups, because another node has excluded it: {}.",
-        options.self().nodeId(),
-        why);
-    groups.values().forEach(group -> group.shutdown().leave(why));
-    var unused =
-        complete.thenRunAsync(
-            () -> {
-              heartbeatLoop.stop();
-              network.close();
-            },
-            loops.background());
-  }
-
-  /** Returns the reason for which this node must not take part any more; null if it may. */
-  @Nullable String exclusion() {
-    return exclusion.get();
   }
 
   /* Upgrades of the format. */
@@ -363,6 +358,7 @@ final class NodeParts {
   private void afterBeat() {
     finalizeNewCluster();
     serviceMonitor.check();
+    warningLog.check();
     if (!shutdown.hasBegun()) {
       clockWatch.check();
       masterBalancer.beat();

@@ -131,6 +131,7 @@ public final class PaxosNode implements Node {
                 options.storage() == NodeOptions.Storage.MEMORY ? null : options.dataDirectory(),
                 parts.shutdown::hasBegun,
                 world.clock()),
+            parts.replicaCheck,
             parts::knownNodes,
             parts.peerAdmission,
             parts.network,
@@ -242,7 +243,13 @@ public final class PaxosNode implements Node {
   @Override
   public CompletableFuture<SortedMap<Integer, ProposeResult>> changeEverywhere(
       MembershipChange change) {
-    return parts.shutdown.hasBegun() ? refused() : parts.bulkChange.change(sorted(), change);
+    return parts.shutdown.hasBegun()
+        ? refused()
+        : parts
+            .bulkChange
+            .change(sorted(), change)
+            .thenCompose(
+                own -> new OtherGroups(control, parts.loops.callbacks()).addResults(own, change));
   }
 
   @Override

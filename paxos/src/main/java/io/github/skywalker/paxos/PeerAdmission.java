@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,10 +50,14 @@ final class PeerAdmission implements Admission {
   private static final long STORE_PERIOD_NANOS = 10_000_000_000L;
 
   /** The refusal of a node with another data directory. Nodes of format 1 recognize this text. */
-  private static final String OTHER_DIRECTORY =
+  static final String OTHER_DIRECTORY =
       "it is not admitted with this data directory: its id is known with another. Without its disk"
           + " it has forgotten its votes; start it under a new id, and let that one replace the old"
           + " one";
+
+  /** The refusals of a data directory that lacks votes. */
+  private static final Set<RefusalKind> EXCLUSIONS =
+      Set.of(RefusalKind.OTHER_DIRECTORY, RefusalKind.LATER_START, RefusalKind.LOG_TOO_SHORT);
 
   private static final Logger log = LoggerFactory.getLogger(PeerAdmission.class);
 
@@ -73,6 +78,15 @@ final class PeerAdmission implements Admission {
      * @param lastBatch the last batch that this node has reported as synced
      */
     void logTooShort(long lastBatch);
+
+    /**
+     * Called when a node that this one has never admitted knows it with another data directory
+     * (Rule S5).
+     */
+    void directoryReplaced(int by);
+
+    /** Called when a peer was refused because of its data directory, or admitted. Thread: any. */
+    void judged(int peer, boolean isExcluded);
 
     /** Called when the cluster has finalized a format that this node does not use yet. */
     void newerFormatWanted(int format);
@@ -100,6 +114,9 @@ final class PeerAdmission implements Admission {
   private final Map<Integer, Running> running = new ConcurrentHashMap<>();
 
   private final Set<Integer> connected = ConcurrentHashMap.newKeySet();
+
+  /** The peers whose last process this node has refused because of its data directory. */
+  private final Set<Integer> refused = new ConcurrentSkipListSet<>();
 
   /** The newest synced batches that peers have reported and that are not stored yet. */
   private final Map<Integer, Long> reported = new ConcurrentHashMap<>();
@@ -198,6 +215,17 @@ final class PeerAdmission implements Admission {
     }
   }
 
+  /**
+   * If this node has admitted the caller's id before, that was a node of its own cluster, and the
+   * caller belongs to another one. Rule S5. Thread: network loop.
+   */
+  @Override
+  public void otherDirectoryExpected(int byNode) {
+    if (directory.peer(byNode) == null) {
+      listener.directoryReplaced(byNode);
+    }
+  }
+
   /* The starts of peers. */
 
   /** Decides whether a process is admitted with its node id. Thread: network loop. */
@@ -217,6 +245,10 @@ final class PeerAdmission implements Admission {
       // its log is too short then, and the refusal must name the second process instead.
       Verdict flaw = flaw(hello, mayRun ? 0 : reportedBy(node));
       if (flaw != null) {
+        if (EXCLUSIONS.contains(flaw.kind()) && !mayRun) {
+          refused.add(node);
+          listener.judged(node, true);
+        }
         verdict.complete(flaw);
       } else if (before != null && mayRun) {
         ask(node)
@@ -237,6 +269,8 @@ final class PeerAdmission implements Admission {
                 });
       } else {
         store(hello);
+        refused.remove(node);
+        listener.judged(node, false);
         verdict.complete(Verdict.ADMITTED);
       }
     } catch (IOException | RuntimeException failed) {
@@ -410,10 +444,24 @@ final class PeerAdmission implements Admission {
 
   /* The newest synced batches of peers. */
 
-  /** Called when a peer has reported its newest synced batch. Thread: any. */
-  void reported(int node, long batch) {
-    if (batch > 0) {
-      reported.put(node, batch);
+  /** Adds the nodes that this one has refused to a heartbeat. Thread: any. */
+  Envelope addRefusals(Envelope heartbeat) {
+    return refused.isEmpty()
+        ? heartbeat
+        : heartbeat.toBuilder()
+            .setHeartbeat(heartbeat.getHeartbeat().toBuilder().addAllExcluded(refused))
+            .build();
+  }
+
+  /** Takes the newest synced batch of a peer, and the nodes that it has refused. Thread: any. */
+  void reported(int node, Heartbeat heartbeat) {
+    if (heartbeat.getSyncedBatch() > 0) {
+      reported.put(node, heartbeat.getSyncedBatch());
+    }
+    for (int other : heartbeat.getExcludedList()) {
+      if (!connected.contains(other) && directory.peer(other) != null) {
+        listener.judged(other, true);
+      }
     }
   }
 

@@ -7,12 +7,15 @@ import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeReport;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.api.StopCheck;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.codec.MessageCodec;
 import io.github.skywalker.paxos.masters.MasterBalancer;
 import io.github.skywalker.paxos.monitoring.NodeReporter;
+import io.github.skywalker.paxos.monitoring.ReplicaCheck;
 import io.github.skywalker.paxos.monitoring.ReportCodec;
 import io.github.skywalker.proto.BalanceMasters;
+import io.github.skywalker.proto.CheckStop;
 import io.github.skywalker.proto.ControlAnswer;
 import io.github.skywalker.proto.ControlRequest;
 import io.github.skywalker.proto.Envelope;
@@ -24,6 +27,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -63,6 +67,7 @@ final class RemoteControl implements ClusterControl {
   private final Node node;
   private final int self;
   private final NodeReporter reporter;
+  private final ReplicaCheck replicas;
   private final Supplier<SortedSet<Member>> known;
   private final PeerAdmission peerAdmission;
   private final Network network;
@@ -83,6 +88,7 @@ final class RemoteControl implements ClusterControl {
   RemoteControl(
       Node node,
       NodeReporter reporter,
+      ReplicaCheck replicas,
       Supplier<SortedSet<Member>> known,
       PeerAdmission peerAdmission,
       Network network,
@@ -91,6 +97,7 @@ final class RemoteControl implements ClusterControl {
     this.node = node;
     this.self = node.self().nodeId();
     this.reporter = reporter;
+    this.replicas = replicas;
     this.known = known;
     this.peerAdmission = peerAdmission;
     this.network = network;
@@ -138,6 +145,29 @@ final class RemoteControl implements ClusterControl {
                     "node " + nodeId + " has sent a malformed report: " + malformed.getMessage());
               }
             });
+  }
+
+  @Override
+  public CompletableFuture<StopCheck> checkStop(int nodeId) {
+    if (nodeId == self) {
+      return CompletableFuture.supplyAsync(replicas::checkStop, thread);
+    }
+    ControlRequest.Builder request =
+        ControlRequest.newBuilder().setCheckStop(CheckStop.getDefaultInstance());
+    return ask(nodeId, request, ANSWER_SECONDS)
+        .thenApply(
+            answer -> {
+              if (result(answer).status() != Status.OK) {
+                throw new NodeException(Status.UNAVAILABLE, answer.getDetail());
+              }
+              return new StopCheck(
+                  answer.getObstaclesList().stream().map(ReportCodec::read).toList());
+            });
+  }
+
+  @Override
+  public SortedMap<Integer, SortedSet<Integer>> otherGroups() {
+    return replicas.otherGroups();
   }
 
   @Override
@@ -340,6 +370,13 @@ final class RemoteControl implements ClusterControl {
       }
       case BALANCE -> {
         balancer.balanceNow();
+        send(from, write(answer, ProposeResult.of(Status.OK, "")));
+      }
+      case CHECK_STOP -> {
+        replicas
+            .checkStop()
+            .obstacles()
+            .forEach(each -> answer.addObstacles(ReportCodec.write(each)));
         send(from, write(answer, ProposeResult.of(Status.OK, "")));
       }
       case REQUEST_NOT_SET ->

@@ -18,6 +18,7 @@ final class StartCheck {
 
   private final RunLoop loop;
   private final Clock clock;
+  private final long startedNanos;
   private final Set<Integer> answered = ConcurrentHashMap.newKeySet();
   private final List<Waiting> waiting = new ArrayList<>();
 
@@ -27,6 +28,7 @@ final class StartCheck {
   StartCheck(RunLoop loop, Clock clock) {
     this.loop = loop;
     this.clock = clock;
+    this.startedNanos = clock.nanos();
   }
 
   /** Called when a node was connected, and so has not refused this one. Thread: any. */
@@ -52,6 +54,18 @@ final class StartCheck {
           runAnswered();
         });
     loop.at(clock.nanos() + timeoutNanos, () -> end(wait));
+  }
+
+  /**
+   * Runs a task when the node has listened for some time: at once if it has, else on the loop. Rule
+   * S5. Thread: any.
+   */
+  void afterStart(long nanos, Runnable then) {
+    if (clock.nanos() - startedNanos >= nanos) {
+      then.run();
+    } else {
+      loop.at(startedNanos + nanos, then);
+    }
   }
 
   private void runAnswered() {

@@ -12,6 +12,7 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Ballot;
+import io.github.skywalker.paxos.codec.HeartbeatCodec;
 import io.github.skywalker.paxos.codec.MessageCodec;
 import io.github.skywalker.paxos.core.Heartbeats;
 import io.github.skywalker.paxos.core.Message;
@@ -136,11 +137,11 @@ final class BadPeersTest {
           }
         }
         stranger.say(
-            MessageCodec.write(
+            HeartbeatCodec.write(
                 new Heartbeats.Heartbeat(
                     odd, odd, List.of(new Heartbeats.GroupProgress(0, odd, Participation.VOTES))),
                 odd),
-            MessageCodec.write(new Heartbeats.Grant(odd, 1, odd, MessageSamples.STAMP, odd)));
+            HeartbeatCodec.write(new Heartbeats.Grant(odd, 1, odd, MessageSamples.STAMP, odd)));
       }
       stranger.say(MessageCodec.write(78, new Message.Learn(1)));
       awaitRefused(NOBODY, "group 78 is not open on this node");

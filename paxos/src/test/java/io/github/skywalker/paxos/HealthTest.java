@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -64,6 +65,37 @@ final class HealthTest {
       cluster.start(2);
       again.get(30, TimeUnit.SECONDS);
       assertEquals(List.of(), cluster.node(1).health().problems());
+    }
+  }
+
+  @Test
+  void aFollowerIsNotReadyWhenItsMasterHasLostTheMajority() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3, 4).withStableMasters()) {
+      cluster.nodeOptions = node -> node;
+      cluster.followed = id -> id == 4 ? List.copyOf(cluster.founding().members()) : List.of();
+      cluster.startFounders().start(4).ready().get(30, TimeUnit.SECONDS);
+      int master = cluster.master();
+      IntStream.rangeClosed(1, 3).filter(id -> id != master).forEach(cluster::stop);
+      TestCluster.await(() -> cluster.node(4).health().toString().contains("no majority"));
+    }
+  }
+
+  @Test
+  void aNodeIsNotReadyBeforeItHasAppliedTheValuesThatItHasMissed() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3, 3).startFounders()) {
+      cluster.stop(3);
+      assertEquals(Status.OK, cluster.propose(1, "missed").status());
+      cluster.catchUp(2);
+      TestCluster.Recorder slow = new TestCluster.Recorder();
+      slow.hold();
+      Node returned = cluster.start(3, slow);
+      CompletableFuture<Void> ready = returned.ready();
+      TestCluster.await(
+          () -> slow.wasBlocked && returned.health().toString().contains("not caught up"));
+      assertFalse(ready.isDone());
+      slow.release();
+      ready.get(30, TimeUnit.SECONDS);
+      assertEquals(List.of("missed"), slow.executed);
     }
   }
 

@@ -328,6 +328,11 @@ public final class HookedWorld implements World {
     }
 
     @Override
+    public void otherDirectoryExpected(int byNode) {
+      admission.otherDirectoryExpected(byNode);
+    }
+
+    @Override
     public void refusedBy(int node, Hello refusal) {
       admission.refusedBy(node, refusal);
     }

@@ -74,6 +74,7 @@ public final class MessageSamples {
         new Message.Learn(2),
         new Message.Learned(1, VALUES, 4, FOUNDING),
         new Message.Learned(7, VALUES, 10, null),
+        new Message.Learned(2, List.of(), 10, null, true),
         new Message.Forward(BATCH.entries()),
         new Message.Change(ballot, 1, CHANGE, true),
         new Message.ChangeRefused(ballot, 1, Status.CONFLICT, "another came first"),

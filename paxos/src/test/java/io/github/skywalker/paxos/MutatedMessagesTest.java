@@ -7,6 +7,7 @@ import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.MalformedValueException;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.paxos.codec.HeartbeatCodec;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.codec.MessageCodec;
 import io.github.skywalker.paxos.core.ElectionLimit;
@@ -53,8 +54,8 @@ class MutatedMessagesTest {
               try {
                 Envelope envelope = Envelope.parseFrom(input);
                 MessageCodec.read(envelope);
-                MessageCodec.read(envelope.getHeartbeat());
-                MessageCodec.read(envelope.getGrant());
+                HeartbeatCodec.read(envelope.getHeartbeat());
+                HeartbeatCodec.read(envelope.getGrant());
               } catch (InvalidProtocolBufferException
                   | MessageCodec.MalformedMessageException refused) {
                 throw new RefusedException(refused);

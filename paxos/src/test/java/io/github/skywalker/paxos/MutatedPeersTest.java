@@ -9,17 +9,22 @@ import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.GroupImage;
+import io.github.skywalker.machine.OriginTable;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.network.BoundAddress;
 import io.github.skywalker.network.Network;
+import io.github.skywalker.paxos.codec.HeartbeatCodec;
 import io.github.skywalker.paxos.codec.MessageCodec;
 import io.github.skywalker.paxos.core.Heartbeats;
+import io.github.skywalker.paxos.core.Hosting;
 import io.github.skywalker.paxos.core.Message;
 import io.github.skywalker.paxos.core.Participation;
 import io.github.skywalker.paxos.group.Probe;
@@ -52,6 +57,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -143,10 +149,13 @@ final class MutatedPeersTest {
                 new GroupImage(
                         OFFERED_INSTANCE,
                         MessageSamples.FOUNDING,
-                        MessageSamples.FOUNDING,
-                        null,
-                        Ballot.ZERO,
-                        new TreeMap<>())
+                        // The state must be able to follow from the values that the node has
+                        // learned.
+                        new Membership(OFFERED_INSTANCE - 2, MessageSamples.FOUNDING.members()),
+                        new Master(
+                            MessageSamples.FOUNDING.find(2).orElseThrow(), OFFERED_INSTANCE - 1),
+                        new Ballot(OFFERED_INSTANCE - 2, 1_000, 2, 1_000),
+                        new TreeMap<>(Map.of(2, new OriginTable.Row(1_000, 1))))
                     .encode(),
                 List.of(new CheckpointManifest.Item("machine-1001/executed", 18, crc(file))))
             .encode();
@@ -205,17 +214,17 @@ final class MutatedPeersTest {
                       .setStart(9)));
     }
     envelopes.add(
-        MessageCodec.write(
+        HeartbeatCodec.write(
             new Heartbeats.Heartbeat(
                 5,
                 3,
                 List.of(
                     new Heartbeats.GroupProgress(
-                        GROUP, 10, Participation.VOTES, Set.of(1001, 1002)))),
+                        GROUP, 10, Participation.VOTES, Set.of(1001, 1002), 0, Hosting.OPEN))),
             9)
             .toBuilder());
     envelopes.add(
-        MessageCodec.write(new Heartbeats.Grant(5, 1, 100, MessageSamples.STAMP, 3)).toBuilder());
+        HeartbeatCodec.write(new Heartbeats.Grant(5, 1, 100, MessageSamples.STAMP, 3)).toBuilder());
     List<Message> messages = new ArrayList<>(MessageSamples.all());
     messages.addAll(MessageSamples.in(stepped.canvassed));
     messages.forEach(each -> envelopes.add(MessageCodec.write(GROUP, each).toBuilder()));
@@ -324,14 +333,18 @@ final class MutatedPeersTest {
 
     /**
      * Whether the group has halted. It may do so only because a message has broken a rule of the
-     * protocol.
+     * protocol, or because the peers contradict the last value of its checkpoint (Rule V3).
      */
     boolean isHalted() {
       GroupReport report = node.report(GROUP);
       report
           .haltReason()
           .ifPresent(
-              reason -> assertTrue(reason.startsWith("a rule of the protocol is broken"), reason));
+              reason ->
+                  assertTrue(
+                      reason.startsWith("a rule of the protocol is broken")
+                          || reason.startsWith("this node has executed other values"),
+                      reason));
       return report.haltReason().isPresent();
     }
 

@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos;
 
 import static io.github.skywalker.paxos.TestCluster.await;
+import static io.github.skywalker.paxos.TestCluster.copy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -16,13 +17,11 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status.Fate;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.group.Probe;
-import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.util.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -52,22 +51,6 @@ final class PeerAdmissionTest {
     for (int i = 0; i < count; i++) {
       ProposeResult result = cluster.propose(node, what + " " + i);
       assertEquals(Fate.APPLIED, result.status().fate(), result::detail);
-    }
-  }
-
-  /**
-   * Copies a data directory without its temporary files, which a running node can rename meanwhile.
-   */
-  private static void copy(Path from, Path to) throws IOException {
-    Files.copy(from, to);
-    if (Files.isDirectory(from)) {
-      try (DirectoryStream<Path> children = Files.newDirectoryStream(from)) {
-        for (Path child : children) {
-          if (!child.toString().endsWith(DurableFiles.TEMPORARY_SUFFIX)) {
-            copy(child, to.resolve(child.getFileName()));
-          }
-        }
-      }
     }
   }
 
@@ -247,7 +230,7 @@ final class PeerAdmissionTest {
             }
           }
         };
-    Logger logger = (Logger) LoggerFactory.getLogger(NodeParts.class);
+    Logger logger = (Logger) LoggerFactory.getLogger(OwnExclusion.class);
     watch.start();
     logger.addAppender(watch);
     try (TestCluster cluster = cluster()) {

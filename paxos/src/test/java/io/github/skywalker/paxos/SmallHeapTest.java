@@ -19,10 +19,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("extended")
 final class SmallHeapTest {
 
-  /** A process that runs out of memory exits, and answers no more commands. */
-  private static final List<String> SMALL_HEAP =
-      List.of("-Xmx256m", "-XX:+ExitOnOutOfMemoryError", "-DgroupLoops=" + TestCluster.GROUP_LOOPS);
-
   @TempDir Path directory;
   private final List<ChildProcess> nodes = new ArrayList<>();
 
@@ -33,12 +29,19 @@ final class SmallHeapTest {
     }
   }
 
-  /** In each case, a node executes more bytes than its heap can hold. */
-  @ParameterizedTest(name = "{0} nodes, values of {2} bytes, {3} in flight at each")
-  @CsvSource({"1, 1, 900000, 32, 600", "3, 1, 900000, 16, 200"})
+  /**
+   * In each case, a node executes more bytes than its heap can hold. In the last one, its clients
+   * also want more in flight.
+   */
+  @ParameterizedTest(name = "{0} nodes, values of {2} bytes, {3} in flight at each, heap of {5} MB")
+  @CsvSource({
+    "1, 1, 900000, 32, 600, 256",
+    "3, 1, 900000, 16, 200, 256",
+    "1, 4, 900000, 300, 400, 128"
+  })
   void nodesUnderSteadyLoadDoNotRunOutOfMemory(
-      int members, int groups, int bytes, int inFlight, int count) throws Exception {
-    start(members, groups);
+      int members, int groups, int bytes, int inFlight, int count, int heap) throws Exception {
+    start(members, groups, heap);
     for (ChildProcess node : nodes) {
       node.tell("load " + bytes + " " + inFlight + " " + count);
     }
@@ -47,7 +50,13 @@ final class SmallHeapTest {
     }
   }
 
-  private void start(int count, int groups) throws IOException {
+  private void start(int count, int groups, int heap) throws IOException {
+    // A process that runs out of memory exits, and answers no more commands.
+    List<String> options =
+        List.of(
+            "-Xmx" + heap + "m",
+            "-XX:+ExitOnOutOfMemoryError",
+            "-DgroupLoops=" + TestCluster.GROUP_LOOPS);
     List<String> members = new ArrayList<>();
     try (TestCluster addresses = new TestCluster(directory, count, count)) {
       for (int id = 1; id <= count; id++) {
@@ -62,7 +71,7 @@ final class SmallHeapTest {
       arguments.addAll(members);
       nodes.add(
           new ChildProcess(
-              directory.resolve("node-" + id + ".log"), SMALL_HEAP, LoadProcess.class, arguments));
+              directory.resolve("node-" + id + ".log"), options, LoadProcess.class, arguments));
     }
   }
 }

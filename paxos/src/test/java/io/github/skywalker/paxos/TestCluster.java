@@ -12,9 +12,11 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.util.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,6 +56,17 @@ public final class TestCluster implements AutoCloseable {
     /** Whether {@link #hold} has blocked a call. */
     volatile boolean wasBlocked;
 
+    /** The instance of the last execution. */
+    private volatile long lastInstance;
+
+    /** Returns the machine that a restart finds if this one stores its own state. */
+    public Recorder stored() {
+      Recorder stored = new Recorder();
+      stored.executed.addAll(executed);
+      stored.heldUpTo = lastInstance;
+      return stored;
+    }
+
     /** Blocks each call from now on, until {@link #release}, or until the cluster is closed. */
     void hold() {
       gate = new CountDownLatch(1);
@@ -88,6 +101,7 @@ public final class TestCluster implements AutoCloseable {
         throw new IllegalStateException("told to fail");
       }
       executed.add(value);
+      lastInstance = execution.instance();
       return executed.size();
     }
 
@@ -337,6 +351,22 @@ public final class TestCluster implements AutoCloseable {
   /** Returns a running node other than the given one. */
   int other(int id) {
     return nodes.keySet().stream().filter(each -> each != id).findFirst().orElseThrow();
+  }
+
+  /**
+   * Copies a data directory without its temporary files, which a running node can rename meanwhile.
+   */
+  public static void copy(Path from, Path to) throws IOException {
+    Files.copy(from, to);
+    if (Files.isDirectory(from)) {
+      try (DirectoryStream<Path> children = Files.newDirectoryStream(from)) {
+        for (Path child : children) {
+          if (!child.toString().endsWith(DurableFiles.TEMPORARY_SUFFIX)) {
+            copy(child, to.resolve(child.getFileName()));
+          }
+        }
+      }
+    }
   }
 
   /** Waits for a condition for at most 30 seconds. */

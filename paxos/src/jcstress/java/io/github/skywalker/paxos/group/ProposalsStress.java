@@ -61,12 +61,12 @@ public class ProposalsStress {
             Ballot.ZERO,
             false,
             0,
-            false,
+            0,
             0,
             0,
             Map.of(),
             Set.of(),
-            false,
+            null,
             null);
     Quota ofNode = new Quota("proposals on this node", 100, 1 << 20, null);
     return new ProposalAdmission(

@@ -2,16 +2,22 @@ package io.github.skywalker.paxos.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.Joiner;
+import com.google.common.base.Splitter;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.util.Checksum;
 import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * The content of a backup, stored as text in the file {@value #FILE}. The file is written last, so
@@ -22,9 +28,16 @@ import java.util.Map;
  * @param began when the backup began
  * @param ended when the backup was complete
  * @param groups the groups, ordered by id
+ * @param omittedGroups the groups that were open on connected nodes, but not on the node that was
+ *     backed up. If there are any, the backup is not one of the whole cluster.
  */
 public record BackupManifest(
-    String id, String clusterName, Instant began, Instant ended, List<Group> groups) {
+    String id,
+    String clusterName,
+    Instant began,
+    Instant ended,
+    List<Group> groups,
+    SortedSet<Integer> omittedGroups) {
 
   /** The name of the file in the directory of the backup. */
   public static final String FILE = "backup.manifest";
@@ -48,6 +61,13 @@ public record BackupManifest(
   /** Copies the groups. */
   public BackupManifest {
     groups = List.copyOf(groups);
+    omittedGroups = Collections.unmodifiableSortedSet(new TreeSet<>(omittedGroups));
+  }
+
+  /** Creates the manifest of a backup that omits no group. */
+  public BackupManifest(
+      String id, String clusterName, Instant began, Instant ended, List<Group> groups) {
+    this(id, clusterName, began, ended, groups, Collections.emptySortedSet());
   }
 
   /** Returns the total size of the state of all groups in bytes. */
@@ -61,6 +81,9 @@ public record BackupManifest(
     text.append("cluster=").append(escape(clusterName)).append('\n');
     text.append("began=").append(began).append('\n');
     text.append("ended=").append(ended).append('\n');
+    if (!omittedGroups.isEmpty()) {
+      text.append("omitted=").append(Joiner.on(',').join(omittedGroups)).append('\n');
+    }
     for (Group group : groups) {
       text.append("group=").append(group.id);
       text.append(" instance=").append(group.instance);
@@ -116,7 +139,12 @@ public record BackupManifest(
         unescape(value(head, "cluster")),
         Instant.parse(value(head, "began")),
         Instant.parse(value(head, "ended")),
-        groups);
+        groups,
+        Splitter.on(',')
+            .omitEmptyStrings()
+            .splitToStream(head.getOrDefault("omitted", ""))
+            .map(Integer::valueOf)
+            .collect(Collectors.toCollection(TreeSet::new)));
   }
 
   private static Group group(String line) {

@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.backup;
 
 import java.io.IOException;
+import java.util.Collections;
 import java.util.SortedSet;
 
 /**
@@ -29,4 +30,9 @@ public interface BackupSource {
    * @return the piece; shorter than requested at the end of the file, and empty after it
    */
   byte[] read(int group, long instance, int file, long offset, int length) throws IOException;
+
+  /** Returns the groups that are open on connected nodes but not on this one. Default: none. */
+  default SortedSet<Integer> otherGroups() throws IOException {
+    return Collections.emptySortedSet();
+  }
 }

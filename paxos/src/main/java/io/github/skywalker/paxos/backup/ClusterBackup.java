@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.backup;
 
+import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
@@ -21,11 +22,15 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A backup of all groups of a running node. It takes a checkpoint of one group after the other, and
  * copies its files. The state of each group is that of one instance, and contains everything that
  * was acknowledged before the backup began. Different groups are captured at different times.
+ * Groups that are open only on other nodes are not in the backup: see {@link
+ * BackupManifest#omittedGroups}.
  *
  * <p>All state machines must support checkpoints. The node may be a master, another member or a
  * follower; a follower disturbs the cluster least.
@@ -50,6 +55,8 @@ public final class ClusterBackup {
   private static final int ATTEMPTS = 3;
 
   private static final int ID_BYTES = 16;
+
+  private static final Logger log = LoggerFactory.getLogger(ClusterBackup.class);
 
   private final BackupSource source;
   private long bytesPerSecond = DEFAULT_BYTES_PER_SECOND;
@@ -131,7 +138,20 @@ public final class ClusterBackup {
       progress.accept(new BackupProgress(ids.size(), groups.size(), 0, 0));
       BackupManifest manifest =
           new BackupManifest(
-              HexFormat.of().formatHex(id), source.clusterName(), began, now(), groups);
+              HexFormat.of().formatHex(id),
+              source.clusterName(),
+              began,
+              now(),
+              groups,
+              source.otherGroups());
+      if (!manifest.omittedGroups().isEmpty()) {
+        log.warn(
+            "The backup in {} lacks {}.",
+            directory,
+            new Health.Problem(
+                manifest.omittedGroups(),
+                "they are open only on other nodes. Back up these nodes, too"));
+      }
       DurableFiles.write(
           target.disk(), target.path().resolve(BackupManifest.FILE), manifest.encode());
       target.complete();

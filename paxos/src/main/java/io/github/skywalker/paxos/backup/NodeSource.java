@@ -4,6 +4,7 @@ import io.github.skywalker.api.Node;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +26,11 @@ record NodeSource(Node node) implements BackupSource {
   @Override
   public SortedSet<Integer> groups() {
     return node.groups();
+  }
+
+  @Override
+  public SortedSet<Integer> otherGroups() {
+    return new TreeSet<>(node.control().otherGroups().keySet());
   }
 
   @Override

@@ -81,7 +81,8 @@ public final class Restore implements Closeable {
    *
    * @param dataDirectories one directory, or several of the same cluster
    * @throws IOException if a running node uses a directory, if it is damaged, or if nothing can be
-   *     recovered of a group
+   *     recovered of a group. Also if two directories have executed different values: the message
+   *     shows the conflict, and the caller must leave one of them out.
    */
   public static Restore fromSurvivors(Collection<Path> dataDirectories) throws IOException {
     Survivors survivors = new Survivors(dataDirectories);

@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.backup;
 
 import io.github.skywalker.paxos.backup.SavedGroup.SavedCheckpoint;
+import io.github.skywalker.paxos.checkpoint.LastValueMark;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.OfflineLog;
@@ -11,7 +12,9 @@ import io.github.skywalker.storage.node.NodeMeta;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.NavigableMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -84,6 +87,26 @@ final class SurvivingNode implements Closeable {
       }
     }
     return null;
+  }
+
+  /** Returns the checksum of the last value of each checkpoint that names it, by instance. */
+  NavigableMap<Long, Integer> lastValues(int group) throws IOException {
+    GroupCheckpoints kept = GroupCheckpoints.openReadOnly(node.directory(), group);
+    NavigableMap<Long, Integer> checksums = new TreeMap<>();
+    for (long instance : kept.instances()) {
+      try {
+        LastValueMark.read(kept.manifest(instance))
+            .ifPresent(last -> checksums.put(instance, last));
+      } catch (DamagedException damaged) {
+        log.warn("Group {}: {}", group, damaged.getMessage());
+      }
+    }
+    return checksums;
+  }
+
+  /** See {@link GroupCheckpoints#disputedInstance}. */
+  long disputedInstance(int group) throws IOException {
+    return GroupCheckpoints.openReadOnly(node.directory(), group).disputedInstance();
   }
 
   /** Returns the value of an instance; null if the log has none. */

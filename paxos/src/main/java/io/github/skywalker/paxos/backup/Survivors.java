@@ -39,8 +39,8 @@ final class Survivors implements Closeable {
   /**
    * Opens the data directories, and reads all groups.
    *
-   * @throws IOException if a directory cannot be used, if the nodes are not of the same cluster, or
-   *     if nothing can be recovered of a group
+   * @throws IOException if a directory cannot be used, if the nodes are not of the same cluster or
+   *     disagree, or if nothing can be recovered of a group
    */
   Survivors(Collection<Path> dataDirectories) throws IOException {
     try {
@@ -48,6 +48,7 @@ final class Survivors implements Closeable {
         nodes.add(new SurvivingNode(directory));
       }
       checkNodes();
+      SurvivorConflicts.checkDirectories(nodes);
       SortedSet<Integer> ids = new TreeSet<>();
       for (SurvivingNode node : nodes) {
         ids.addAll(node.groups());
@@ -124,6 +125,7 @@ final class Survivors implements Closeable {
     if (hosts.isEmpty()) {
       return;
     }
+    SurvivorConflicts.checkGroup(group, hosts);
     if (instanceOf(checkpoint) < cleanedUpTo) {
       throw new DamagedException(
           "Group "

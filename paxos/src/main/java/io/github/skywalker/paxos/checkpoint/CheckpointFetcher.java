@@ -118,6 +118,9 @@ public final class CheckpointFetcher {
 
   /** Called when a node offers a checkpoint, because it has deleted the requested instances. */
   public void offered(int node, CheckpointOffer offer) {
+    if (offer.getAskedInstance() > 0) {
+      group.compare(node, offer.getAskedInstance(), offer.getAskedChecksum());
+    }
     if (!group.offered(node)) {
       return;
     }
@@ -190,6 +193,9 @@ public final class CheckpointFetcher {
             || GroupState.haveSameNodes(group.founding(), image.founding());
     if (!ours) {
       throw new DamagedException("its founding membership differs from this node's");
+    }
+    if (!group.admits(from, image)) {
+      throw new DamagedException("it lacks values that this node has executed");
     }
     if (!hasRoomFor.test(manifest.totalBytes())) {
       throw new DamagedException(
@@ -339,7 +345,7 @@ public final class CheckpointFetcher {
         manifest.totalBytes());
     observer.checkpointReceived(group.id(), sender, manifest.instance(), manifest.totalBytes());
     try {
-      group.install(IntactCheckpoint.imageOf(manifest));
+      group.install(sender, IntactCheckpoint.imageOf(manifest), LastValueMark.read(manifest));
     } catch (DamagedException impossible) {
       refuse(sender, impossible);
     }

@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.checkpoint;
 
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.GroupImage;
+import java.util.OptionalInt;
 
 /** The group for which a checkpoint is fetched from another node. Thread: any. */
 public interface CheckpointReceiver {
@@ -23,6 +24,16 @@ public interface CheckpointReceiver {
    */
   boolean offered(int peer);
 
-  /** Replaces the executed state by a checkpoint that was received completely. */
-  void install(GroupImage image);
+  /** Called when a peer has only the checksum of the value that this node asked for. Rule V1. */
+  void compare(int peer, long instance, int checksum);
+
+  /** Returns false if the checkpoint of a peer cannot follow from the values of this node. */
+  boolean admits(int peer, GroupImage image);
+
+  /**
+   * Replaces the executed state by a checkpoint that was received completely.
+   *
+   * @param lastChecksum see {@link LastValueMark}
+   */
+  void install(int peer, GroupImage image, OptionalInt lastChecksum);
 }

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -227,7 +228,13 @@ public final class CheckpointScheduler {
       succeeded(waiting, image.instance());
       return;
     }
-    NewMachines.Completion completion = newMachines.completion(kept, disk);
+    NewMachines.Completion marks = newMachines.completion(kept, disk);
+    OptionalInt lastChecksum = replica.lastChecksum();
+    NewMachines.Completion completion =
+        directory -> {
+          marks.complete(directory);
+          LastValueMark.write(disk, directory, lastChecksum);
+        };
     applier.capture(
         image.instance(),
         new Applier.CaptureCallback() {
@@ -365,6 +372,18 @@ public final class CheckpointScheduler {
     applier.restore(
         instance, time, new LoadedCheckpoint(kept, instance, newMachines, disk), trusted);
     applier.inOrder(() -> inUse.release(instance));
+  }
+
+  /** Records on disk that another node holds a different value than this node has executed. */
+  public void noteDispute(long instance) {
+    background.execute(
+        () -> {
+          try {
+            kept.noteDispute(instance);
+          } catch (IOException failed) {
+            log.warn("Group {}: the disputed instance cannot be recorded.", options.id(), failed);
+          }
+        });
   }
 
   /** Returns the instance of the newest checkpoint; 0 if there is none. Thread: any. */

@@ -59,13 +59,13 @@ public final class CheckpointSender {
     }
     try {
       Sent sent = read(newest);
-      send(
-          node,
-          Envelope.newBuilder()
-              .setCheckpointOffer(
-                  CheckpointOffer.newBuilder()
-                      .setName(name(sent))
-                      .setManifestBytes(sent.bytes.length)));
+      CheckpointOffer.Builder offer =
+          CheckpointOffer.newBuilder().setName(name(sent)).setManifestBytes(sent.bytes.length);
+      if (checkpoints.instances().contains(from)) {
+        LastValueMark.read(from == newest ? sent.manifest : checkpoints.manifest(from))
+            .ifPresent(checksum -> offer.setAskedInstance(from).setAskedChecksum(checksum));
+      }
+      send(node, Envelope.newBuilder().setCheckpointOffer(offer));
     } catch (IOException failed) {
       log.warn(
           "Group {}: the checkpoint of instance {} cannot be read, and is not offered to other"

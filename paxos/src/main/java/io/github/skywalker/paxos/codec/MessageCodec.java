@@ -10,16 +10,12 @@ import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.MalformedValueException;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.core.GrantStamp;
-import io.github.skywalker.paxos.core.Heartbeats;
 import io.github.skywalker.paxos.core.Message;
-import io.github.skywalker.paxos.core.Participation;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Founding;
-import io.github.skywalker.proto.GroupMark;
 import io.github.skywalker.proto.Refusal;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,44 +45,6 @@ public final class MessageCodec {
     return writer.envelope.build();
   }
 
-  /**
-   * Encodes a heartbeat.
-   *
-   * @param syncedBatch the newest synced batch of this node's log
-   */
-  public static Envelope write(Heartbeats.Heartbeat beat, long syncedBatch) {
-    var out =
-        io.github.skywalker.proto.Heartbeat.newBuilder()
-            .setSentNanos(beat.sentNanos())
-            .setDigest(beat.changeNumber())
-            .setSyncedBatch(syncedBatch)
-            .setMasterPriority(beat.masterPriority());
-    for (Heartbeats.GroupProgress mark : beat.progress()) {
-      out.addMarks(
-          GroupMark.newBuilder()
-              .setGroup(mark.group())
-              .setChosenUpTo(mark.chosenUpTo())
-              .setLearnsOnly(mark.participation() == Participation.LEARNS)
-              .setEnded(mark.participation() == Participation.ENDED)
-              .addAllMachines(mark.machines()));
-    }
-    return Envelope.newBuilder().setHeartbeat(out).build();
-  }
-
-  /** Encodes the answer to a heartbeat. */
-  public static Envelope write(Heartbeats.Grant grant) {
-    return Envelope.newBuilder()
-        .setGrant(
-            io.github.skywalker.proto.Grant.newBuilder()
-                .setSentNanos(grant.sentNanos())
-                .setToBoot(grant.toBoot())
-                .setLeaseNanos(grant.leaseNanos())
-                .setStamp(write(grant.stamp()))
-                .setDigest(grant.changeNumber())
-                .setWallMillis(grant.wallMillis()))
-        .build();
-  }
-
   private static io.github.skywalker.proto.Ballot write(Ballot ballot) {
     return io.github.skywalker.proto.Ballot.newBuilder()
         .setEpoch(ballot.epoch())
@@ -96,7 +54,7 @@ public final class MessageCodec {
         .build();
   }
 
-  private static io.github.skywalker.proto.Stamp write(GrantStamp stamp) {
+  static io.github.skywalker.proto.Stamp write(GrantStamp stamp) {
     return io.github.skywalker.proto.Stamp.newBuilder()
         .setBoot(stamp.boot())
         .setNumber(stamp.number())
@@ -241,7 +199,8 @@ public final class MessageCodec {
       var out =
           io.github.skywalker.proto.Learned.newBuilder()
               .setFirst(message.first())
-              .setChosenUpTo(message.chosenUpTo());
+              .setChosenUpTo(message.chosenUpTo())
+              .setOutvotes(message.outvotes());
       message.values().forEach(value -> out.addValues(write(value)));
       if (message.founding() != null) {
         out.setFounding(write(message.founding()));
@@ -418,49 +377,11 @@ public final class MessageCodec {
     }
   }
 
-  /** Decodes a heartbeat. */
-  public static Heartbeats.Heartbeat read(io.github.skywalker.proto.Heartbeat in)
-      throws MalformedMessageException {
-    if (in.getMarksCount() > Heartbeats.MAX_GROUPS) {
-      throw new MalformedMessageException(
-          "a heartbeat with more than " + Heartbeats.MAX_GROUPS + " groups", null);
-    }
-    List<Heartbeats.GroupProgress> marks = new ArrayList<>(in.getMarksCount());
-    for (GroupMark mark : in.getMarksList()) {
-      marks.add(
-          new Heartbeats.GroupProgress(
-              mark.getGroup(),
-              mark.getChosenUpTo(),
-              participation(mark),
-              new TreeSet<>(mark.getMachinesList())));
-    }
-    return new Heartbeats.Heartbeat(
-        in.getSentNanos(), in.getDigest(), marks, in.getMasterPriority());
-  }
-
-  private static Participation participation(GroupMark mark) {
-    if (mark.getEnded()) {
-      return Participation.ENDED;
-    }
-    return mark.getLearnsOnly() ? Participation.LEARNS : Participation.VOTES;
-  }
-
-  /** Decodes the answer to a heartbeat. */
-  public static Heartbeats.Grant read(io.github.skywalker.proto.Grant in) {
-    return new Heartbeats.Grant(
-        in.getSentNanos(),
-        in.getToBoot(),
-        in.getLeaseNanos(),
-        read(in.getStamp()),
-        in.getDigest(),
-        in.getWallMillis());
-  }
-
   private static Ballot read(io.github.skywalker.proto.Ballot in) {
     return new Ballot(in.getEpoch(), in.getRound(), in.getNode(), in.getBoot());
   }
 
-  private static GrantStamp read(io.github.skywalker.proto.Stamp in) {
+  static GrantStamp read(io.github.skywalker.proto.Stamp in) {
     return new GrantStamp(in.getBoot(), in.getNumber());
   }
 
@@ -499,7 +420,8 @@ public final class MessageCodec {
         in.getFirst(),
         values,
         in.getChosenUpTo(),
-        in.hasFounding() ? read(in.getFounding()) : null);
+        in.hasFounding() ? read(in.getFounding()) : null,
+        in.getOutvotes());
   }
 
   private static Membership read(Founding in) {

@@ -218,6 +218,8 @@ final class Acceptor {
   }
 
   private void raise(Ballot ballot) {
+    Invariant.check(!isSuspended(), "A promise of an acceptor that is suspended");
+    Invariant.check(ballot.above(promised), "A promise of a ballot that is not above the last one");
     Invariant.check(
         ballot.epoch() <= state.membership().version(),
         "A promise of a ballot of epoch %d in epoch %d",
@@ -243,6 +245,11 @@ final class Acceptor {
 
   /** The parts of a promise that report all values from an instance on. Rule P7. */
   List<Promise> promise(Ballot ballot, long first, long begin, GrantStamp stamp) {
+    Invariant.check(
+        first > instances.floor(),
+        "A promise from instance %d, but values up to %d are not in memory",
+        first,
+        instances.floor());
     List<Promise> parts = new ArrayList<>(1);
     List<Report> reports = new ArrayList<>();
     long bytes = 0;
@@ -312,6 +319,8 @@ final class Acceptor {
       }
       raise(ballot);
     }
+    Invariant.check(ballot.equals(promised), "A vote in a ballot that is not the promised one");
+    Invariant.check(!isSuspended(), "A vote of an acceptor that is suspended");
     // Rule A3.
     if (!instances.isChosen(instance) && !isVotedFor(ballot, instance, value)) {
       instances.accept(instance, ballot, value);

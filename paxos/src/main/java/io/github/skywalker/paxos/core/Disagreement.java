@@ -7,25 +7,32 @@ import io.github.skywalker.paxos.core.Message.Accept;
 import io.github.skywalker.paxos.core.Message.Learn;
 import io.github.skywalker.paxos.core.Message.Learned;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the chosen values of other nodes with those of this node, and settles a difference.
- * Rules V1, V2, V3, V4.
+ * Rules V1, V2, V3, V4, V6.
  *
  * <p>A member that does not answer is asked again. A member that has deleted the instance from its
  * log offers a checkpoint instead, which does not show the value. It counts as a member that does
- * not hold this node's value.
+ * not hold this node's value. So does a member that cannot answer, because it was excluded or has
+ * halted the group.
  */
 final class Disagreement {
 
   /** The most instances that the reason to halt names. */
   private static final int MAX_NAMED = 10;
+
+  private static final String RECOVER =
+      "stop all nodes, choose the data directory with the values to keep, and make a new cluster"
+          + " from it with Restore.fromSurvivors or \"journey recover\"";
 
   private enum Phase {
     /** No difference is open. */
@@ -40,10 +47,12 @@ final class Disagreement {
   private enum Answer {
     SAME,
     OTHER,
-    DELETED
+    DELETED,
+    ENDED
   }
 
   private final int self;
+  private final Grants grants;
   private final GroupState state;
   private final Instances instances;
   private final StepOutput out;
@@ -78,8 +87,15 @@ final class Disagreement {
   /** The last ballot that has proposed two values for one instance. */
   private Ballot reused = Ballot.ZERO;
 
-  Disagreement(int self, long retryNanos, GroupState state, Instances instances, StepOutput out) {
+  Disagreement(
+      int self,
+      long retryNanos,
+      Grants grants,
+      GroupState state,
+      Instances instances,
+      StepOutput out) {
     this.self = self;
+    this.grants = grants;
     this.state = state;
     this.instances = instances;
     this.out = out;
@@ -105,7 +121,11 @@ final class Disagreement {
    * @param from the node that reports the value; this node for its own count and its own log
    */
   void compare(int from, long at, Value value) {
-    boolean differs = differs(at, value);
+    note(from, at, instances.differs(at, value));
+  }
+
+  /** Takes the result of a comparison with the chosen value of a node. */
+  void note(int from, long at, boolean differs) {
     if (differs && !isOpen() && !isOutvoted(from)) {
       open(at, from);
     }
@@ -115,11 +135,6 @@ final class Disagreement {
     if (isOpen() && at == instance && from != self) {
       answers.put(from, differs ? Answer.OTHER : Answer.SAME);
     }
-  }
-
-  private boolean differs(long at, Value value) {
-    Instances.Slot slot = instances.isChosen(at) ? instances.get(at) : null;
-    return slot != null && !slot.value.equals(value);
   }
 
   private void open(long at, int from) {
@@ -134,10 +149,12 @@ final class Disagreement {
    * any more.
    *
    * @return whether this node may vote: not while a difference is open, nor in a ballot that has
-   *     proposed two values for one instance, Rule V4
+   *     proposed two values for one instance (Rule V4), nor if the vote would replace the record of
+   *     a value that a machine has applied (Rule V6)
    */
   boolean allows(int from, Accept asked) {
-    if (differs(asked.instance(), asked.value()) && !rival.above(asked.ballot())) {
+    boolean differs = instances.differs(asked.instance(), asked.value());
+    if (differs && !rival.above(asked.ballot())) {
       boolean known = asked.ballot().equals(rival) && rivalInstance < asked.instance();
       rivalInstance = known ? rivalInstance : asked.instance();
       rival = asked.ballot();
@@ -146,7 +163,10 @@ final class Disagreement {
       reused = asked.ballot();
       out.report(new Outcome.BallotReused(asked.instance(), from));
     }
-    return !contradicts(from, asked.ballot(), asked.upTo()) && !isReused(asked.ballot());
+    boolean replacesApplied = differs && !instances.isChosen(asked.instance());
+    return !contradicts(from, asked.ballot(), asked.upTo())
+        && !isReused(asked.ballot())
+        && !replacesApplied;
   }
 
   private boolean isSecondValue(Accept asked) {
@@ -172,12 +192,50 @@ final class Disagreement {
    */
   boolean contradicts(int from, Ballot ballot, long upTo) {
     boolean counted = ballot.equals(rival) && rivalInstance > 0 && rivalInstance <= upTo;
-    if (counted && instances.get(rivalInstance) != null && !isOpen() && !isOutvoted(from)) {
+    if (counted && instances.canCompare(rivalInstance) && !isOpen() && !isOutvoted(from)) {
       open(rivalInstance, from);
       differing.add(rivalInstance);
       answers.put(from, Answer.OTHER);
     }
     return isOpen();
+  }
+
+  /** The checkpoint of a node lacks a value that this node has executed. */
+  void contradicted(int from) {
+    if (!isOpen() && !isOutvoted(from)) {
+      open(instances.chosenUpTo(), from);
+      differing.add(instance);
+      answers.put(from, Answer.OTHER);
+    }
+  }
+
+  /**
+   * A node says that a majority has contradicted a value of this node. If this node can compare the
+   * value, it asks the members itself. Otherwise the group must halt.
+   */
+  void outvotedBy(int from, Learned told) {
+    boolean canAsk = !told.values().isEmpty() && instances.canCompare(told.first());
+    if (!canAsk && instances.isChosen(told.first()) && !isOutvoted(from)) {
+      answers.put(from, Answer.OTHER);
+      lose(told.first());
+    }
+  }
+
+  /**
+   * A received checkpoint lacks a value that this node has executed. The group must halt: the
+   * checkpoint is on disk, so the next start would continue from it.
+   */
+  void replaced() {
+    lose(instances.chosenUpTo());
+  }
+
+  private void lose(long at) {
+    if (!isOpen()) {
+      out.report(new Outcome.Disagreed(at, answers.keySet().stream().findFirst().orElse(self)));
+    }
+    phase = Phase.LOST;
+    instance = at;
+    differing.add(at);
   }
 
   /* Settling a difference. */
@@ -186,6 +244,13 @@ final class Disagreement {
   void deleted(int from) {
     if (isOpen()) {
       answers.putIfAbsent(from, Answer.DELETED);
+    }
+  }
+
+  /** The group has halted on a node, or was removed from it. */
+  void ended(int from) {
+    if (isOpen()) {
+      answers.putIfAbsent(from, Answer.ENDED);
     }
   }
 
@@ -202,6 +267,9 @@ final class Disagreement {
     Voters voters = new Voters(state.membership());
     long same = voters.bit(self);
     long possible = voters.all();
+    for (int node : excluded()) {
+      possible &= ~voters.bit(node);
+    }
     for (Map.Entry<Integer, Answer> each : answers.entrySet()) {
       long bit = voters.bit(each.getKey());
       same |= each.getValue() == Answer.SAME ? bit : 0;
@@ -232,6 +300,19 @@ final class Disagreement {
     asking.stop();
   }
 
+  /** The other members that have not answered. */
+  private List<Integer> silent() {
+    return Arrays.stream(new Voters(state.membership()).nodes())
+        .filter(node -> node != self && !answers.containsKey(node))
+        .boxed()
+        .toList();
+  }
+
+  /** The members that have not answered, and whose data directories were refused. */
+  private List<Integer> excluded() {
+    return silent().stream().filter(grants::isExcluded).toList();
+  }
+
   private List<Integer> nodesWith(Answer answer) {
     List<Integer> nodes = new ArrayList<>();
     answers.forEach(
@@ -247,23 +328,19 @@ final class Disagreement {
    * Sends this node's value to a node that a majority has contradicted, so that it notices the
    * difference and settles it as well.
    */
-  private void tell(int node) {
+  void tell(int node) {
     Long at = outvoted.get(node);
-    Instances.Slot slot = at == null ? null : instances.get(at);
-    if (at != null && slot != null) {
+    if (at != null) {
+      Instances.Slot slot = instances.get(at);
+      List<Value> value = slot == null ? List.of() : List.of(slot.value);
       out.send(
           node,
-          new Learned(
-              at, List.of(slot.value), instances.chosenUpTo(), at == 1 ? state.founding() : null));
+          new Learned(at, value, instances.chosenUpTo(), at == 1 ? state.founding() : null, true));
     }
   }
 
   private void ask() {
-    for (int node : new Voters(state.membership()).nodes()) {
-      if (!answers.containsKey(node)) {
-        out.send(node, new Learn(instance));
-      }
-    }
+    silent().forEach(node -> out.send(node, new Learn(instance)));
   }
 
   /** A connection was made. Messages over the former one may be lost. */
@@ -284,23 +361,58 @@ final class Disagreement {
     }
   }
 
+  /** Describes the open difference for an operator; null if there is none. */
+  @Nullable String description() {
+    return !isOpen()
+        ? null
+        : "another value than this node has executed was reported for instance "
+            + instance
+            + ". This node waits for the values of nodes "
+            + silent()
+            + ": start them. If they are lost or their data directories are refused, "
+            + RECOVER;
+  }
+
   /** Why the group must halt on this node; null if it need not. */
   @Nullable String reasonToHalt() {
     if (phase != Phase.LOST) {
       return null;
     }
-    List<Integer> deleted = nodesWith(Answer.DELETED);
+    StringJoiner others =
+        new StringJoiner(", and ").setEmptyValue("the checkpoint of a peer lacks them");
+    describe(others, nodesWith(Answer.OTHER), "hold others");
+    describe(others, nodesWith(Answer.DELETED), "have deleted that part of their log");
+    describe(others, nodesWith(Answer.ENDED), "have halted");
+    describe(others, excluded(), "are refused because of their data directories");
     return "this node has executed other values than were chosen at "
         + named(differing)
-        + ", and perhaps at earlier ones. No majority of the members holds its values: nodes "
-        + nodesWith(Answer.OTHER)
-        + " hold others"
-        + (deleted.isEmpty()
-            ? ""
-            : ", and nodes " + deleted + " have deleted that part of their log")
+        + ", and perhaps at earlier ones. No majority of the members holds its values: "
+        + others
         + ". The data directories of some nodes were put back to earlier copies. Keep the data"
-        + " directory of this node, because it may hold values that the others have lost. Replace"
-        + " the node with replaceEverywhere by a new one with a new id and an empty data directory";
+        + " directory of this node, because it may hold values that the others have lost. "
+        + (leavesMajority()
+            ? "Replace the node with replaceEverywhere by a new one with a new id and an empty data"
+                + " directory. If more members halt, and the others are no majority, "
+            : "The remaining members are no majority, so no node can be replaced: ")
+        + RECOVER;
+  }
+
+  private static void describe(StringJoiner text, List<Integer> nodes, String predicate) {
+    if (!nodes.isEmpty()) {
+      text.add("nodes " + nodes + " " + predicate);
+    }
+  }
+
+  /** Whether a majority of the members may continue without the values of this node. */
+  private boolean leavesMajority() {
+    Voters voters = new Voters(state.membership());
+    int left = 0;
+    for (int node : voters.nodes()) {
+      Answer answer = answers.get(node);
+      boolean halts = node == self || answer == Answer.SAME || answer == Answer.ENDED;
+      left += halts || grants.isExcluded(node) ? 0 : 1;
+    }
+    return voters.isMajorityOf(left);
   }
 
   private static String named(SortedSet<Long> instances) {

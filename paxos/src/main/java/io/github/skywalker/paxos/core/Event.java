@@ -4,6 +4,7 @@ import io.github.skywalker.api.RequestId;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.Value;
 import java.util.List;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /** An input of {@link Replica#step}. */
@@ -173,11 +174,32 @@ public sealed interface Event {
     }
   }
 
+  /** A peer has deleted a value that this node has asked for, and reports its checksum. Rule V1. */
+  record PeerChecksum(int node, long instance, int checksum) implements Event {
+    @Override
+    public void to(Handler handler) {
+      handler.peerChecksum(this);
+    }
+  }
+
+  /**
+   * The checkpoint of a peer cannot follow from the values that this node has executed. Rule V1.
+   */
+  record Contradicted(int node) implements Event {
+    @Override
+    public void to(Handler handler) {
+      handler.contradicted(this);
+    }
+  }
+
   /**
    * A checkpoint of another node is on disk and verified. It replaces the executed state if it
    * covers more instances.
+   *
+   * @param node the peer that has sent it
+   * @param lastChecksum the checksum of the last value that it covers; empty if that is unknown
    */
-  record Install(GroupImage image) implements Event {
+  record Install(int node, GroupImage image, OptionalInt lastChecksum) implements Event {
     @Override
     public void to(Handler handler) {
       handler.install(this);
@@ -262,6 +284,10 @@ public sealed interface Event {
     void recalled(Recalled event);
 
     void deleted(Deleted event);
+
+    void peerChecksum(PeerChecksum event);
+
+    void contradicted(Contradicted event);
 
     void install(Install event);
 

@@ -79,6 +79,9 @@ public final class Grants {
    */
   private final Set<Integer> lost = new HashSet<>();
 
+  /** See {@link #isExcluded}. */
+  private final Set<Integer> excluded = new HashSet<>();
+
   /**
    * Starts without grants.
    *
@@ -286,6 +289,16 @@ public final class Grants {
   /** A peer was connected or disconnected. */
   synchronized void setConnected(int peer, boolean connected) {
     var unused = connected ? lost.remove(peer) : lost.add(peer);
+  }
+
+  /** The data directory of a peer was refused (Rule S1), or this node has admitted the peer. */
+  public synchronized void setExcluded(int peer, boolean isExcluded) {
+    var unused = isExcluded ? excluded.add(peer) : excluded.remove(peer);
+  }
+
+  /** Whether this node or another one has refused a peer since this node last admitted it. */
+  synchronized boolean isExcluded(int peer) {
+    return excluded.contains(peer);
   }
 
   /** Whether the connection to a peer has ended and no new one was made. */

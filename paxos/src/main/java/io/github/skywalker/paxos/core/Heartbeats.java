@@ -40,13 +40,19 @@ public final class Heartbeats {
    *
    * @param machines the ids of the group's machines; empty if it has only the usual one, or if the
    *     sender is of an earlier version
+   * @param founders a hash of the ids of the founding members; 0 if it is unknown
    */
   public record GroupProgress(
-      int group, long chosenUpTo, Participation participation, Set<Integer> machines) {
+      int group,
+      long chosenUpTo,
+      Participation participation,
+      Set<Integer> machines,
+      int founders,
+      Hosting hosting) {
 
-    /** Creates the state of a group that has only the usual machine. */
+    /** Creates the state as version 0.1.0 tells it. */
     public GroupProgress(int group, long chosenUpTo, Participation participation) {
-      this(group, chosenUpTo, participation, Collections.emptySet());
+      this(group, chosenUpTo, participation, Collections.emptySet(), 0, Hosting.NOT_TOLD);
     }
   }
 
@@ -58,9 +64,21 @@ public final class Heartbeats {
    *     answer acknowledges it and all earlier ones
    * @param progress the groups that have changed since the last acknowledged number
    * @param masterPriority the priority of the sender as a master
+   * @param namesAllGroups whether the sender tells the state of each open group. Versions up to
+   *     0.2.0 omit groups without values.
    */
   public record Heartbeat(
-      long sentNanos, long changeNumber, List<GroupProgress> progress, int masterPriority) {
+      long sentNanos,
+      long changeNumber,
+      List<GroupProgress> progress,
+      int masterPriority,
+      boolean namesAllGroups) {
+
+    /** A heartbeat of this version. */
+    public Heartbeat(
+        long sentNanos, long changeNumber, List<GroupProgress> progress, int masterPriority) {
+      this(sentNanos, changeNumber, progress, masterPriority, true);
+    }
 
     /** A heartbeat of a node with the default priority. */
     public Heartbeat(long sentNanos, long changeNumber, List<GroupProgress> progress) {
@@ -191,22 +209,15 @@ public final class Heartbeats {
     grants.setConnected(node, false);
   }
 
-  /** The {@code chosenUpTo} of a group has risen, or its participation has changed. */
-  public void changed(int group, long chosenUpTo, Participation participation) {
-    changed(group, chosenUpTo, participation, Collections.emptySet());
-  }
-
-  /**
-   * As {@link #changed(int, long, Participation)}, for a group that tells its machines.
-   *
-   * @param machines see {@link GroupProgress}
-   */
-  public void changed(
-      int group, long chosenUpTo, Participation participation, Set<Integer> machines) {
+  /** A group was opened, its {@code chosenUpTo} has risen, or the role of this node has changed. */
+  public void changed(GroupProgress now) {
+    int group = now.group();
     forget(group);
     numberOf.put(group, ++changeNumber);
-    progress.put(changeNumber, new GroupProgress(group, chosenUpTo, participation, machines));
-    if (participation == Participation.ENDED && ended.add(group) && ended.size() > MAX_ENDED) {
+    progress.put(changeNumber, now);
+    if (now.participation() == Participation.ENDED
+        && ended.add(group)
+        && ended.size() > MAX_ENDED) {
       int first = ended.iterator().next();
       ended.remove(first);
       forget(first);

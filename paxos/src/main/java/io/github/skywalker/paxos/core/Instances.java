@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,7 @@ final class Instances {
   private final int tailInstances;
   private final LongSupplier share;
   private final ChosenTail tail = new ChosenTail();
+  private final ValueChecksums checksums = new ValueChecksums();
 
   /** The votes above {@code chosenUpTo}, by instance. */
   private final Map<Long, Slot> votes = new HashMap<>();
@@ -142,6 +144,56 @@ final class Instances {
     return instance <= chosenUpTo;
   }
 
+  /** Notes the checksum of a value that was executed before, and is not in memory as chosen. */
+  void noteExecuted(long instance, int checksum) {
+    checksums.put(instance, checksum);
+  }
+
+  /**
+   * The last instance that a machine had applied before the start, if that is above {@code
+   * chosenUpTo}.
+   */
+  long executedUpTo() {
+    return Math.max(chosenUpTo, checksums.last());
+  }
+
+  /**
+   * Keeps the checksum of the value at {@code chosenUpTo} until the next call, also when later
+   * values are chosen. Returns false if it is unknown.
+   */
+  boolean pinLast() {
+    OptionalInt last = lastChecksum();
+    last.ifPresent(checksum -> checksums.pin(chosenUpTo, checksum));
+    return last.isPresent();
+  }
+
+  /** Whether this node knows the value that it has executed at an instance, or its checksum. */
+  boolean canCompare(long instance) {
+    return (isChosen(instance) && instance > floor()) || checksums.get(instance).isPresent();
+  }
+
+  /** Whether this node is known to have executed another value at an instance. Rules V1, V6. */
+  boolean differs(long instance, Value value) {
+    Slot slot = isChosen(instance) ? get(instance) : null;
+    return slot != null ? !slot.value.equals(value) : checksums.differs(instance, value);
+  }
+
+  /** As {@link #differs(long, Value)}, for the checksum of a value. */
+  boolean differs(long instance, int checksum) {
+    OptionalInt own = checksum(instance);
+    return own.isPresent() && own.getAsInt() != checksum;
+  }
+
+  private OptionalInt checksum(long instance) {
+    Slot slot = isChosen(instance) ? get(instance) : null;
+    return slot == null ? checksums.get(instance) : OptionalInt.of(slot.value.checksum());
+  }
+
+  /** The checksum of the value at {@code chosenUpTo}; empty if it is unknown. */
+  OptionalInt lastChecksum() {
+    return checksum(chosenUpTo);
+  }
+
   /**
    * Whether a vote fits into memory. Rule Q2. A vote for the next instance always fits: until that
    * instance is chosen, no other vote can leave the memory.
@@ -191,6 +243,10 @@ final class Instances {
   void choose(long instance, Value value) {
     Invariant.check(
         instance == chosenUpTo + 1, "Instance %d is chosen after %d", instance, chosenUpTo);
+    Invariant.check(
+        !checksums.differs(instance, value),
+        "A value is chosen in place of one that a machine has applied");
+    checksums.removeUpTo(instance);
     forget(votes.remove(instance));
     // The value is executed in this step. Later, only its bytes may be needed.
     tail.addNewest(value.withoutContent());
@@ -198,6 +254,9 @@ final class Instances {
     top = Math.max(top, instance);
     updateCharge();
     trim();
+    if (tail.count() == 0) {
+      checksums.put(instance, value.checksum());
+    }
   }
 
   /** Removes all values up to an instance from memory, because a checkpoint covers them. */
@@ -213,6 +272,7 @@ final class Instances {
       }
     }
     tail.clear();
+    checksums.clear(); // Machines that are ahead load the checkpoint, too.
     chosenUpTo = upTo;
     top = Math.max(top, upTo);
     updateCharge();

@@ -5,8 +5,8 @@ import io.github.skywalker.machine.GroupState;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.core.Message.Learn;
 import io.github.skywalker.paxos.core.Message.Learned;
+import io.github.skywalker.util.Invariant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,13 +45,7 @@ final class Learner {
   private Set<Integer> notVoting = new TreeSet<>();
   private final RetryTimer asking;
 
-  private static final int[] NOBODY = new int[0];
-
-  /**
-   * The peers whose log was not compared with this node's since they were connected: see {@link
-   * #startsComparing}. An array saves memory in thousands of idle groups.
-   */
-  private int[] uncompared = NOBODY;
+  private final LogComparison comparison;
 
   /** The highest ballot that has announced a count, and that count. Rule A5. */
   private Ballot announced = Ballot.ZERO;
@@ -87,6 +81,12 @@ final class Learner {
     this.out = out;
     this.execution = execution;
     this.asking = new RetryTimer(retryNanos);
+    this.comparison = new LogComparison(retryNanos, instances, disagreement, out);
+  }
+
+  /** Called before the first step, when the log was replayed. */
+  void start() {
+    comparison.open();
   }
 
   /** A proposer announces that its count has reached an instance. Rule A5. */
@@ -100,37 +100,8 @@ final class Learner {
       announced = ballot;
       announcedUpTo = upTo;
     }
+    comparison.announced(from, now);
     heard(from, upTo, now);
-    if (startsComparing(from)) {
-      out.send(from, new Learn(instances.chosenUpTo()));
-    }
-  }
-
-  /**
-   * Whether the next {@link Learn} to a peer asks for the last instance that this node knows,
-   * instead of the one after it. It does so once for each connection. The answer shows whether the
-   * peer's log continues from the same value: Rule V1. Without this comparison, the node would not
-   * notice that a majority of the data directories was put back to earlier copies while it was
-   * down.
-   */
-  private boolean startsComparing(int peer) {
-    if (!isUncompared(peer)
-        || disagreement.isOpen()
-        || instances.get(instances.chosenUpTo()) == null) {
-      return false;
-    }
-    int[] others = Arrays.stream(uncompared).filter(each -> each != peer).toArray();
-    uncompared = others.length == 0 ? NOBODY : others;
-    return true;
-  }
-
-  private boolean isUncompared(int peer) {
-    for (int each : uncompared) {
-      if (each == peer) {
-        return true;
-      }
-    }
-    return false;
   }
 
   /**
@@ -157,6 +128,7 @@ final class Learner {
     chosenAt = chosenAt.with(from, chosenUpTo);
     take();
     askIfLacking(now);
+    comparison.heard(from, chosenUpTo, now);
   }
 
   /** Notes whether a peer votes. */
@@ -208,7 +180,13 @@ final class Learner {
 
   /** The proposer of this node has counted an instance as chosen. */
   void counted(long instance, Value value) {
+    Invariant.check(
+        instance <= instances.chosenUpTo() + 1 || disagreement.isOpen(),
+        "Instance %d is counted, but only those up to %d are chosen",
+        instance,
+        instances.chosenUpTo());
     if (isNext(instance)) {
+      comparison.counted();
       choose(instance, value);
       if (asking.at() != Grants.NEVER && lack() == 0) {
         asking.stop(); // As a new leader, this node has counted the instances that it asked for.
@@ -218,6 +196,19 @@ final class Learner {
     }
   }
 
+  /**
+   * Compares the values that a ballot of this node would propose again with those that a machine
+   * has applied before the start. Rule V6.
+   *
+   * @return whether they are equal, so that the ballot can continue
+   */
+  boolean allows(ReportedValues reported) {
+    for (long at = instances.chosenUpTo() + 1; at <= instances.executedUpTo(); at++) {
+      disagreement.compare(self, at, reported.pick(at));
+    }
+    return !disagreement.isOpen();
+  }
+
   /** Whether the value of an instance can be executed now. Rule V2. */
   private boolean isNext(long instance) {
     return instance == instances.chosenUpTo() + 1 && !disagreement.isOpen();
@@ -225,6 +216,9 @@ final class Learner {
 
   /** Chosen values have arrived. */
   void learned(int from, Learned answer, long now) {
+    if (answer.outvotes()) {
+      disagreement.outvotedBy(from, answer);
+    }
     if (state.isFoundingUnknown() && answer.founding() != null) {
       state.setFounding(answer.founding());
       execution.founded();
@@ -237,17 +231,25 @@ final class Learner {
     }
     long instance = answer.first();
     for (Value value : answer.values()) {
+      disagreement.compare(from, instance, value);
       if (isNext(instance)) {
         learn(instance, value);
-      } else {
-        disagreement.compare(from, instance, value);
       }
       instance++;
     }
+    comparison.learned(from, answer.first(), instance - 1);
     if (from == asked) {
       asking.stop();
     }
     heard(from, answer.chosenUpTo(), now);
+  }
+
+  /** A peer has reported the checksum of a chosen value, in place of the value. */
+  void checksum(int from, long instance, int checksum, long now) {
+    disagreement.note(from, instance, instances.differs(instance, checksum));
+    if (comparison.learned(from, instance, instance)) {
+      askAgain(now); // The request for the comparison may also have been one for the later values.
+    }
   }
 
   /** Chosen values were read from the log. They need not be written again. */
@@ -276,12 +278,14 @@ final class Learner {
   }
 
   private void choose(long instance, Value value) {
+    Invariant.check(!disagreement.isOpen(), "A value is executed while a difference is open");
     instances.choose(instance, value);
     execution.execute(instance, value);
   }
 
-  /** A checkpoint was loaded: continues with the instance after it. */
-  void covered(long now) {
+  /** The checkpoint of a peer was loaded: continues with the instance after it. */
+  void covered(int sender, long now) {
+    comparison.covered(sender, chosenAt.keySet());
     asking.stop();
     take();
     askIfLacking(now);
@@ -303,7 +307,7 @@ final class Learner {
     if (!isLacking(now)) {
       asking.stop();
     } else if (asking.at() == Grants.NEVER) {
-      ask(lack() > 0 ? nextToAsk() : wantedBy);
+      ask(lack() > 0 ? nextToAsk() : wantedBy, now);
       asking.start(now);
     }
   }
@@ -330,11 +334,10 @@ final class Learner {
     return first;
   }
 
-  private void ask(int node) {
+  private void ask(int node, long now) {
     asked = node;
-    if (node != 0) {
-      long last = instances.chosenUpTo();
-      out.send(node, new Learn(startsComparing(node) ? last : last + 1));
+    if (node != 0 && !comparison.precedesLearning(node, now)) {
+      out.send(node, new Learn(instances.chosenUpTo() + 1));
     }
   }
 
@@ -372,17 +375,14 @@ final class Learner {
 
   /** A connection was made. Messages over the former one may be lost. */
   void connected(int peer, long now) {
-    if (!isUncompared(peer)) {
-      uncompared = Arrays.copyOf(uncompared, uncompared.length + 1);
-      uncompared[uncompared.length - 1] = peer;
-    }
+    comparison.connected(peer);
     askAgain(now);
   }
 
   /** Repeats the request for missing instances now, because messages may have been lost. */
   void askAgain(long now) {
     if (isLacking(now)) {
-      ask(nextToAsk());
+      ask(nextToAsk(), now);
       asking.start(now);
     }
   }
@@ -393,13 +393,14 @@ final class Learner {
   }
 
   long deadline() {
-    return asking.at();
+    return Math.min(asking.at(), comparison.deadline());
   }
 
   void due(long now) {
+    comparison.due(now);
     if (asking.due(now)) {
       if (isLacking(now)) {
-        ask(nextToAsk());
+        ask(nextToAsk(), now);
       } else {
         asking.stop(); // The read has given up, or a disagreement has to be settled first.
       }

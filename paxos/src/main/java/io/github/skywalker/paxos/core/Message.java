@@ -169,9 +169,22 @@ public sealed interface Message {
    * @param chosenUpTo the sender knows the values of all instances up to this one
    * @param founding the founding membership, which no instance holds; null unless {@code first} is
    *     1
+   * @param outvotes whether a majority holds another value at {@code first} than the receiver has
+   *     reported. The message may then have no values. Rule V3.
    */
-  record Learned(long first, List<Value> values, long chosenUpTo, @Nullable Membership founding)
+  record Learned(
+      long first,
+      List<Value> values,
+      long chosenUpTo,
+      @Nullable Membership founding,
+      boolean outvotes)
       implements Message {
+
+    /** Creates the answer to a {@link Learn}. */
+    public Learned(long first, List<Value> values, long chosenUpTo, @Nullable Membership founding) {
+      this(first, values, chosenUpTo, founding, false);
+    }
+
     @Override
     public void to(Handler handler, int from) {
       handler.learned(from, this);

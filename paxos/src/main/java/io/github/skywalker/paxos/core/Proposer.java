@@ -7,6 +7,7 @@ import io.github.skywalker.machine.GroupState;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.core.Message.Favour;
 import io.github.skywalker.paxos.core.Message.Promise;
+import io.github.skywalker.util.Invariant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -262,6 +263,7 @@ final class Proposer {
     }
     electionTimer.see(ballot);
     lastPrepared = ballot;
+    Invariant.check(voters.contains(self), "A ballot of a node that is not a member");
     become(Phase.PREPARING);
     canvass = null;
     lease.begin(ballot, voters);
@@ -335,7 +337,7 @@ final class Proposer {
   /* Phase PREPARED: Phase 2. */
 
   private void leadIfComplete(Phase1 present, long now) {
-    if (!present.isComplete()) {
+    if (!present.isComplete() || !learner.allows(present.reported())) {
       return;
     }
     become(Phase.PREPARED);

@@ -10,6 +10,7 @@ import io.github.skywalker.machine.Value;
 import io.github.skywalker.util.Invariant;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -86,8 +87,10 @@ public final class Replica {
   private final EntryForwarder forwarder;
   private final ValueExecutor executor;
   private final MessageDispatcher dispatcher;
+  private final StepInvariants invariants;
 
   private long now;
+  private boolean isStarted;
 
   /**
    * Why the log may lack votes; null if it is complete. If it may lack some, this node only learns.
@@ -104,7 +107,7 @@ public final class Replica {
   private @Nullable String stall;
 
   /** A checkpoint that arrived while a disagreement was open; null if there is none. */
-  private @Nullable GroupImage postponed;
+  private Event.@Nullable Install postponed;
 
   /** Why the group has halted or stopped on this node; null while it runs. */
   private @Nullable String haltReason;
@@ -137,7 +140,7 @@ public final class Replica {
     this.instances =
         new Instances(0, TAIL_WINDOWS * options.windowInstances(), options.tailShare());
     this.out = new StepOutput(self);
-    this.disagreement = new Disagreement(self, retry, state, instances, out);
+    this.disagreement = new Disagreement(self, retry, grants, state, instances, out);
     Voters voters = new Voters(founding);
     this.lease = new Lease(self, grants, voters);
     this.acceptor =
@@ -187,6 +190,7 @@ public final class Replica {
             lease,
             forwarder,
             out);
+    this.invariants = new StepInvariants(self, state, instances, acceptor, proposer);
   }
 
   /* Before the first step. */
@@ -229,6 +233,14 @@ public final class Replica {
   /** Restores a vote for a value that is not known to be chosen. */
   public void replayVote(long instance, Ballot ballot, Value value) {
     instances.accept(instance, ballot, value);
+  }
+
+  /**
+   * Notes the checksum of a value that was executed before the start: the last value of the
+   * checkpoint, or a vote that a machine has applied. Rules V1, V6.
+   */
+  public void replayExecuted(long instance, int checksum) {
+    instances.noteExecuted(instance, checksum);
   }
 
   /**
@@ -287,6 +299,10 @@ public final class Replica {
   public Ready step(Event event, long nowNanos) {
     now = nowNanos;
     try {
+      if (!isStarted) {
+        isStarted = true;
+        learner.start();
+      }
       event.to(events);
       settle();
       return out.take();
@@ -329,13 +345,14 @@ public final class Replica {
     }
     forwarder.pump(leading, options.self(), now);
     changes.pump(leading, now);
+    invariants.check();
   }
 
   private void agreed() {
-    GroupImage image = postponed;
+    Event.Install checkpoint = postponed;
     postponed = null;
-    if (image != null) {
-      install(image);
+    if (checkpoint != null) {
+      install(checkpoint);
     }
     learner.agreed(now);
   }
@@ -389,23 +406,29 @@ public final class Replica {
    * Replaces the executed state by a checkpoint of another node. The promise and the votes above
    * the checkpoint stay. Rules C4, D4.
    */
-  private void install(GroupImage image) {
+  private void install(Event.Install checkpoint) {
+    GroupImage image = checkpoint.image();
     if (haltReason != null || image.instance() <= instances.chosenUpTo()) {
       return;
     }
     if (disagreement.isOpen()) {
-      postponed = image;
+      postponed = checkpoint;
+      return;
+    }
+    if (!state.canPrecede(image)) {
+      disagreement.replaced();
       return;
     }
     proposer.checkpointLoaded(now);
     executor.load(image, now);
+    checkpoint.lastChecksum().ifPresent(last -> instances.noteExecuted(image.instance(), last));
     out.installed(image.instance());
     out.write(new Write.Covered(image.instance(), instances.chosenUpTo()));
     acceptor.keepPromise();
     ownEntries.covered(state.origins().row(options.self()));
     forwarder.progressed(now);
     changes.covered();
-    learner.covered(now);
+    learner.covered(checkpoint.node(), now);
   }
 
   /* Halting and stopping. */
@@ -516,8 +539,11 @@ public final class Replica {
           }
           learner.votes(event.node(), event.participation() == Participation.VOTES);
           if (event.participation() == Participation.ENDED) {
+            disagreement.ended(event.node());
             dispatcher.ended(event.node(), event.boot(), now);
           } else {
+            disagreement.tell(
+                event.node()); // The node has not halted, so the last message may be lost.
             dispatcher.heard(event.node(), event.chosenUpTo(), now);
           }
         }
@@ -551,8 +577,22 @@ public final class Replica {
         }
 
         @Override
+        public void peerChecksum(Event.PeerChecksum event) {
+          if (haltReason == null) {
+            learner.checksum(event.node(), event.instance(), event.checksum(), now);
+          }
+        }
+
+        @Override
+        public void contradicted(Event.Contradicted event) {
+          if (haltReason == null) {
+            disagreement.contradicted(event.node());
+          }
+        }
+
+        @Override
         public void install(Event.Install event) {
-          Replica.this.install(event.image());
+          Replica.this.install(event);
         }
 
         @Override
@@ -662,9 +702,14 @@ public final class Replica {
     return acceptor.isSuspended();
   }
 
-  /** Whether a disagreement about a chosen value is open. Rule V2. */
-  public boolean disagrees() {
-    return disagreement.isOpen();
+  /** Describes the open disagreement about a chosen value; null if there is none. Rule V2. */
+  public @Nullable String dispute() {
+    return disagreement.description();
+  }
+
+  /** The checksum of the value at {@link #chosenUpTo}; empty if it is unknown. */
+  public OptionalInt lastChecksum() {
+    return instances.lastChecksum();
   }
 
   /** The last instance whose value this node has lost and must learn again; 0 if there is none. */

@@ -8,6 +8,7 @@ import io.github.skywalker.machine.GroupState;
 import io.github.skywalker.machine.GroupState.Verdict;
 import io.github.skywalker.machine.Tickets;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.util.Invariant;
 import java.util.List;
 
 /**
@@ -72,6 +73,11 @@ final class ValueExecutor {
   /** The tickets of this node's proposals in a value that was executed. */
   private Tickets tickets(Value value, List<Verdict> verdicts, long now) {
     List<Entry> entries = value.entries();
+    Invariant.check(
+        verdicts.size() == entries.size(),
+        "%d verdicts for %d entries",
+        verdicts.size(),
+        entries.size());
     Tickets tickets = Tickets.NONE;
     boolean own = false;
     for (int i = 0; i < entries.size(); i++) {

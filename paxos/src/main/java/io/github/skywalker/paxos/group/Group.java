@@ -31,8 +31,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -70,6 +72,9 @@ public final class Group
 
   /** Whether the next heartbeat must report this group. */
   private final AtomicBoolean changed = new AtomicBoolean();
+
+  /** The peers whose group with this id has other founding members; never changed, but replaced. */
+  private volatile Set<Integer> strangers = Set.of();
 
   /**
    * Creates a group that does not take part yet.
@@ -332,6 +337,12 @@ public final class Group
     return view().master();
   }
 
+  /** Whether this node is the only member. */
+  public boolean isSoleMember() {
+    Membership membership = membership();
+    return membership.members().size() == 1 && membership.contains(node);
+  }
+
   /** Whether the group elects a master. */
   public boolean hasElection() {
     return options.useMaster();
@@ -355,6 +366,12 @@ public final class Group
   /** The checkpoints of the group, with their senders and fetchers; null if it is in memory. */
   public @Nullable GroupCheckpointing checkpointing() {
     return checkpointing;
+  }
+
+  /** Whether a checkpoint is being received, or the machines are loading one. */
+  public boolean isLoadingCheckpoint() {
+    return applier.isLoading()
+        || (checkpointing != null && checkpointing.fetching().progress() != null);
   }
 
   /** The machines that may be missing on other nodes. */
@@ -425,6 +442,27 @@ public final class Group
   }
 
   /**
+   * Notes the founding members that a peer has reported for this id. Thread: heartbeat loop.
+   *
+   * @param founders see {@link GroupView#foundersHash}
+   */
+  public void heardFounders(int peer, int founders) {
+    if (view().hasOtherFounders(founders) != isStranger(peer)) {
+      Set<Integer> changedPeers = new TreeSet<>(strangers);
+      var unused = changedPeers.add(peer) || changedPeers.remove(peer);
+      strangers = changedPeers;
+    }
+  }
+
+  /**
+   * Whether a peer has another group with this id, so that its messages must be dropped. Rule M8.
+   */
+  public boolean isStranger(int peer) {
+    Set<Integer> known = strangers;
+    return !known.isEmpty() && known.contains(peer);
+  }
+
+  /**
    * Notes that the next heartbeat must report this group; returns false if that was noted before.
    */
   public boolean markChanged() {
@@ -450,13 +488,27 @@ public final class Group
   }
 
   @Override
-  public void install(GroupImage image) {
-    post(new Event.Install(image));
+  public void install(int peer, GroupImage image, OptionalInt lastChecksum) {
+    post(new Event.Install(peer, image, lastChecksum));
+  }
+
+  @Override
+  public void compare(int peer, long instance, int checksum) {
+    post(new Event.PeerChecksum(peer, instance, checksum));
+  }
+
+  @Override
+  public boolean admits(int peer, GroupImage image) {
+    boolean contradicts = view().isContradictedBy(image);
+    if (contradicts) {
+      post(new Event.Contradicted(peer));
+    }
+    return !contradicts;
   }
 
   @Override
   public boolean offered(int peer) {
-    boolean disagrees = view().disagrees();
+    boolean disagrees = view().dispute() != null;
     if (disagrees) {
       post(new Event.Deleted(peer));
     }

@@ -40,6 +40,10 @@ public final class GroupLoop {
   private final GroupSender sender;
   private final OutcomeHandler outcomeHandler;
   private final Applier applier;
+
+  /** Null if no machine stores its own state. */
+  private final @Nullable WriteAhead writeAhead;
+
   private final @Nullable CheckpointScheduler checkpoints;
   private final Runnable announce;
   private final @Nullable MessageTrace trace;
@@ -88,6 +92,7 @@ public final class GroupLoop {
     this.groupLog = groupLog;
     this.outcomeHandler = outcomeHandler;
     this.applier = outcomeHandler.applier();
+    this.writeAhead = applier.storesOwnState() ? new WriteAhead(applier) : null;
     this.checkpoints = checkpoints;
     this.announce = announce;
     this.trace = MessageTrace.ifEnabled(options.id(), node);
@@ -121,6 +126,7 @@ public final class GroupLoop {
   void replay(List<Outcome> outcomes, boolean machinesTrusted, long maxHeldBytes) {
     outcomeHandler.trustMachines(machinesTrusted);
     outcomes.forEach(outcome -> outcome.to(outcomeHandler));
+    outcomeHandler.trustMachines(false);
     if (applier.limit(replica.state(), maxHeldBytes)) {
       applier.setReadableUpTo(replica.chosenUpTo());
     }
@@ -325,6 +331,9 @@ public final class GroupLoop {
       services.observer().preparing(options.id(), view.promised().round());
     }
     sender.send(ready);
+    if (writeAhead != null) {
+      writeAhead.writing(ready, replica.stall() != null);
+    }
     if (ready.installedUpTo > 0) {
       coveredUpTo = ready.installedUpTo; // replica.chosenUpTo() may be higher already.
       tell(ready);
@@ -350,6 +359,9 @@ public final class GroupLoop {
   private void synced(Ready ready, @Nullable Runnable whenSynced) {
     services.probe().synced(options.id(), ready);
     sender.send(ready.released);
+    if (writeAhead != null) {
+      writeAhead.synced(ready);
+    }
     if (ready.serial != 0) {
       step(new Event.Synced(ready.serial));
     } else if (applier.hasBacklog()) {

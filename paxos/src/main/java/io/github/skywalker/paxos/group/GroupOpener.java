@@ -7,6 +7,7 @@ import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.GroupState;
 import io.github.skywalker.paxos.checkpoint.IntactCheckpoint;
+import io.github.skywalker.paxos.checkpoint.LastValueMark;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.core.ElectionLimit;
 import io.github.skywalker.paxos.core.Grants;
@@ -19,6 +20,7 @@ import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.util.Progress;
 import java.io.IOException;
+import java.util.OptionalInt;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -129,9 +131,6 @@ public final class GroupOpener {
             : fill(store, kept, state == null ? 0 : state.hint(), losses, replica, opened);
     boolean isFounded = group.membership().isPresent() && replica.chosenUpTo() == 0;
     opened.newMachines().opened(isFounded && state == null && store.last(group.id()) == 0);
-    if (!opened.newMachines().told().isEmpty()) {
-      opened.announce(); // Tells the peers which machines this node has.
-    }
     replica.setLagBudget(services.lagBudget());
     opened.groupLoop().opened(fault);
     return opened;
@@ -214,10 +213,16 @@ public final class GroupOpener {
     } catch (DamagedException unreadable) {
       damage = unreadable.getMessage();
     }
+    // Machines that load a checkpoint again lose their later state.
+    boolean isKept = kept != null && !kept.isLoading() && opened.applier().storesOwnState();
+    long applied = isKept ? opened.applier().heldUpTo() : 0;
     String fault = kept == null ? null : restore(store, kept, hint, losses, replica, opened);
     try {
       if (fault == null && damage == null) {
         fault = replay(store, hint, last, losses, replica, opened, progress);
+      }
+      if (fault == null && found == null && damage == null && replica.damage() == null) {
+        noteApplied(store, applied, last, replica);
       }
     } catch (DamagedException unreadable) {
       damage = unreadable.getMessage();
@@ -270,7 +275,9 @@ public final class GroupOpener {
         IntactCheckpoint.find(group.id(), kept, instance -> !trusted || held < instance);
     if (image != null) {
       opened.newMachines().loaded(CheckpointMachines.of(kept, image.instance()));
+      OptionalInt lastChecksum = LastValueMark.read(kept.manifest(image.instance()));
       opened.groupLoop().replay(replica.replayCheckpoint(image), trusted, maxHeldBytes());
+      lastChecksum.ifPresent(last -> replica.replayExecuted(image.instance(), last));
       long cleaned = store.cleanedUpTo(group.id());
       if (hint < image.instance()
           || (losses != null && losses.isDoubtfulWithin(cleaned, image.instance()))) {
@@ -333,6 +340,31 @@ public final class GroupOpener {
       progress.reached(instance, last);
     }
     return null;
+  }
+
+  /**
+   * Makes the replica compare the values that a machine has applied, and that the log holds only as
+   * votes. The machine skips them when they are chosen again. Rule V6.
+   */
+  private void noteApplied(LogStore store, long applied, long last, Replica replica)
+      throws IOException {
+    long missing = applied - replica.chosenUpTo();
+    for (long at = replica.chosenUpTo() + 1; at <= Math.min(applied, last); at++) {
+      LogRecord record = store.read(group.id(), at);
+      if (record != null) {
+        replica.replayExecuted(at, LogRecordCodec.readHeld(record).value().checksum());
+        missing--;
+      }
+    }
+    if (missing > 0) {
+      log.warn(
+          "Group {}: a machine has executed up to instance {}, but the log lacks {} of these"
+              + " instances. They are skipped without a comparison. If the files of the machine"
+              + " are not from this data directory, stop the node and delete them.",
+          group.id(),
+          applied,
+          missing);
+    }
   }
 
   /** The share keeps the sum small on a node with many groups. */

@@ -2,8 +2,10 @@ package io.github.skywalker.paxos.group;
 
 import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.api.Master;
+import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Ballot;
+import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.paxos.core.Heartbeats;
 import io.github.skywalker.paxos.core.Participation;
 import io.github.skywalker.paxos.core.Replica;
@@ -19,13 +21,14 @@ import org.jspecify.annotations.Nullable;
  * @param prepared the ballot in which this node is prepared; zero if there is none
  * @param promised the highest ballot that this node has promised
  * @param released whether the owner of the promised ballot has released it
- * @param hasTime whether values of the group have a time (Rule T1)
+ * @param time the time of the group; 0 if it has none (Rule T1)
  * @param openInstances the instances that are proposed here and not known to be chosen
  * @param pendingProposals the proposals of this node that are neither executed nor cancelled
  * @param peers for each node that was heard of, the highest instance that it is known to have
  *     learned
  * @param notVoting the peers that do not vote in the group
- * @param disagrees whether another node holds a different chosen value (Rule V2)
+ * @param dispute describes a different chosen value of another node (Rule V2); null if there is
+ *     none
  * @param haltReason the reason why this node has halted the group or does not vote in it; null if
  *     it votes
  */
@@ -39,12 +42,12 @@ public record GroupView(
     Ballot promised,
     boolean released,
     long chosenUpTo,
-    boolean hasTime,
+    long time,
     int openInstances,
     int pendingProposals,
     Map<Integer, Long> peers,
     Set<Integer> notVoting,
-    boolean disagrees,
+    @Nullable String dispute,
     @Nullable String haltReason) {
 
   /** Takes a snapshot. Thread: group loop. */
@@ -59,12 +62,12 @@ public record GroupView(
         replica.promised(),
         replica.isReleased(),
         replica.chosenUpTo(),
-        replica.state().time() != 0,
+        replica.state().time(),
         replica.openInstances(),
         replica.pendingProposals(),
         replica.peers(),
         replica.notVoting(),
-        replica.disagrees(),
+        replica.dispute(),
         haltReason(replica));
   }
 
@@ -75,6 +78,11 @@ public record GroupView(
     return replica.damage() != null ? replica.damage() : replica.stall();
   }
 
+  /** Returns whether values of the group have a time. */
+  public boolean hasTime() {
+    return time != 0;
+  }
+
   /** Returns the highest instance that any node is known to have learned. */
   public long newestKnown() {
     long newest = chosenUpTo;
@@ -82,6 +90,47 @@ public record GroupView(
       newest = Math.max(newest, peer);
     }
     return newest;
+  }
+
+  /** Returns a hash of the ids of the founding members; 0 if they are unknown. */
+  public int foundersHash() {
+    int hash = 0;
+    for (Member founder : founding.members()) {
+      hash = (hash + founder.nodeId()) * 0x9E3779B1;
+    }
+    return hash;
+  }
+
+  /** Returns whether a peer's group with this id is known to have other founding members. */
+  public boolean hasOtherFounders(int peersHash) {
+    int own = foundersHash();
+    return own != 0 && peersHash != 0 && own != peersHash;
+  }
+
+  /**
+   * Returns whether the state after a later instance lacks the last master entry or time of this
+   * node.
+   */
+  boolean isContradictedBy(GroupImage later) {
+    if (later.instance() < chosenUpTo) {
+      return false;
+    }
+    if (later.time() < time) {
+      return true;
+    }
+    Master theirs = later.master();
+    boolean hasLaterMaster = theirs != null && theirs.version() > chosenUpTo;
+    return hasLaterMaster
+        ? !later.masterBallot().above(masterBallot)
+        : !later.masterBallot().equals(masterBallot);
+  }
+
+  /** Returns why this node does not vote in the group; null if it does. */
+  public @Nullable String whyNotVoting() {
+    if (haltReason != null || participation() == Participation.VOTES) {
+      return haltReason;
+    }
+    return dispute != null ? dispute : "it learns the values again that its damaged log has lost";
   }
 
   /** Returns whether this node is master according to the log, with or without a live lease. */
@@ -131,7 +180,7 @@ public record GroupView(
       return true;
     }
     if (mark.participation() == Participation.ENDED) {
-      return !released && promised.node() == peer && promised.boot() == boot;
+      return dispute != null || (!released && promised.node() == peer && promised.boot() == boot);
     }
     long known = peers.getOrDefault(peer, Long.MIN_VALUE);
     return known < mark.chosenUpTo() || chosenUpTo < mark.chosenUpTo();

@@ -68,7 +68,7 @@ final class OutcomeHandler implements Outcome.Handler, ApplyListener {
   private final NewMachines newMachines;
   private final StateCapture stateCapture;
   private @Nullable CheckpointScheduler checkpoints;
-  private boolean machinesTrusted = true;
+  private boolean machinesTrusted;
 
   /** Whether the group was stopped or removed, rather than halted. */
   private volatile boolean stopped;
@@ -131,8 +131,10 @@ final class OutcomeHandler implements Outcome.Handler, ApplyListener {
   }
 
   /**
-   * Sets whether the state of the machines is intact. It may be damaged if the node crashed while
-   * they were loading a checkpoint (Rule C6).
+   * Sets whether machines that already hold the instance of a checkpoint need not load it. That
+   * applies only to the own checkpoint at a start, and not if the node crashed while they were
+   * loading one (Rule C6). A checkpoint of another node replaces values that were not compared
+   * (Rule V6).
    */
   void trustMachines(boolean trust) {
     machinesTrusted = trust;
@@ -238,6 +240,7 @@ final class OutcomeHandler implements Outcome.Handler, ApplyListener {
   @Override
   public void prepared(Outcome.Prepared outcome) {
     observer.prepared(options.id(), outcome.prepared());
+    group.announce(); // Followers get no release, and learn only from heartbeats who leads.
   }
 
   @Override
@@ -259,6 +262,9 @@ final class OutcomeHandler implements Outcome.Handler, ApplyListener {
         node,
         node);
     group.announce(); // Tells the peers that this node does not vote.
+    if (checkpoints != null) {
+      checkpoints.noteDispute(outcome.instance());
+    }
   }
 
   @Override

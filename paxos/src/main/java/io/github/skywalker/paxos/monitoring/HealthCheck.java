@@ -2,10 +2,13 @@ package io.github.skywalker.paxos.monitoring;
 
 import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.api.Health;
+import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.core.Grants;
+import io.github.skywalker.paxos.core.Hosting;
+import io.github.skywalker.paxos.core.Participation;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupView;
@@ -13,10 +16,10 @@ import io.github.skywalker.paxos.group.ProposalAdmission;
 import io.github.skywalker.util.Clock;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -38,7 +41,9 @@ public final class HealthCheck {
     /** The group has a master, but this node refuses proposals, for example on a full disk. */
     REFUSES,
     /** The machines of this node lag behind the group. */
-    LAGS
+    LAGS,
+    /** Another node holds a different chosen value, and the members have not settled that. */
+    DISPUTED
   }
 
   /** A problem that several groups can have in common. */
@@ -47,6 +52,8 @@ public final class HealthCheck {
   private final int self;
   private final Collection<Group> groups;
   private final Grants grants;
+  private final PeerGroups peers;
+  private final ReplicaCheck replicas;
   private final Network network;
   private final Clock clock;
   private final BooleanSupplier timeComes;
@@ -62,12 +69,16 @@ public final class HealthCheck {
       int self,
       Collection<Group> groups,
       Grants grants,
+      PeerGroups peers,
+      ReplicaCheck replicas,
       Network network,
       Clock clock,
       BooleanSupplier timeComes) {
     this.self = self;
     this.groups = groups;
     this.grants = grants;
+    this.peers = peers;
+    this.replicas = replicas;
     this.network = network;
     this.clock = clock;
     this.timeComes = timeComes;
@@ -77,7 +88,12 @@ public final class HealthCheck {
   public Health health() {
     List<Health.Problem> problems = new ArrayList<>();
     findings().forEach((finding, ids) -> problems.add(new Health.Problem(ids, finding.reason())));
-    return new Health(problems);
+    return new Health(problems, warnings());
+  }
+
+  /** See {@link Health#warnings}. */
+  List<Health.Problem> warnings() {
+    return replicas.warnings();
   }
 
   /** Returns the ids of the groups that have each problem. */
@@ -110,6 +126,12 @@ public final class HealthCheck {
     if (view.phase() == Phase.HALTED) {
       return new Finding(Kind.HALTED, "halted on this node: " + view.haltReason());
     }
+    if (view.dispute() != null) {
+      List<String> missing = missing(group, view, now, true);
+      return new Finding(
+          Kind.DISPUTED,
+          view.membership().contains(self) ? String.join("; ", missing) : view.dispute());
+    }
     if (!isServed(group, view, now)) {
       return new Finding(Kind.NO_MASTER, reason(group, view, now));
     }
@@ -119,10 +141,35 @@ public final class HealthCheck {
     if (timeComes.getAsBoolean() && group.awaitsTime()) {
       return new Finding(Kind.REFUSES, "this node refuses proposals: " + ProposalAdmission.NO_TIME);
     }
-    long newest = view.peers().isEmpty() ? 0 : Collections.max(view.peers().values());
-    return newest - group.applier().appliedUpTo() > Replica.NEAR_INSTANCES
+    return lags(group, view, now)
         ? new Finding(Kind.LAGS, "this node has not caught up yet")
         : null;
+  }
+
+  /**
+   * Whether the machines lag by many instances, or lack any that were chosen while this node was
+   * away. A few instances can be many bytes, and so can a checkpoint.
+   */
+  private boolean lags(Group group, GroupView view, long now) {
+    long applied = group.applier().appliedUpTo();
+    if (view.newestKnown() - applied > Replica.NEAR_INSTANCES || group.isLoadingCheckpoint()) {
+      return true;
+    }
+    for (Member member : view.membership().members()) {
+      int node = member.nodeId();
+      if (node == self || !grants.hears(node, now) || group.isStranger(node)) {
+        continue;
+      }
+      PeerGroups.Hosted hosted = peers.find(node, group.id());
+      boolean isMissed =
+          hosted == null
+              ? node == view.masterBallot().node() && !peers.isCurrent(node)
+              : hosted.participation() == Participation.VOTES && hosted.catchUpTo() > applied;
+      if (isMissed && !view.leads()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private boolean isServed(Group group, GroupView view, long now) {
@@ -130,7 +177,7 @@ public final class HealthCheck {
       return false;
     }
     if (!group.hasElection()) {
-      return missing(view, now).size() < blockingNumber(view);
+      return missing(group, view, now, false).size() < blockingNumber(view);
     }
     if (view.leads()) {
       return group.isMaster();
@@ -141,7 +188,18 @@ public final class HealthCheck {
     return master.node() != self
         && !master.isZero()
         && !isReplaced
-        && grants.hears(master.node(), master.boot(), now);
+        && grants.hears(master.node(), master.boot(), now)
+        && !hasGivenUp(group, view);
+  }
+
+  /**
+   * Whether the master says that it no longer leads. Only members get the release of its ballot.
+   */
+  private boolean hasGivenUp(Group group, GroupView view) {
+    PeerGroups.Hosted master = peers.find(view.masterBallot().node(), group.id());
+    return master != null
+        && master.hosting() == Hosting.OPEN
+        && master.chosenUpTo() >= view.master().map(Master::version).orElse(0L);
   }
 
   /** Returns the smallest number of missing members that leaves the group without a majority. */
@@ -156,7 +214,7 @@ public final class HealthCheck {
     if (!group.groupLoop().takesPart()) {
       return "this node has just started, and waits for the answers of the members";
     }
-    List<String> missing = missing(view, now);
+    List<String> missing = missing(group, view, now, true);
     if (missing.size() >= blockingNumber(view)) {
       return "no majority of the members is available: " + String.join("; ", missing);
     }
@@ -166,14 +224,19 @@ public final class HealthCheck {
         : "no master is elected yet" + others;
   }
 
-  /** Describes the members that cannot vote at present. */
-  private List<String> missing(GroupView view, long now) {
+  /**
+   * Describes the members that cannot vote at present.
+   *
+   * @param withUnopened whether members count that have not opened the group. A node must become
+   *     ready without them, since their programs may open it later.
+   */
+  private List<String> missing(Group group, GroupView view, long now, boolean withUnopened) {
     List<String> missing = new ArrayList<>();
     for (Member member : view.membership().members()) {
       int node = member.nodeId();
       if (node == self) {
         if (view.phase() == Phase.LEARNING) {
-          missing.add("this node does not vote: " + view.haltReason());
+          missing.add("this node does not vote: " + view.whyNotVoting());
         }
       } else if (!grants.hears(node, now)) {
         Optional<String> failure = network.failure(node);
@@ -181,8 +244,15 @@ public final class HealthCheck {
             "node "
                 + member
                 + failure.map(why -> " is unreachable: " + why).orElse(" does not answer"));
-      } else if (view.notVoting().contains(node)) {
-        missing.add("node " + member + " does not vote in the group");
+      } else {
+        String absence = replicas.absence(group, node);
+        if (view.notVoting().contains(node) || (withUnopened && absence != null)) {
+          missing.add(
+              "node "
+                  + member
+                  + " "
+                  + Objects.requireNonNullElse(absence, "does not vote in the group"));
+        }
       }
     }
     return missing;

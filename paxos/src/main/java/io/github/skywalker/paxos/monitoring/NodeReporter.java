@@ -113,7 +113,11 @@ public final class NodeReporter {
                 .skip(selection.first())
                 .limit(selection.count())
                 .map(group -> state(group, reasons.getOrDefault(group.id(), "")))
-                .toList());
+                .toList(),
+        healthCheck.warnings().stream()
+            .limit(NodeReport.MAX_PROBLEMS)
+            .map(warning -> shorten(warning.toString()))
+            .toList());
   }
 
   /** The size of a disk and its free part, in bytes; 0 if they are unknown. */
@@ -137,6 +141,7 @@ public final class NodeReporter {
       case NO_MASTER -> ProblemKind.NO_MASTER;
       case REFUSES -> ProblemKind.REFUSES;
       case LAGS -> ProblemKind.LAGS;
+      case DISPUTED -> ProblemKind.DISPUTED;
     };
   }
 

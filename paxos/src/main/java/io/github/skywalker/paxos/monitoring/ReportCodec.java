@@ -1,18 +1,21 @@
 package io.github.skywalker.paxos.monitoring;
 
 import io.github.skywalker.api.ClusterControl.GroupSelection;
+import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeReport;
 import io.github.skywalker.api.NodeReport.GroupState;
 import io.github.skywalker.api.NodeReport.Problem;
 import io.github.skywalker.api.NodeReport.ProblemKind;
 import io.github.skywalker.paxos.codec.MessageCodec;
+import io.github.skywalker.proto.GroupProblem;
 import io.github.skywalker.proto.GroupStatus;
 import io.github.skywalker.proto.NodeProblem;
 import io.github.skywalker.proto.NodeStatus;
 import io.github.skywalker.proto.StatusWanted;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.TreeSet;
 
 /**
  * Converts reports of nodes to messages and back. The methods that read throw {@link
@@ -45,7 +48,8 @@ public final class ReportCodec {
             .setDiskBytes(report.diskBytes())
             .setFreeDiskBytes(report.freeDiskBytes())
             .setTotals(StatisticsCodec.write(report.statistics()))
-            .setFound(report.foundGroups());
+            .setFound(report.foundGroups())
+            .addAllWarnings(report.warnings());
     for (Problem problem : report.problems()) {
       out.addProblems(
           NodeProblem.newBuilder()
@@ -84,7 +88,19 @@ public final class ReportCodec {
             .map(each -> new Problem(kind(each.getKind()), each.getGroups(), each.getText()))
             .toList(),
         in.getFound(),
-        in.getShownList().stream().map(ReportCodec::read).toList());
+        in.getShownList().stream().map(ReportCodec::read).toList(),
+        in.getWarningsList());
+  }
+
+  public static GroupProblem write(Health.Problem problem) {
+    return GroupProblem.newBuilder()
+        .addAllGroups(problem.groups())
+        .setReason(problem.reason())
+        .build();
+  }
+
+  public static Health.Problem read(GroupProblem in) {
+    return new Health.Problem(new TreeSet<>(in.getGroupsList()), in.getReason());
   }
 
   public static Member read(io.github.skywalker.proto.Member in) {

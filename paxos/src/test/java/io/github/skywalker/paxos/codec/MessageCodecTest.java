@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.github.skywalker.paxos.MessageSamples;
 import io.github.skywalker.paxos.core.Heartbeats;
+import io.github.skywalker.paxos.core.Hosting;
 import io.github.skywalker.paxos.core.Message;
 import io.github.skywalker.paxos.core.Participation;
 import io.github.skywalker.proto.Accept;
@@ -84,10 +85,11 @@ class MessageCodecTest {
             3,
             List.of(
                 new Heartbeats.GroupProgress(1, 10, Participation.LEARNS),
-                new Heartbeats.GroupProgress(2, 20, Participation.VOTES, Set.of(1001, 1002))));
-    assertEquals(beat, MessageCodec.read(MessageCodec.write(beat, 7).getHeartbeat()));
+                new Heartbeats.GroupProgress(
+                    2, 20, Participation.VOTES, Set.of(1001, 1002), -7, Hosting.LEADING)));
+    assertEquals(beat, HeartbeatCodec.read(HeartbeatCodec.write(beat, 7).getHeartbeat()));
     Heartbeats.Grant grant = new Heartbeats.Grant(5, 2, 100, MessageSamples.STAMP, 3);
-    assertEquals(grant, MessageCodec.read(MessageCodec.write(grant).getGrant()));
+    assertEquals(grant, HeartbeatCodec.read(HeartbeatCodec.write(grant).getGrant()));
   }
 
   @Test
@@ -97,7 +99,7 @@ class MessageCodecTest {
       beat.addMarks(GroupMark.newBuilder().setGroup(i));
     }
     assertThrows(
-        MessageCodec.MalformedMessageException.class, () -> MessageCodec.read(beat.build()));
+        MessageCodec.MalformedMessageException.class, () -> HeartbeatCodec.read(beat.build()));
   }
 
   @Test

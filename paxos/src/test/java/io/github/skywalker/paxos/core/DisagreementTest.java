@@ -27,9 +27,10 @@ class DisagreementTest {
   private static final Value OTHER = value("other");
 
   private final StepOutput out = new StepOutput(1);
+  private final Grants grants = new Grants(1, 1, Long.MIN_VALUE);
   private final Instances instances = new Instances(0, 2, () -> Long.MAX_VALUE);
   private final Disagreement disagreement =
-      new Disagreement(1, RETRY, new GroupState(members(5)), instances, out);
+      new Disagreement(1, RETRY, grants, new GroupState(members(5)), instances, out);
   private long now = 1_000;
 
   DisagreementTest() {
@@ -47,7 +48,7 @@ class DisagreementTest {
   }
 
   private static String tells(int node) {
-    return "to " + node + ": " + new Learned(3, List.of(MINE), 3, null);
+    return "to " + node + ": " + new Learned(3, List.of(MINE), 3, null, true);
   }
 
   private boolean settle() {
@@ -130,6 +131,40 @@ class DisagreementTest {
     String reason = disagreement.reasonToHalt();
     assertTrue(reason.contains("nodes [4] hold others"), reason);
     assertTrue(reason.contains("nodes [2, 3] have deleted"), reason);
+  }
+
+  @Test
+  void membersThatAreExcludedOrHaveHaltedDoNotHoldTheValue() {
+    disagreement.compare(4, 3, OTHER);
+    grants.setExcluded(2, true);
+    settle();
+    assertNull(disagreement.reasonToHalt());
+    assertTrue(disagreement.description().contains("waits for the values of nodes [2, 3, 5]"));
+    disagreement.ended(3);
+    settle();
+    String reason = disagreement.reasonToHalt();
+    assertTrue(reason.contains("nodes [3] have halted, and nodes [2] are refused"), reason);
+    assertTrue(reason.contains("no node can be replaced"), reason);
+  }
+
+  /** Rule V6. */
+  @Test
+  void aVoteThatAMachineHasAppliedIsComparedAndNotReplaced() {
+    instances.accept(4, ballot(3), MINE);
+    instances.noteExecuted(4, MINE.checksum());
+    assertTrue(disagreement.allows(4, new Accept(ballot(4), 4, MINE, 3)));
+    assertFalse(disagreement.allows(5, new Accept(ballot(5), 4, OTHER, 3)));
+    assertFalse(disagreement.isOpen(), "the ballot may be unable to choose anything");
+    assertTrue(disagreement.contradicts(5, ballot(5), 4));
+  }
+
+  @Test
+  void aLastValueThatIsTooLargeForTheMemoryIsCompared() {
+    Instances small = new Instances(0, 2, () -> 0);
+    small.choose(1, MINE);
+    assertNull(small.get(1));
+    assertFalse(small.differs(1, MINE));
+    assertTrue(small.differs(1, OTHER));
   }
 
   @Test

@@ -51,7 +51,13 @@ class ElectionTimerTest {
                 new Grants(1, 1, Long.MIN_VALUE),
                 state,
                 instances,
-                new Disagreement(1, RETRY, state, instances, new StepOutput(1)),
+                new Disagreement(
+                    1,
+                    RETRY,
+                    new Grants(1, 1, Long.MIN_VALUE),
+                    state,
+                    instances,
+                    new StepOutput(1)),
                 new StepOutput(1),
                 nothing),
             electionLimit);

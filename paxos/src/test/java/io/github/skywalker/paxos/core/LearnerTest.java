@@ -33,7 +33,8 @@ class LearnerTest {
   private long now = 1_000;
 
   private Learner learner() {
-    disagreement = new Disagreement(1, RETRY, state, instances, out);
+    disagreement =
+        new Disagreement(1, RETRY, new Grants(1, 1, Long.MIN_VALUE), state, instances, out);
     return new Learner(
         1,
         RETRY,
@@ -377,7 +378,7 @@ class LearnerTest {
     }
     state.restore(elsewhere.image());
     instances.cover(3);
-    learner.covered(now);
+    learner.covered(2, now);
     assertEquals(4, instances.chosenUpTo());
     assertEquals(List.of("4: " + value("four")), executed);
     assertEquals(List.of(asks(2, 5)), said(), "what follows is asked for at once");

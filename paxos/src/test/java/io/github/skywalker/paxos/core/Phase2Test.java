@@ -54,7 +54,7 @@ class Phase2Test {
           grants,
           state,
           instances,
-          new Disagreement(1, RETRY, state, instances, out),
+          new Disagreement(1, RETRY, new Grants(1, 1, Long.MIN_VALUE), state, instances, out),
           out,
           new Learner.Execution() {
             @Override

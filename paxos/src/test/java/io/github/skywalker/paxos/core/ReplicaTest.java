@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Value;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests a replica whose step fails, or whose group halts. */
@@ -53,6 +54,19 @@ class ReplicaTest {
     assertFalse(budget.hasRoomFor(1));
     replica.step(new Event.Drop(), 3);
     assertTrue(budget.hasRoomFor(value.bytes().length));
+  }
+
+  @Test
+  void aStepThatEndsInAnImpossibleStateHaltsTheGroupAndSendsNothing() {
+    Replica replica = replica();
+    replica.instances.choose(1, Value.NOOP); // The value is not executed.
+    Ready ready = replica.step(received(new Message.Accept(BALLOT, 2, Value.NOOP, 0)), 1);
+    assertEquals(List.of(), ready.writes);
+    assertEquals(List.of(), ready.released);
+    assertEquals(
+        "a rule of the protocol is broken: Instance 0 was executed last, but all up to 1 are"
+            + " chosen",
+        replica.haltReason());
   }
 
   private Replica replica() {

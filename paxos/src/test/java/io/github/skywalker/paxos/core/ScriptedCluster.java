@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -164,7 +165,8 @@ final class ScriptedCluster {
       case "install" -> {
         GroupImage image = testNodes.get((int) number(words.get(1))).checkpoint();
         testNode(words).receive(image);
-        testNode(words).step(new Event.Install(image), now);
+        testNode(words)
+            .step(new Event.Install((int) number(words.get(1)), image, OptionalInt.empty()), now);
       }
       case "halt" -> testNode(words).step(new Event.Halt("as the script says"), now);
       case "stop" -> testNode(words).step(new Event.Stop(), now);

@@ -65,12 +65,12 @@ final class ProposalsTest {
             Ballot.ZERO,
             false,
             0,
-            false,
+            0,
             0,
             0,
             Map.of(),
             Set.of(),
-            false,
+            null,
             null);
     return new ProposalAdmission(
         1,

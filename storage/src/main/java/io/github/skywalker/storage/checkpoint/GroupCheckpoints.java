@@ -39,6 +39,7 @@ public final class GroupCheckpoints {
   private static final String TAKING = "taking-";
   private static final String DELETED = "deleted-";
   private static final String LOADING = "loading";
+  private static final String DISPUTED = "disputed";
   private static final String MACHINE = "machine-";
 
   private static final Logger log = LoggerFactory.getLogger(GroupCheckpoints.class);
@@ -417,5 +418,20 @@ public final class GroupCheckpoints {
   /** Returns whether machines began to load a checkpoint, and did not finish. */
   public boolean isLoading() throws IOException {
     return disk.exists(directory.resolve(LOADING));
+  }
+
+  /**
+   * Records durably that the node has executed an instance for which another node holds a different
+   * value. The log may hold the value only as a vote.
+   */
+  public void noteDispute(long instance) throws IOException {
+    DurableFiles.createDirectories(disk, directory);
+    DurableFiles.write(disk, directory.resolve(DISPUTED), Long.toString(instance).getBytes(UTF_8));
+  }
+
+  /** Returns the instance of the last {@link #noteDispute}; 0 if there was none. */
+  public long disputedInstance() throws IOException {
+    byte[] text = DurableFiles.read(disk, directory.resolve(DISPUTED));
+    return text == null ? 0 : instanceOf("", new String(text, UTF_8));
   }
 }

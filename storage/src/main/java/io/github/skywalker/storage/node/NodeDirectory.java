@@ -1,6 +1,7 @@
 package io.github.skywalker.storage.node;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
@@ -36,6 +37,9 @@ public final class NodeDirectory implements Closeable {
 
   /** The lock file, which excludes a second process. */
   public static final String LOCK = "lock";
+
+  /** The file that keeps a node from taking part; see {@link #noteExclusion}. */
+  public static final String EXCLUDED = "excluded";
 
   /** The directory of the log. */
   public static final String LOG = "log";
@@ -360,6 +364,11 @@ public final class NodeDirectory implements Closeable {
     }
   }
 
+  /** Returns whether any peer was ever admitted. */
+  public boolean hasPeers() {
+    return !meta.peers().isEmpty();
+  }
+
   /** Returns the facts that are stored about a peer; null if the peer was never admitted. */
   public @Nullable PeerRecord peer(int node) {
     return meta.peers().get(node);
@@ -383,6 +392,19 @@ public final class NodeDirectory implements Closeable {
     } else {
       write(next);
     }
+  }
+
+  /** Stores durably why this directory must not take part, also after a restart. Rule S5. */
+  public void noteExclusion(String reason) throws IOException {
+    if (disk != null) {
+      DurableFiles.write(disk, directory.resolve(EXCLUDED), reason.getBytes(UTF_8));
+    }
+  }
+
+  /** Returns the reason of {@link #noteExclusion}; null if none is stored. */
+  public @Nullable String exclusion() throws IOException {
+    byte[] reason = disk == null ? null : DurableFiles.read(disk, directory.resolve(EXCLUDED));
+    return reason == null ? null : new String(reason, UTF_8);
   }
 
   /** Returns the longest lease, in nanoseconds, that was stored when the node was started. */

@@ -43,6 +43,17 @@ record Probes(Node node) {
             });
   }
 
+  /** Says whether the node can be stopped without stopping a group. */
+  CompletableFuture<Response> stoppable() {
+    return node.control()
+        .checkStop(node.self().nodeId())
+        .thenApply(
+            check ->
+                check.isSafe()
+                    ? Response.text(HttpResponseStatus.OK, check.toString())
+                    : failed(check.toString()));
+  }
+
   private static String problems(NodeReport report) {
     return report.problems().stream()
         .map(NodeReport.Problem::text)

@@ -69,6 +69,14 @@ record Problem(Level level, String title, String reason, String advice) {
               "Start it again when you have finished your work on it."));
     } else {
       report.problems().forEach(problem -> problems.add(of(name, problem)));
+      for (String warning : report.warnings()) {
+        problems.add(
+            new Problem(
+                Level.WARNING,
+                name + " reports a missing replica.",
+                capitalize(warning) + ".",
+                "Correct this before you stop a node."));
+      }
     }
     double free = (double) report.freeDiskBytes() / Math.max(1, report.diskBytes());
     if (report.diskBytes() > 0 && free < LOW_SPACE) {
@@ -120,6 +128,13 @@ record Problem(Level level, String title, String reason, String advice) {
               name + " is catching up in " + groups + ".",
               problem.text(),
               "Wait until it has caught up before you restart another node.");
+      case DISPUTED ->
+          new Problem(
+              Level.ERROR,
+              name + " disagrees with another node in " + groups + ".",
+              problem.text(),
+              "A data directory was rolled back. Keep all data directories, and read the log of the"
+                  + " node.");
       case OTHER ->
           new Problem(
               Level.WARNING,

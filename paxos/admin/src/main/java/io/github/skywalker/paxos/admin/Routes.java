@@ -124,6 +124,7 @@ final class Routes {
     return switch (path) {
       case "/health/live" -> probes.live();
       case "/health/ready" -> probes.ready();
+      case "/health/stoppable" -> probes.stoppable();
       case "/metrics" ->
           done(
               new Response(
@@ -138,7 +139,9 @@ final class Routes {
 
   private static Response notFound() {
     return Response.text(
-        NOT_FOUND, "There is only /, /metrics, /health/live and /health/ready on this server.");
+        NOT_FOUND,
+        "There is only /, /metrics, /health/live, /health/ready and /health/stoppable on this"
+            + " server.");
   }
 
   private CompletableFuture<Response> groups(Parameters parameters) {

@@ -199,6 +199,9 @@ final class AdminServerTest {
     assertTrue(metrics.contains("node_id=\"1\""), metrics);
     assertStatus(200, get("/health/live"));
     assertStatus(200, get("/health/ready"));
+    String stoppable = get("/health/stoppable");
+    assertStatus(503, stoppable);
+    assertTrue(stoppable.contains("without node 1, only 0 of 1 members would vote"), stoppable);
     node.close();
     assertStatus(503, get("/health/live"));
     assertStatus(503, get("/health/ready"));

@@ -54,7 +54,10 @@ final class Exclusions {
 
   /** Returns whether a process was excluded, and a message gives the reason. */
   boolean isReason(SimProcess process, String message) {
-    RefusalKind kind = excluded.get(process);
+    // A node stores the exclusion of an empty directory for its later processes.
+    RefusalKind kind =
+        excluded.getOrDefault(
+            process, process.host().mustNotVote() ? RefusalKind.OTHER_DIRECTORY : null);
     return kind != null && message.contains(String.valueOf(REASONS.get(kind)));
   }
 

@@ -421,6 +421,10 @@ final class GroupOracle {
     ValueDispute dispute = observed.dispute();
     if (event instanceof Event.Received received
         && received.message() instanceof Message.Learned learned) {
+      if (learned.outvotes()
+          && (learned.values().isEmpty() || !HeldInstances.holdsChosen(replica, learned.first()))) {
+        dispute.outvoted();
+      }
       for (int i = 0; i < learned.values().size(); i++) {
         long at = learned.first() + i;
         if (HeldInstances.holdsChosen(replica, at)) {
@@ -598,7 +602,9 @@ final class GroupOracle {
 
   /** Returns whether a fault of the run justifies that a group halts on this node. */
   private boolean mayHalt(ObservedReplica observed) {
-    boolean lost = observed.dispute().isLost(chosen.members(chosen.version()));
+    boolean lost =
+        observed.dispute().isLost(chosen.members(chosen.version()))
+            || observed.dispute().isOutvoted();
     if (lost) {
       figures.count("groups halted since a majority held another value");
     } else if (observed.host().isPutBack()) {

@@ -134,6 +134,11 @@ final class HostedMachine implements StateMachine {
   }
 
   @Override
+  public boolean storesOwnState() {
+    return machine.storesOwnState();
+  }
+
+  @Override
   public boolean usesTime() {
     return machine.usesTime();
   }

@@ -33,6 +33,11 @@ final class ObservedReplica {
   private boolean removed;
   private boolean dropped;
 
+  /**
+   * Whether the log of the present process has stalled, so that its machines did not wait for it.
+   */
+  private boolean hasStalled;
+
   ObservedReplica(int group, Host host, Judge judge) {
     this.group = group;
     this.host = host;
@@ -72,6 +77,27 @@ final class ObservedReplica {
           instance);
     }
     appliedUpTo = instance;
+    if (host.swarm().durableMachines && isUnsynced(instance)) {
+      judge.fail(
+          "each applied value is in the log",
+          "group %d, node %d has applied %d to a machine with its own state before its record is"
+              + " synced",
+          group,
+          host.id(),
+          instance);
+    }
+  }
+
+  private boolean isUnsynced(long instance) {
+    return !damaged
+        && !hasStalled
+        && forcesAtStep.keySet().stream()
+            .flatMap(ready -> ready.writes.stream())
+            .anyMatch(
+                write ->
+                    (write instanceof Write.Accepted vote && vote.instance() == instance)
+                        || (write instanceof Write.Chosen learned
+                            && learned.instance() == instance));
   }
 
   /**
@@ -153,6 +179,7 @@ final class ObservedReplica {
     checkPromiseAndVotes(newReplica);
     appliedUpTo = 0;
     dispute.begin();
+    hasStalled = false;
   }
 
   /**
@@ -205,6 +232,7 @@ final class ObservedReplica {
 
   /** The replica has taken a step. Its writes are not on disk yet. */
   void stepped(Ready ready) {
+    hasStalled |= replica.stall() != null;
     if (lastPromise.above(replica.promised())) {
       judge.fail(
           "a durable promise never falls",

@@ -61,11 +61,11 @@ final class Oracle {
 
   /**
    * Returns a watcher for one process of a node. A node that has lost its disk is no longer an
-   * acceptor, so its process is not checked.
+   * acceptor, so its process is not checked. Neither are the processes of a {@link Script}.
    */
   Probe watch(SimProcess process) {
     Host host = process.host();
-    boolean isChecked = !host.mustNotVote();
+    boolean isChecked = !host.mustNotVote() && !host.swarm().seed.scenario().isScripted();
     return new Probe() {
       @Override
       public void recovered(int group, Replica replica) {
@@ -92,13 +92,13 @@ final class Oracle {
       public void stepped(int group, Replica replica, Event event, Ready ready) {
         boolean installs = ready.outcomes.stream().anyMatch(Outcome.Installed.class::isInstance);
         process.stepped(group, replica, event, ready, installs);
-        if (!isChecked) {
-          return;
-        }
         trace.mix(event.getClass().getName().hashCode() * 31L + group);
         trace.mix(replica.chosenUpTo() * 31 + replica.promised().round());
         if (trace.keepsLines() && !(event instanceof Event.Synced && ready.isEmpty())) {
           note(host, group, event, ready);
+        }
+        if (!isChecked) {
+          return;
         }
         if (installs) {
           process.transfers().installed(host.id(), group);

@@ -70,6 +70,9 @@ final class RecordingMachine implements StateMachine {
       durableUpTo = 0;
     } else {
       ownDisk.reopen();
+      if (ownDisk.instance() > 0) {
+        figures.count("machines restarted with their own state");
+      }
       durableUpTo = ownDisk.instance();
       executed = ownDisk.executed();
       state = executed == 0 ? 0 : states.get(executed - 1);
@@ -79,6 +82,11 @@ final class RecordingMachine implements StateMachine {
   @Override
   public long executedUpTo() {
     return durableUpTo;
+  }
+
+  @Override
+  public boolean storesOwnState() {
+    return ownDisk != null;
   }
 
   @Override

@@ -39,7 +39,18 @@ enum Scenario {
   /** Disks that are nearly full or do not answer for a while, and logs that lose their end. */
   DISKS,
   /** The common faults, for the machines of users; see {@link Experiment}. */
-  MACHINES;
+  MACHINES,
+  /**
+   * Machines that store their own state, and are ahead of the log or behind it after a crash. One
+   * of them uses the time and never executes a value.
+   */
+  STATES,
+  /** A cluster grows from one node, which then loses its disk; see {@link LostFounder}. */
+  FOUNDERS,
+  /** Acknowledged values are lost in a rollback, and their holders return; see {@link Fork}. */
+  FORKS,
+  /** Connected nodes found different groups with the same id; see {@link Namesakes}. */
+  NAMESAKES;
 
   /** Finds a scenario by its name in lower case. */
   static Scenario named(String name) {
@@ -53,6 +64,11 @@ enum Scenario {
 
   boolean isSwarm() {
     return this == SWARM;
+  }
+
+  /** Whether a {@link Script} drives the run, in place of random clients and faults. */
+  boolean isScripted() {
+    return this == FOUNDERS || this == FORKS || this == NAMESAKES;
   }
 
   /** The random draws that differ from those of {@link #SWARM}. */
@@ -173,6 +189,24 @@ enum Scenario {
               .part("fill", 0, 0)
               .part("window", 0, 0.5)
               .part("reads", 1, 1);
+      case STATES ->
+          small()
+              .always(Fault.KILLS, Fault.POWER_CUTS, Fault.WANDERING_CUTS)
+              .often(Fault.RESTARTS, Fault.BLACKOUTS, Fault.LOSS)
+              .yes("durable machines")
+              .yes("timed machine")
+              .no("no checkpoints")
+              .part("distance", 0, 0.5)
+              .part("disk", 0.5, 1)
+              .part("strikes of KILLS", 0.5, 1)
+              .part("writes that attract a crash", 0.5, 1);
+      case FOUNDERS ->
+          scripted()
+              .always(Fault.CHANGES)
+              .part("cluster", 1, 1)
+              .part("odd", 0, 0)
+              .part("spares", 0.4, 1);
+      case FORKS, NAMESAKES -> scripted().part("cluster", 0, 0.6);
     };
   }
 
@@ -190,6 +224,15 @@ enum Scenario {
         .part("retry", 0, 0.5)
         .part("election", 0, 0.4)
         .part("disk", 0, 0.5);
+  }
+
+  private static Bias scripted() {
+    return small()
+        .often(Fault.LOSS, Fault.REORDERING)
+        .part("loss", 0, 0.4)
+        .no("long ways")
+        .no("no forwarding")
+        .no("few pending bytes");
   }
 
   /**
@@ -210,6 +253,10 @@ enum Scenario {
       case DISAGREEMENTS -> List.of("wrong values taught");
       case DISKS -> List.of("disks short of space", "disks that hang");
       case MACHINES -> List.of("kills", "power cuts", "checkpoints loaded");
+      case STATES -> List.of("machines restarted with their own state", "checkpoints loaded");
+      case FOUNDERS -> List.of("proposals to a founder without its disk");
+      case FORKS -> List.of("acknowledged values lost");
+      case NAMESAKES -> List.of("values in groups with one id");
     };
   }
 }

@@ -101,6 +101,10 @@ final class SimConnection {
       end();
       return;
     }
+    if (there.isMistakenBy(from)) {
+      end();
+      return;
+    }
     there.admits(
         from,
         from::refusedBy,

@@ -6,6 +6,8 @@ import io.github.skywalker.network.Admission;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Hello;
+import io.github.skywalker.proto.RefusalKind;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
@@ -209,6 +211,28 @@ final class SimNetwork implements Network {
   }
 
   /* Connections. */
+
+  /**
+   * Returns whether a caller knows another data directory for this node. As in the real handshake,
+   * its connection is then refused, and this node is told if the caller takes it for a member.
+   */
+  boolean isMistakenBy(SimNetwork caller) {
+    byte[] expected = caller.admission.dataIdOf(id());
+    if (expected.length == 0 || Arrays.equals(expected, dataId)) {
+      return false;
+    }
+    Peer asPeer = caller.peers.get(id());
+    if (asPeer != null && asPeer.isMember) {
+      run(
+          () -> {
+            if (admission.dataIdOf(caller.id()).length == 0) {
+              fabric.exclusions().refused(process, RefusalKind.OTHER_DIRECTORY);
+            }
+            admission.otherDirectoryExpected(caller.id());
+          });
+    }
+    return true;
+  }
 
   /** Asks this node whether it admits another one. The answer comes in an event of this node. */
   void admits(SimNetwork other, BiConsumer<SimNetwork, Hello> onRefusal, Consumer<Boolean> answer) {

@@ -71,6 +71,7 @@ public final class SimulatedRun {
   private final LatencyCheck latencyCheck;
   private final Draws draws;
   private final Agenda agenda;
+  private final Script script;
 
   private SimulatedRun(Seed seed, boolean keepsLines, Reduction reduction, Experiment experiment) {
     draws = new Draws(seed.number());
@@ -92,7 +93,10 @@ public final class SimulatedRun {
     for (int id = 1; id <= swarm.allNodes(); id++) {
       hosts.add(new Host(id, swarm, fabric, judge, draws, this::options, oracle::watch));
     }
-    hosts.forEach(oracle::watchDisk);
+    script = new Script(swarm, fabric, hosts, draws.of("script"), this::step);
+    if (!seed.scenario().isScripted()) {
+      hosts.forEach(oracle::watchDisk);
+    }
     latencyCheck =
         new LatencyCheck(swarm, scheduler, agenda, fabric, hosts, oracle, judge, figures);
     ResultChecker results = new ResultChecker(judge, oracle, figures, trace, machines);
@@ -177,6 +181,23 @@ public final class SimulatedRun {
   }
 
   private void play() {
+    switch (swarm.seed.scenario()) {
+      case FOUNDERS -> new LostFounder(script).play();
+      case FORKS -> new Fork(script).play();
+      case NAMESAKES -> new Namesakes(script).play();
+      default -> playRandomly();
+    }
+    figures.count("seeds");
+    figures.count("seeds with " + swarm.founders + " founders");
+    if (swarm.faults.isEmpty()) {
+      figures.count("seeds without faults");
+    }
+    swarm.faults.forEach(fault -> figures.count("seeds with " + fault));
+    figures.add("simulated milliseconds", scheduler.now() / 1_000_000);
+    figures.add("events", scheduler.events());
+  }
+
+  private void playRandomly() {
     for (Host host : hosts) {
       long first = draws.of("first start", host.id()).nextLong(swarm.retryNanos);
       scheduler.at(first, host::start);
@@ -204,14 +225,6 @@ public final class SimulatedRun {
               this::step)
           .run();
     }
-    figures.count("seeds");
-    figures.count("seeds with " + swarm.founders + " founders");
-    if (swarm.faults.isEmpty()) {
-      figures.count("seeds without faults");
-    }
-    swarm.faults.forEach(fault -> figures.count("seeds with " + fault));
-    figures.add("simulated milliseconds", scheduler.now() / 1_000_000);
-    figures.add("events", scheduler.events());
   }
 
   private void playUntil(long time) {
@@ -322,10 +335,15 @@ public final class SimulatedRun {
             .digestInstances(DIGEST_INSTANCES)
             .retryPeriod(Duration.ofNanos(swarm.retryNanos))
             .maxElectionDelay(Duration.ofNanos(swarm.electionNanos));
-    if (process.host().id() <= swarm.founders) {
+    if (swarm.seed.scenario() == Scenario.NAMESAKES) {
+      options.membership(Membership.founding(List.of(process.host().member())));
+    } else if (process.host().id() <= swarm.founders) {
       options.membership(Membership.founding(founders()));
     } else if (swarm.isFollower(process.host().id())) {
       options.follow(followedBy(process.host().id()));
+    }
+    if (swarm.seed.scenario().isScripted()) {
+      return options.machine(script.machine(process.host())).build();
     }
     for (int i = 0; i < swarm.machines; i++) {
       int id = swarm.machineId(i);
@@ -338,6 +356,12 @@ public final class SimulatedRun {
       RecordingMachine machine = oracle.group(group).machine(id, process.host(), held);
       machines.add(process, group, machine);
       options.machine(machine);
+    }
+    if (swarm.timedMachine && group >= swarm.groupsWithoutMaster) {
+      MachineDisk held = machines.disk(process.host(), group, IdleTimedMachine.ID);
+      options.machine(
+          new IdleTimedMachine(
+              process.host(), held != null ? held : MachineDisk.holding(0, 0), judge));
     }
     return options.build();
   }

@@ -53,6 +53,10 @@ final class Swarm {
 
   final int machines;
   final boolean durableMachines;
+
+  /** Whether each group with a master also has an {@link IdleTimedMachine}. */
+  final boolean timedMachine;
+
   final int groupsWithoutMaster;
   final EnumSet<Fault> faults = EnumSet.noneOf(Fault.class);
 
@@ -125,6 +129,7 @@ final class Swarm {
     int drawnMachines = chance("machines", 4) ? 2 : 1;
     machines = experiment == null ? drawnMachines : experiment.subjects().size();
     durableMachines = chance("durable machines", 3);
+    timedMachine = durableMachines && chance("timed machine", 3);
     groupsWithoutMaster = chance("masters", 4) ? below("without master", groups + 1) : 0;
     if (!seed.scenario().isSwarm()) {
       faults.addAll(bias.faults(draws));
@@ -343,7 +348,7 @@ final class Swarm {
         groupsWithoutMaster,
         comingGroups,
         machines,
-        durableMachines ? "durable" : "empty",
+        timedMachine ? "durable and timed" : durableMachines ? "durable" : "empty",
         leaseNanos / MILLIS,
         retryNanos / MILLIS,
         electionNanos / MILLIS,

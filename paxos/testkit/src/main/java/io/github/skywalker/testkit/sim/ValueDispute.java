@@ -23,10 +23,14 @@ final class ValueDispute {
   /** The instance whose value is disputed, or 0 if there is none. */
   private long instance;
 
+  /** Whether a majority has contradicted a value that this process no longer holds in memory. */
+  private boolean isOutvoted;
+
   /** Forgets everything, because a new process does not know the disputes of the last one. */
   void begin() {
     settle();
     outvoted.clear();
+    isOutvoted = false;
   }
 
   private void settle() {
@@ -57,6 +61,14 @@ final class ValueDispute {
     outvoted.addAll(disagreeing);
     settle();
     return true;
+  }
+
+  void outvoted() {
+    isOutvoted = true;
+  }
+
+  boolean isOutvoted() {
+    return isOutvoted;
   }
 
   /** Returns whether there is a dispute. */

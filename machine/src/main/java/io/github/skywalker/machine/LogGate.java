@@ -1,0 +1,77 @@
+package io.github.skywalker.machine;
+
+import java.util.ArrayDeque;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes tasks to the apply loop in order, and holds a value back until the log holds it on disk.
+ * Rule V6. Guarded by the lock of {@link ApplyQueue}.
+ */
+final class LogGate {
+
+  /**
+   * A task that needs the records up to an instance on disk.
+   *
+   * @param otherwise runs instead if the gate is abandoned before that
+   */
+  record AfterLog(long instance, Runnable task, Runnable otherwise) implements Runnable {
+    @Override
+    public void run() {
+      task.run();
+    }
+  }
+
+  private final Executor loop;
+
+  /** The first task that waits for the log, and all later tasks. */
+  private final ArrayDeque<Runnable> held = new ArrayDeque<>(0);
+
+  private long loggedUpTo = Long.MAX_VALUE;
+  private boolean abandoned;
+
+  LogGate(Executor loop) {
+    this.loop = loop;
+  }
+
+  /** Runs a task on the loop, after all earlier ones. */
+  void execute(Runnable task) {
+    Runnable admitted = held.isEmpty() ? admit(task) : null;
+    if (admitted == null) {
+      held.add(task);
+    } else {
+      loop.execute(admitted);
+    }
+  }
+
+  /** Returns the code to run for a task now; null if the task must wait for the log. */
+  @Nullable Runnable admit(Runnable task) {
+    if (task instanceof AfterLog waiting && waiting.instance > loggedUpTo) {
+      return abandoned ? waiting.otherwise : null;
+    }
+    return task;
+  }
+
+  /** See {@link Applier#setLoggedUpTo}. */
+  void setLoggedUpTo(long instance) {
+    loggedUpTo = instance;
+    release();
+  }
+
+  /** Stops waiting for the log. */
+  void abandon() {
+    abandoned = true;
+    release();
+  }
+
+  private void release() {
+    while (!held.isEmpty()) {
+      Runnable admitted = admit(held.element());
+      if (admitted == null) {
+        return;
+      }
+      held.remove();
+      loop.execute(admitted);
+    }
+  }
+}

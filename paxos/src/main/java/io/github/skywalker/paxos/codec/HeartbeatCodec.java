@@ -1,0 +1,107 @@
+package io.github.skywalker.paxos.codec;
+
+import io.github.skywalker.paxos.codec.MessageCodec.MalformedMessageException;
+import io.github.skywalker.paxos.core.Heartbeats;
+import io.github.skywalker.paxos.core.Hosting;
+import io.github.skywalker.paxos.core.Participation;
+import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.proto.GroupMark;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+
+/** Converts heartbeats and grants between the classes of the core and those of Protocol Buffers. */
+public final class HeartbeatCodec {
+
+  private HeartbeatCodec() {}
+
+  /**
+   * Encodes a heartbeat.
+   *
+   * @param syncedBatch the newest synced batch of this node's log
+   */
+  public static Envelope write(Heartbeats.Heartbeat beat, long syncedBatch) {
+    var out =
+        io.github.skywalker.proto.Heartbeat.newBuilder()
+            .setSentNanos(beat.sentNanos())
+            .setDigest(beat.changeNumber())
+            .setSyncedBatch(syncedBatch)
+            .setMasterPriority(beat.masterPriority())
+            .setNamesAllGroups(beat.namesAllGroups());
+    for (Heartbeats.GroupProgress mark : beat.progress()) {
+      out.addMarks(
+          GroupMark.newBuilder()
+              .setGroup(mark.group())
+              .setChosenUpTo(mark.chosenUpTo())
+              .setLearnsOnly(mark.participation() == Participation.LEARNS)
+              .setEnded(mark.participation() == Participation.ENDED)
+              .addAllMachines(mark.machines())
+              .setFounders(mark.founders())
+              .setHosting(io.github.skywalker.proto.Hosting.valueOf(mark.hosting().name())));
+    }
+    return Envelope.newBuilder().setHeartbeat(out).build();
+  }
+
+  /** Encodes the answer to a heartbeat. */
+  public static Envelope write(Heartbeats.Grant grant) {
+    return Envelope.newBuilder()
+        .setGrant(
+            io.github.skywalker.proto.Grant.newBuilder()
+                .setSentNanos(grant.sentNanos())
+                .setToBoot(grant.toBoot())
+                .setLeaseNanos(grant.leaseNanos())
+                .setStamp(MessageCodec.write(grant.stamp()))
+                .setDigest(grant.changeNumber())
+                .setWallMillis(grant.wallMillis()))
+        .build();
+  }
+
+  /** Decodes a heartbeat. */
+  public static Heartbeats.Heartbeat read(io.github.skywalker.proto.Heartbeat in)
+      throws MalformedMessageException {
+    if (in.getMarksCount() > Heartbeats.MAX_GROUPS) {
+      throw new MalformedMessageException(
+          "a heartbeat with more than " + Heartbeats.MAX_GROUPS + " groups", null);
+    }
+    List<Heartbeats.GroupProgress> marks = new ArrayList<>(in.getMarksCount());
+    for (GroupMark mark : in.getMarksList()) {
+      marks.add(
+          new Heartbeats.GroupProgress(
+              mark.getGroup(),
+              mark.getChosenUpTo(),
+              participation(mark),
+              new TreeSet<>(mark.getMachinesList()),
+              mark.getFounders(),
+              hosting(mark)));
+    }
+    return new Heartbeats.Heartbeat(
+        in.getSentNanos(), in.getDigest(), marks, in.getMasterPriority(), in.getNamesAllGroups());
+  }
+
+  private static Hosting hosting(GroupMark mark) {
+    return switch (mark.getHosting()) {
+      case OPEN -> Hosting.OPEN;
+      case LEADING -> Hosting.LEADING;
+      case REMOVED -> Hosting.REMOVED;
+      case NOT_TOLD, UNRECOGNIZED -> Hosting.NOT_TOLD;
+    };
+  }
+
+  private static Participation participation(GroupMark mark) {
+    if (mark.getEnded()) {
+      return Participation.ENDED;
+    }
+    return mark.getLearnsOnly() ? Participation.LEARNS : Participation.VOTES;
+  }
+
+  /** Decodes the answer to a heartbeat. */
+  public static Heartbeats.Grant read(io.github.skywalker.proto.Grant in) {
+    return new Heartbeats.Grant(
+        in.getSentNanos(),
+        in.getToBoot(),
+        in.getLeaseNanos(),
+        MessageCodec.read(in.getStamp()),
+        in.getDigest(),
+        in.getWallMillis());
+  }
+}

@@ -1,0 +1,170 @@
+package io.github.skywalker.paxos.monitoring;
+
+import io.github.skywalker.paxos.core.Heartbeats;
+import io.github.skywalker.paxos.core.Hosting;
+import io.github.skywalker.paxos.core.Participation;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The groups of the other nodes, as their heartbeats have reported them. This includes groups that
+ * are not open on this node.
+ *
+ * <p>Thread: heartbeat loop for changes, any for reading.
+ */
+public final class PeerGroups {
+
+  /**
+   * One group on a peer.
+   *
+   * @param catchUpTo the first {@code chosenUpTo} that the peer has reported since it was last
+   *     connected or silent. This node has missed the values up to that instance, or knows them.
+   * @param contact the {@link Peer#contact} in which {@code catchUpTo} was set
+   */
+  record Hosted(
+      long chosenUpTo,
+      long catchUpTo,
+      int contact,
+      int founders,
+      Participation participation,
+      Hosting hosting) {}
+
+  /** One process of a peer. */
+  private static final class Peer {
+    final int boot;
+    final Map<Integer, Hosted> groups = new ConcurrentHashMap<>();
+    long lastSentNanos;
+
+    /** Counts the connections, and the returns after a silence. */
+    int contact;
+
+    /** Whether the peer has told all changes of its groups since the present contact began. */
+    volatile boolean isCurrent;
+
+    /** Whether a group that is not in {@link #groups} is not open on the peer. */
+    volatile boolean isComplete;
+
+    volatile boolean isClosing;
+
+    Peer(int boot, long sentNanos) {
+      this.boot = boot;
+      this.lastSentNanos = sentNanos;
+    }
+
+    void beginContact() {
+      contact++;
+      isCurrent = false;
+    }
+  }
+
+  private final Map<Integer, Peer> peers = new ConcurrentSkipListMap<>();
+  private final Set<Integer> connected = ConcurrentHashMap.newKeySet();
+
+  /** Called when a peer was connected. */
+  public void connected(int node) {
+    connected.add(node);
+  }
+
+  /** Called when a peer is no longer connected. */
+  public void disconnected(int node) {
+    connected.remove(node);
+    Peer peer = peers.get(node);
+    if (peer != null) {
+      peer.beginContact();
+    }
+  }
+
+  /**
+   * Takes the groups in a heartbeat.
+   *
+   * @param wasSilent whether the peer was not heard from within the lease
+   */
+  public void heard(int node, int boot, Heartbeats.Heartbeat heartbeat, boolean wasSilent) {
+    Peer peer = peers.get(node);
+    if (peer == null || peer.boot < boot) {
+      peer = new Peer(boot, heartbeat.sentNanos());
+      peers.put(node, peer);
+    }
+    if (peer.boot > boot || heartbeat.sentNanos() - peer.lastSentNanos < 0) {
+      return; // A later heartbeat has overtaken this one.
+    }
+    peer.lastSentNanos = heartbeat.sentNanos();
+    peer.isClosing = heartbeat.masterPriority() == Heartbeats.CLOSING;
+    if (wasSilent) {
+      peer.beginContact();
+    }
+    for (Heartbeats.GroupProgress mark : heartbeat.progress()) {
+      take(peer, mark);
+    }
+    if (heartbeat.progress().size() < Heartbeats.MAX_GROUPS) {
+      peer.isComplete = heartbeat.namesAllGroups();
+      peer.isCurrent = true;
+    }
+  }
+
+  private static void take(Peer peer, Heartbeats.GroupProgress mark) {
+    if (mark.participation() == Participation.ENDED && mark.hosting() != Hosting.OPEN) {
+      peer.groups.remove(mark.group());
+      return;
+    }
+    Hosted before = peer.groups.get(mark.group());
+    long catchUpTo = mark.chosenUpTo();
+    if (before != null && (peer.isCurrent || before.contact == peer.contact)) {
+      catchUpTo = before.catchUpTo;
+    }
+    peer.groups.put(
+        mark.group(),
+        new Hosted(
+            mark.chosenUpTo(),
+            catchUpTo,
+            peer.contact,
+            mark.founders(),
+            mark.participation(),
+            mark.hosting()));
+  }
+
+  boolean isConnected(int node) {
+    return connected.contains(node);
+  }
+
+  /** Returns whether a peer has begun to close. */
+  boolean isClosing(int node) {
+    Peer peer = peers.get(node);
+    return peer != null && peer.isClosing;
+  }
+
+  /** Returns whether a peer has told all changes of its groups since it was connected or silent. */
+  boolean isCurrent(int node) {
+    Peer peer = peers.get(node);
+    return peer != null && peer.isCurrent;
+  }
+
+  /** Returns the state of a group on a peer; null if the peer has not reported it. */
+  @Nullable Hosted find(int node, int group) {
+    Peer peer = peers.get(node);
+    return peer == null ? null : peer.groups.get(group);
+  }
+
+  /**
+   * Returns whether a connected peer has reported all its groups, and this one is not among them.
+   */
+  boolean lacks(int node, int group) {
+    Peer peer = peers.get(node);
+    return peer != null && peer.isComplete && peer.isCurrent && !peer.groups.containsKey(group);
+  }
+
+  /** Returns the connected peers that have sent a heartbeat, in order. */
+  List<Integer> nodes() {
+    return peers.keySet().stream().filter(connected::contains).toList();
+  }
+
+  /** Returns the groups that a peer has reported. */
+  Set<Integer> groupsOf(int node) {
+    Peer peer = peers.get(node);
+    return peer == null ? Set.of() : peer.groups.keySet();
+  }
+}

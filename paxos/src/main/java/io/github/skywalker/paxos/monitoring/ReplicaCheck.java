@@ -1,0 +1,197 @@
+package io.github.skywalker.paxos.monitoring;
+
+import io.github.skywalker.api.Health;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Membership;
+import io.github.skywalker.api.StopCheck;
+import io.github.skywalker.paxos.core.Grants;
+import io.github.skywalker.paxos.core.Participation;
+import io.github.skywalker.paxos.core.Replica;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.group.GroupView;
+import io.github.skywalker.util.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares the groups of this node with those of its peers and of its disk. It finds replicas that
+ * are missing, and the groups that a stop of this node would stop. Thread: any.
+ */
+public final class ReplicaCheck {
+
+  private static final String NOT_OPEN =
+      "the data directory contains the group, but it is not open on this node. Add it to"
+          + " NodeOptions.groups, or call createGroup";
+
+  private final int self;
+  private final Map<Integer, Group> groups;
+  private final PeerGroups peers;
+  private final Grants grants;
+  private final Clock clock;
+
+  /** The groups in the log that were not opened since the start. */
+  private final Set<Integer> unopened = ConcurrentHashMap.newKeySet();
+
+  /**
+   * Creates the check of a node.
+   *
+   * @param groups a view of the groups that are open on the node
+   */
+  public ReplicaCheck(
+      int self, Map<Integer, Group> groups, PeerGroups peers, Grants grants, Clock clock) {
+    this.self = self;
+    this.groups = groups;
+    this.peers = peers;
+    this.grants = grants;
+    this.clock = clock;
+  }
+
+  /** Notes a group that the log contains, and that is not open. */
+  public void stored(int group) {
+    unopened.add(group);
+  }
+
+  /** Notes that a group was opened. */
+  public void opened(int group) {
+    unopened.remove(group);
+  }
+
+  /** See {@link Health#warnings}. */
+  public List<Health.Problem> warnings() {
+    SortedMap<String, SortedSet<Integer>> found = new TreeMap<>();
+    unopened.forEach(group -> add(found, NOT_OPEN, group));
+    for (int node : peers.nodes()) {
+      for (Group group : groups.values()) {
+        add(found, warning(group, node), group.id());
+      }
+    }
+    return problems(found);
+  }
+
+  private @Nullable String warning(Group group, int node) {
+    if (isStranger(group, node)) {
+      return "node "
+          + node
+          + " has another group with this id: its founding members differ. The two nodes ignore"
+          + " each other in it. Give one of the groups a new id";
+    }
+    return peers.lacks(node, group.id()) && group.membership().contains(node)
+        ? "node "
+            + node
+            + " is a member, but the group is not open on it. Open it there, or remove the node"
+            + " from the membership"
+        : null;
+  }
+
+  private boolean isStranger(Group group, int node) {
+    PeerGroups.Hosted hosted = peers.find(node, group.id());
+    return hosted != null && group.view().hasOtherFounders(hosted.founders());
+  }
+
+  /** See {@link ClusterControl#checkStop}. */
+  public StopCheck checkStop() {
+    SortedMap<String, SortedSet<Integer>> found = new TreeMap<>();
+    long now = clock.nanos();
+    groups.values().forEach(group -> add(found, obstacle(group, now), group.id()));
+    return new StopCheck(problems(found));
+  }
+
+  private @Nullable String obstacle(Group group, long now) {
+    GroupView view = group.view();
+    Membership membership = view.membership();
+    if (!membership.contains(self) || view.participation() == Participation.ENDED) {
+      return null;
+    }
+    List<String> missing = new ArrayList<>();
+    for (Member member : membership.members()) {
+      String why = member.nodeId() == self ? null : whyNotCounted(group, member.nodeId(), now);
+      if (why != null) {
+        missing.add("node " + member.nodeId() + " " + why);
+      }
+    }
+    int all = membership.members().size();
+    int left = all - 1 - missing.size();
+    return left >= membership.majority()
+        ? null
+        : "without node "
+            + self
+            + ", only "
+            + left
+            + " of "
+            + all
+            + " members would vote"
+            + (missing.isEmpty() ? "" : ": " + String.join("; ", missing));
+  }
+
+  /** Returns why a group cannot rely on the vote of a peer; null if it can. */
+  private @Nullable String whyNotCounted(Group group, int node, long now) {
+    if (!peers.isConnected(node) || !grants.hears(node, now)) {
+      return "does not answer";
+    }
+    if (peers.isClosing(node)) {
+      return "is closing";
+    }
+    String absence = absence(group, node);
+    PeerGroups.Hosted hosted = peers.find(node, group.id());
+    if (absence != null) {
+      return absence;
+    }
+    if (hosted == null || !peers.isCurrent(node)) {
+      return "has not reported the group yet";
+    }
+    long needed =
+        Math.max(group.membership().version(), group.chosenUpTo() - Replica.NEAR_INSTANCES);
+    return hosted.chosenUpTo() < needed ? "has not caught up" : null;
+  }
+
+  /** Returns why a running peer does not vote in a group; null if it votes, or that is unknown. */
+  @Nullable String absence(Group group, int node) {
+    PeerGroups.Hosted hosted = peers.find(node, group.id());
+    if (hosted == null) {
+      return peers.lacks(node, group.id()) ? "has not opened the group" : null;
+    }
+    if (isStranger(group, node)) {
+      return "has another group with this id";
+    }
+    return switch (hosted.participation()) {
+      case VOTES -> null;
+      case LEARNS -> "does not vote in the group";
+      case ENDED -> "has halted the group";
+    };
+  }
+
+  /** See {@link ClusterControl#otherGroups}. */
+  public SortedMap<Integer, SortedSet<Integer>> otherGroups() {
+    SortedMap<Integer, SortedSet<Integer>> found = new TreeMap<>();
+    for (int node : peers.nodes()) {
+      for (int id : peers.groupsOf(node)) {
+        Group own = groups.get(id);
+        if (own == null || isStranger(own, node)) {
+          found.computeIfAbsent(id, none -> new TreeSet<>()).add(node);
+        }
+      }
+    }
+    return found;
+  }
+
+  private static void add(
+      Map<String, SortedSet<Integer>> found, @Nullable String reason, int group) {
+    if (reason != null) {
+      found.computeIfAbsent(reason, none -> new TreeSet<>()).add(group);
+    }
+  }
+
+  private static List<Health.Problem> problems(Map<String, SortedSet<Integer>> found) {
+    return found.entrySet().stream()
+        .map(each -> new Health.Problem(each.getValue(), each.getKey()))
+        .toList();
+  }
+}

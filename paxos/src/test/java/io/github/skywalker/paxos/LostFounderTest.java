@@ -1,0 +1,79 @@
+package io.github.skywalker.paxos;
+
+import static io.github.skywalker.paxos.TestCluster.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import io.github.skywalker.api.GroupReport.Phase;
+import io.github.skywalker.api.MembershipChange;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.storage.node.NodeDirectory;
+import io.github.skywalker.util.LogLines;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A cluster that has grown from one node, whose founder loses its disk. Rule S5. */
+final class LostFounderTest {
+
+  @TempDir Path directory;
+
+  @Test
+  void theFounderHaltsWhenAMemberCallsItAndStaysHaltedAfterARestart() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 1, 3).startFounders();
+        LogLines log = new LogLines(OwnExclusion.class)) {
+      assertEquals(Status.OK, cluster.propose(1, "old").status());
+      for (int id = 2; id <= 3; id++) {
+        cluster.start(id);
+        MembershipChange add = new MembershipChange.Add(cluster.member(id));
+        await(() -> cluster.node(1).changeEverywhere(add).join().get(0).status() == Status.OK);
+      }
+      cluster.catchUp(2);
+      cluster.catchUp(3);
+      cluster.stop(1);
+      MoreFiles.deleteRecursively(cluster.dataDirectory(1), RecursiveDeleteOption.ALLOW_INSECURE);
+
+      Node founder = cluster.start(1);
+      await(() -> founder.report(0).phase() == Phase.HALTED);
+      assertEquals(1, log.count("ERROR", "knows node 1 with another data directory"));
+      assertEquals(Status.UNAVAILABLE, cluster.propose(1, "new").status());
+      assertEquals(Status.OK, cluster.propose(2, "the others continue").status());
+
+      List.of(1, 2, 3).forEach(cluster::stop);
+      Node alone = cluster.start(1);
+      await(() -> alone.report(0).phase() == Phase.HALTED);
+      Path note = cluster.dataDirectory(1).resolve(NodeDirectory.EXCLUDED);
+      assertTrue(alone.health().toString().contains("delete " + note), alone.health().toString());
+
+      cluster.stop(1);
+      Files.delete(note);
+      cluster.start(1);
+      assertEquals(Status.OK, cluster.propose(1, "in a cluster of its own").status());
+    }
+  }
+
+  @Test
+  void aNodeOfAnEarlierClusterAtTheSameAddressesHaltsNobody() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 2, 3).startFounders()) {
+      assertEquals(Status.OK, cluster.propose(1, "earlier").status());
+      cluster.start(3);
+      cluster.catchUp(3);
+      List.of(1, 2, 3).forEach(cluster::stop);
+      for (int id = 1; id <= 2; id++) {
+        MoreFiles.deleteRecursively(
+            cluster.dataDirectory(id), RecursiveDeleteOption.ALLOW_INSECURE);
+      }
+      cluster.startFounders();
+      assertEquals(Status.OK, cluster.propose(1, "later").status());
+
+      Node stray = cluster.start(3);
+      await(() -> stray.health().toString().contains("of another cluster"));
+      assertEquals(Status.OK, cluster.propose(1, "afterwards").status());
+    }
+  }
+}

@@ -1,0 +1,156 @@
+package io.github.skywalker.testkit.sim;
+
+import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.api.ProposeCallback;
+import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.api.Status;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Runs a cluster with one group step by step, for scenarios in which Paxos loses votes. The {@link
+ * Oracle} assumes a single history of chosen values, so these scenarios have their own checks.
+ */
+@NullMarked
+final class Script {
+
+  /** The time limit of each step, in multiples of {@link Swarm#longestNanos}. */
+  private static final int LIMIT_FACTOR = 60;
+
+  final Swarm swarm;
+  final Fabric fabric;
+  final List<Host> hosts;
+  final SplittableRandom random;
+
+  private final Runnable step;
+  private final Map<Host, ListMachine.Stored> stored = new HashMap<>();
+  private long proposals;
+
+  /**
+   * Creates the script of a run.
+   *
+   * @param step runs the next event
+   */
+  Script(Swarm swarm, Fabric fabric, List<Host> hosts, SplittableRandom random, Runnable step) {
+    this.swarm = swarm;
+    this.fabric = fabric;
+    this.hosts = hosts;
+    this.random = random;
+    this.step = step;
+  }
+
+  /** Creates the machine for a new process of a host. */
+  StateMachine machine(Host host) {
+    return new ListMachine(stored(host), host.disk());
+  }
+
+  ListMachine.Stored stored(Host host) {
+    return stored.computeIfAbsent(host, none -> new ListMachine.Stored());
+  }
+
+  void setStored(Host host, ListMachine.Stored files) {
+    stored.put(host, files);
+  }
+
+  static Node node(Host host) {
+    return host.process().api();
+  }
+
+  static boolean hasHalted(Host host) {
+    return node(host).report(0).phase() == GroupReport.Phase.HALTED;
+  }
+
+  boolean hasFailed() {
+    return fabric.judge().hasFailed();
+  }
+
+  /** Lets time pass. */
+  void pass(long nanos) {
+    Scheduler scheduler = fabric.scheduler();
+    long end = scheduler.now() + nanos;
+    scheduler.at(end, () -> {});
+    while (!hasFailed() && scheduler.next() <= end) {
+      step.run();
+    }
+  }
+
+  /** Lets time pass until a condition holds, and fails the run if that takes too long. */
+  void await(String goal, BooleanSupplier condition) {
+    long end = fabric.scheduler().now() + LIMIT_FACTOR * swarm.longestNanos();
+    while (!hasFailed() && !condition.getAsBoolean()) {
+      if (fabric.scheduler().now() > end) {
+        fabric.judge().fail("liveness", "still missing: %s; %s", goal, healths());
+      }
+      pass(swarm.retryNanos / 2);
+    }
+  }
+
+  /** Describes the health of the running nodes. */
+  List<String> healths() {
+    return hosts.stream()
+        .filter(Host::isUp)
+        .map(host -> "node " + host.id() + ": " + node(host).health())
+        .toList();
+  }
+
+  /** Waits until some nodes are ready, and use the newest format. */
+  void awaitReady(List<Host> some) {
+    await(
+        "nodes that are ready",
+        () ->
+            some.stream()
+                .map(Script::node)
+                .allMatch(node -> node.health().isReady() && node.formats().isFinalized()));
+  }
+
+  /** Proposes a new value, and does not wait. */
+  void propose(Host host, ProposeCallback callback) {
+    Bounds bounds = host.process().bounds();
+    bounds.proposing(0, Payload.MIN_BYTES);
+    node(host)
+        .propose(
+            0,
+            Payload.of(++proposals, Payload.MIN_BYTES),
+            result -> {
+              bounds.proposalAnswered(0, Payload.MIN_BYTES);
+              callback.done(result);
+            });
+  }
+
+  /** Proposes values, one after the other, until a number of them is acknowledged. */
+  void write(Host host, int count) {
+    int[] acknowledged = new int[1];
+    boolean[] waits = new boolean[1];
+    await(
+        count + " acknowledged values",
+        () -> {
+          if (!waits[0] && acknowledged[0] < count) {
+            waits[0] = true;
+            propose(
+                host,
+                result -> {
+                  acknowledged[0] += result.status() == Status.OK ? 1 : 0;
+                  waits[0] = false;
+                });
+          }
+          return acknowledged[0] == count;
+        });
+  }
+
+  /** Kills a process or cuts its power. Its machine sometimes loses its last execution. */
+  void crash(Host host) {
+    if (random.nextBoolean()) {
+      host.kill();
+    } else {
+      host.cutPower();
+    }
+    if (random.nextInt(4) == 0) {
+      stored(host).loseLast();
+    }
+  }
+}
