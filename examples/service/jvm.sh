@@ -65,6 +65,11 @@ if [[ "${1:-}" =~ ^(server|cluster)$ ]] && ! user_sets '(Exit|Crash)OnOutOfMemor
   common+=(-XX:+ExitOnOutOfMemoryError)
 fi
 
+# The container file sets this variable. The JVM takes the percentage of the container's memory limit.
+if [[ "${1:-}" == server && -n "${SERVICE_HEAP_PERCENT:-}" ]] && ! user_sets '-Xm[sx]|HeapSize|RAMPercentage'; then
+  common+=("-XX:InitialRAMPercentage=$SERVICE_HEAP_PERCENT" "-XX:MaxRAMPercentage=$SERVICE_HEAP_PERCENT")
+fi
+
 # By default, the malloc of glibc keeps hundreds of megabytes that RocksDB has freed.
 if [[ "$name" == journey ]]; then
   export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}" MALLOC_MMAP_THRESHOLD_="${MALLOC_MMAP_THRESHOLD_:-131072}"

@@ -252,8 +252,8 @@ final class Main {
         "Runs commands on a cluster: the given command, or commands from the terminal or standard"
             + " input.",
         "Commands: put KEY VALUE, get KEY, delete KEY..., master, transfer-master GROUP ID,"
-            + " members, report, health, checkpoint, formats, finalize-upgrade, add-follower NODE,"
-            + " add-member NODE, remove-member ID, replace-member ID NODE,"
+            + " members, report, health, can-stop ID, checkpoint, formats, finalize-upgrade,"
+            + " add-follower NODE, add-member NODE, remove-member ID, replace-member ID NODE,"
             + " update-addresses, help, exit, and the commands of Redis."
       })
   int shell(

@@ -149,13 +149,31 @@ public final class ShellCommands {
     boolean ready = true;
     for (Fields line : answers.lines()) {
       ready &= line.get("ready").equals(Optional.of("true"));
-      List<String> problems = line.all("problem");
+      List<String> problems = new ArrayList<>(line.all("problem"));
+      line.all("warning").forEach(warning -> problems.add("warning: " + warning));
       for (String problem : problems.isEmpty() ? List.of("") : problems) {
         table.add(line.get("node").orElse("?"), line.get("ready").orElse("?"), problem);
       }
     }
     print(table, answers);
     return ready && answers.failures().isEmpty() ? OK : FAILED;
+  }
+
+  @Command(
+      name = "can-stop",
+      description = "Fails if a group would lose its majority without this node.")
+  int canStop(@Parameters(paramLabel = "ID", description = "id of the node") int id)
+      throws ShellException {
+    List<String> obstacles = new ArrayList<>();
+    members
+        .ask(List.of("JOURNEY", "CAN-STOP", Integer.toString(id)), 0)
+        .forEach(line -> obstacles.addAll(line.all("obstacle")));
+    out.println(
+        obstacles.isEmpty()
+            ? "Node " + id + " can be stopped."
+            : "Do not stop node " + id + " now:");
+    obstacles.forEach(out::println);
+    return obstacles.isEmpty() ? OK : FAILED;
   }
 
   @Command(
@@ -273,6 +291,7 @@ public final class ShellCommands {
         members                  prints the members and followers of each group
         report                   prints the role and the progress of each node in each group
         health                   prints whether each node can serve, and if not, why
+        can-stop ID              prints whether all groups keep a majority without a node
         checkpoint               takes a checkpoint of each group on every node
         formats                  prints the data format that each node uses
         finalize-upgrade         switches all nodes to the newest data format, after an upgrade

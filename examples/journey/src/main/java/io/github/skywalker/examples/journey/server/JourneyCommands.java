@@ -55,6 +55,7 @@ final class JourneyCommands {
         case "MEMBERS/0" -> now(forEachGroup(this::members));
         case "REPORT/0" -> now(forEachGroup(this::report));
         case "HEALTH/0" -> now(Reply.lines(List.of(health())));
+        case "CAN-STOP/1" -> canStop(id(words.get(0)));
         case "CHECKPOINT/0" -> checkpoint();
         case "BACKUP/0" -> now(backup.content());
         case "BACKUP/1" -> backup.checkpoint(words.get(0));
@@ -71,8 +72,9 @@ final class JourneyCommands {
             now(
                 Reply.error(
                     "ERR unknown JOURNEY command; the commands are NODE, MASTER, TRANSFER group id,"
-                        + " MEMBERS, REPORT, HEALTH, CHECKPOINT, FORMATS, FINALIZE, RESHARD,"
-                        + " UPDATE-ADDRESSES, ADD member, REMOVE id and REPLACE id member"));
+                        + " MEMBERS, REPORT, HEALTH, CAN-STOP id, CHECKPOINT, FORMATS, FINALIZE,"
+                        + " RESHARD, UPDATE-ADDRESSES, ADD member, REMOVE id and REPLACE id"
+                        + " member"));
       };
     } catch (IllegalArgumentException wrong) {
       return now(Reply.error("ERR " + wrong.getMessage()));
@@ -95,7 +97,23 @@ final class JourneyCommands {
     Health health = node.health();
     Fields line = new Fields().with("node", node.self().nodeId()).with("ready", health.isReady());
     health.problems().forEach(problem -> line.with("problem", problem));
+    health.warnings().forEach(warning -> line.with("warning", warning));
     return line.toString();
+  }
+
+  /** Asks a node whether its groups keep a majority without it. */
+  private CompletableFuture<Reply> canStop(int id) {
+    return node.control()
+        .checkStop(id)
+        .handle(
+            (check, failure) -> {
+              if (failure != null) {
+                return Reply.error("ERR " + Throwables.getRootCause(failure).getMessage());
+              }
+              Fields line = new Fields().with("node", id).with("safe", check.isSafe());
+              check.obstacles().forEach(obstacle -> line.with("obstacle", obstacle));
+              return Reply.lines(List.of(line.toString()));
+            });
   }
 
   /** Transfers the mastership of a group from this node to another member. */
