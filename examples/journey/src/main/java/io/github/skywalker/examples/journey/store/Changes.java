@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.journey.store;
 
 import io.github.skywalker.examples.journey.keyspace.Bytes;
+import io.github.skywalker.examples.journey.keyspace.Layout;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -101,13 +102,34 @@ final class Changes {
     }
     List<Change> all = new ArrayList<>(sorted.values());
     all.addAll(unsorted);
-    all.sort((a, b) -> Arrays.compareUnsigned(a.key, b.key)); // RocksDB inserts them faster.
-    for (Change change : all) {
+    for (Change change : inKeyOrder(all)) {
       if (change.value == null) {
         batch.delete(change.key);
       } else {
         batch.put(change.key, change.value);
       }
     }
+  }
+
+  /**
+   * Sorts changes, because RocksDB inserts them faster in order. Comparing keys all over the heap
+   * is slow, so an array of their ranks is sorted first.
+   */
+  private static Change[] inKeyOrder(List<Change> changes) {
+    long[] ranks = new long[changes.size()];
+    for (int i = 0; i < ranks.length; i++) {
+      ranks[i] = (Layout.rank(changes.get(i).key) << 31) | i;
+    }
+    Arrays.sort(ranks);
+    Change[] ordered = new Change[ranks.length];
+    int start = 0;
+    for (int i = 0; i < ranks.length; i++) {
+      ordered[i] = changes.get((int) (ranks[i] & Integer.MAX_VALUE));
+      if (i + 1 == ranks.length || ranks[i + 1] >>> 31 != ranks[i] >>> 31) {
+        Arrays.sort(ordered, start, i + 1, (a, b) -> Arrays.compareUnsigned(a.key, b.key));
+        start = i + 1;
+      }
+    }
+    return ordered;
   }
 }
