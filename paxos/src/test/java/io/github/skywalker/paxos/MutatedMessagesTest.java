@@ -98,10 +98,18 @@ class MutatedMessagesTest {
               }
               step(replica[0], new Event.Received(2, message));
               String halted = replica[0].haltReason();
-              if (halted != null && !halted.startsWith("a rule of the protocol is broken")) {
+              if (halted != null && !mayHalt(message, halted)) {
                 throw new AssertionError(halted);
               }
             });
+  }
+
+  /** Only a broken rule halts the group, or the news that a majority has outvoted this node. */
+  private static boolean mayHalt(Message message, String reason) {
+    return reason.startsWith("a rule of the protocol is broken")
+        || (message instanceof Message.Learned learned
+            && learned.outvotes()
+            && reason.startsWith("this node has executed other values"));
   }
 
   private static final int SELF = 3;
