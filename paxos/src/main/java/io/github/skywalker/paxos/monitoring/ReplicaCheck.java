@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.monitoring;
 
+import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
