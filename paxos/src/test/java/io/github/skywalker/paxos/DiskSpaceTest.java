@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -165,8 +166,9 @@ final class DiskSpaceTest {
       await(() -> proposeAt(master).status() == Status.OK);
       load(master, 100 << 20, IN_FLIGHT);
     }
-    for (int node = 1; node <= 3; node++) {
-      assertTrue(cluster.node(node).report(0).haltReason().isEmpty());
+    // The report also names a pause, which can outlast the load. A halt would never end.
+    for (int node : List.of(1, 2, 3)) {
+      await(() -> cluster.node(node).report(0).haltReason().isEmpty());
     }
   }
 
