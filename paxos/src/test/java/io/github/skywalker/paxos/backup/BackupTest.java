@@ -216,7 +216,7 @@ final class BackupTest {
           List.of(0, 1), manifest.groups().stream().map(BackupManifest.Group::id).toList());
       BackupManifest.Group first = manifest.groups().get(0);
       Path files = backup.resolve("groups/0/checkpoint-" + first.instance());
-      assertEquals(1, first.files());
+      assertEquals(2, first.files(), "the file of the machine, and the mark of the last value");
       assertEquals(Files.size(files.resolve("machine-1001/executed")), first.bytes());
       Path file = backup.resolve(BackupManifest.FILE);
       assertEquals(manifest, BackupManifest.decode(Files.readAllBytes(file), file));
