@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -65,6 +66,21 @@ final class HealthTest {
       cluster.start(2);
       again.get(30, TimeUnit.SECONDS);
       assertEquals(List.of(), cluster.node(1).health().problems());
+    }
+  }
+
+  @Test
+  void aMasterIsNotReadyWhenTheGroupHasHaltedOnAllOtherMembers() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3, 3).withStableMasters()) {
+      int master = cluster.startFounders().master();
+      Node node = cluster.node(master);
+      TestCluster.await(() -> node.health().isReady());
+      IntStream.rangeClosed(1, 3)
+          .filter(id -> id != master)
+          .forEach(id -> cluster.machine(id).failsAt = "fatal");
+      node.propose(0, "fatal".getBytes(UTF_8)).get(30, TimeUnit.SECONDS);
+      TestCluster.await(() -> node.health().toString().contains("no majority"));
+      assertTrue(node.health().toString().contains("has halted the group"));
     }
   }
 

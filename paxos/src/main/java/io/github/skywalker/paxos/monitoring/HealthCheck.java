@@ -179,6 +179,11 @@ public final class HealthCheck {
     if (!group.hasElection()) {
       return missing(group, view, now, false).size() < blockingNumber(view);
     }
+    // A node on which the group has halted still renews its grants, and so the lease of the master.
+    if (!view.notVoting().isEmpty()
+        && missing(group, view, now, false).size() >= blockingNumber(view)) {
+      return false;
+    }
     if (view.leads()) {
       return group.isMaster();
     }
