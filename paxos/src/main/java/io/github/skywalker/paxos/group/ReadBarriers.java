@@ -68,6 +68,9 @@ public final class ReadBarriers {
      */
     private final AtomicInteger freed = new AtomicInteger();
 
+    /** The number of reads that were answered with a failure, and still have their places. */
+    private final AtomicInteger failed = new AtomicInteger();
+
     /** Whether the machines will complete the barrier, even after its deadline. */
     private volatile boolean awaitsMachines;
 
@@ -249,12 +252,12 @@ public final class ReadBarriers {
    * function instead. Thread: any.
    */
   void fail(Barrier barrier, Status status, String detail) {
-    boolean held = barrier.awaitsMachines;
     answerAll(
         barrier,
         read -> {
-          if (!held) {
-            freeOne(barrier);
+          barrier.failed.incrementAndGet();
+          if (!barrier.awaitsMachines) {
+            freeFailed(barrier);
           }
           if (read.hasRun) {
             read.answer();
@@ -290,9 +293,17 @@ public final class ReadBarriers {
     return new NodeException(status, "A read barrier in group " + group + ": " + detail);
   }
 
-  /** Frees the places of all reads of a barrier that will not be completed. Thread: any. */
+  /**
+   * Notes that the machines will not complete a barrier. Each of its reads keeps its place until it
+   * is answered. Thread: any.
+   */
   void free(Barrier barrier) {
-    for (int i = 0; i < barrier.reads.size(); i++) {
+    barrier.awaitsMachines = false;
+    freeFailed(barrier);
+  }
+
+  private void freeFailed(Barrier barrier) {
+    for (int i = barrier.failed.getAndSet(0); i > 0; i--) {
       freeOne(barrier);
     }
   }
