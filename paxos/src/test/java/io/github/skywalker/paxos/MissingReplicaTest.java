@@ -63,7 +63,7 @@ final class MissingReplicaTest {
       assertEquals(Status.OK, propose(cluster.node(3), "x").status());
       await(() -> checkStop(cluster.node(1), 1).equals("safe to stop"));
       cluster.stop(3);
-      assertFalse(cluster.node(1).control().checkStop(1).get(30, TimeUnit.SECONDS).isSafe());
+      await(() -> !cluster.node(1).control().checkStop(1).join().isSafe());
 
       cluster.start(3).ready().get(30, TimeUnit.SECONDS);
       assertTrue(
