@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Runs a range of seeds in parallel and adds up their figures. A large range is split into pieces.
- * If a run is interrupted, the next one skips the pieces that are complete.
+ * If a run is interrupted, the next one skips the pieces that have passed.
  */
 final class SeedRunner {
 
@@ -59,8 +59,9 @@ final class SeedRunner {
       int seedCount = (int) Math.min(PIECE_SEEDS, firstSeed + seeds - from);
       Figures known = resumable ? file.read(from, seedCount) : null;
       if (known == null) {
+        int failedBefore = failed.size();
         known = runPiece(from, seedCount);
-        if (resumable && failed.isEmpty()) {
+        if (resumable && failed.size() == failedBefore) {
           file.write(from, seedCount, known);
         }
       }
@@ -89,6 +90,7 @@ final class SeedRunner {
                     piece.addAll(result.figures());
                     if (result.failure() != null) {
                       failed.add(seed);
+                      System.out.println("  seed " + seed + " failed: " + result.failure());
                     }
                     progress.done();
                   }
