@@ -24,6 +24,7 @@
     <protobuf.version>3.25.5</protobuf.version>
     <!-- Additional options for "benchmark table"; see its help. -->
     <peers.options/>
+    <peers.command>table</peers.command>
     <peers.data>${project.build.directory}/data</peers.data>
   </properties>
 
@@ -75,7 +76,7 @@
             <configuration>
               <executable>java</executable>
               <classpathScope>test</classpathScope>
-              <commandlineArgs>-jar ${project.basedir}/../target/benchmark.jar table --data ${peers.data} --peer io.github.skywalker.examples.benchmark.JRaftWorker --peer-class-path %classpath ${peers.options}</commandlineArgs>
+              <commandlineArgs>-jar ${project.basedir}/../target/benchmark.jar ${peers.command} --data ${peers.data} --peer io.github.skywalker.examples.benchmark.JRaftWorker --peer-class-path %classpath ${peers.options}</commandlineArgs>
             </configuration>
           </execution>
         </executions>

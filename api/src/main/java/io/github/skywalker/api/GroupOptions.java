@@ -109,6 +109,27 @@ public final class GroupOptions {
   }
 
   /**
+   * Whether the group replaces a master at once if its connections close, as they do when its
+   * process dies. Otherwise the members wait for the end of its {@link NodeOptions#lease}. They
+   * always wait for a master that only falls silent. The option has an effect only if {@link
+   * #useMaster} is true, and all members have told each other that they have set it.
+   *
+   * <p>The successor takes proposals and reads at once. {@link Node#isMaster} becomes true on it,
+   * and the membership can change, only when the former lease must have ended, so there is still at
+   * most one master. That master may miss values of its successor, so {@link ReadConsistency#LEASE}
+   * is served as {@link ReadConsistency#LINEARIZABLE}.
+   *
+   * <p>To switch the option off again, keep each node stopped for one lease before it starts
+   * without the option.
+   *
+   * <p>Default: false. Set it to true unless the application needs reads by lease, or relies on no
+   * other node proposing while {@code isMaster} is true.
+   */
+  public boolean fastFailover() {
+    return values.fastFailover;
+  }
+
+  /**
    * The number of instances that may be open at once. An instance is open if a value was proposed
    * for it and none is chosen yet.
    *
@@ -317,6 +338,7 @@ public final class GroupOptions {
     private boolean useMaster = true;
     private boolean forwardToMaster = true;
     private boolean balanceMaster = true;
+    private boolean fastFailover;
     private int windowInstances = 32;
     private int maxValueBytes = 256 << 10;
     private int maxProposalBytes = 1 << 20;
@@ -398,6 +420,12 @@ public final class GroupOptions {
     /** Sets {@link GroupOptions#balanceMaster}. */
     public Builder balanceMaster(boolean balance) {
       this.balanceMaster = balance;
+      return this;
+    }
+
+    /** Sets {@link GroupOptions#fastFailover}. */
+    public Builder fastFailover(boolean fast) {
+      this.fastFailover = fast;
       return this;
     }
 

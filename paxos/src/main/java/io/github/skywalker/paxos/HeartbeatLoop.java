@@ -3,6 +3,7 @@ package io.github.skywalker.paxos;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.codec.HeartbeatCodec;
 import io.github.skywalker.paxos.core.Event;
+import io.github.skywalker.paxos.core.FastFailover;
 import io.github.skywalker.paxos.core.Grants;
 import io.github.skywalker.paxos.core.Heartbeats;
 import io.github.skywalker.paxos.core.Hosting;
@@ -156,7 +157,8 @@ final class HeartbeatLoop {
               view.participation(),
               group.newMachines().told(),
               view.foundersHash(),
-              hosting(group, view)));
+              hosting(group, view),
+              group.hasFastFailover()));
       busy.add(group);
     }
   }
@@ -208,7 +210,10 @@ final class HeartbeatLoop {
   void disconnected(int node) {
     loop.execute(
         () -> {
-          heartbeats.disconnected(node);
+          heartbeats.disconnected(node, clock.nanos());
+          loop.at(
+              clock.nanos() + FastFailover.graceNanos(heartbeats.leaseNanos()),
+              () -> wakeGroupsOf(node));
           peerGroups.disconnected(node);
           groups.values().forEach(group -> group.newMachines().disconnected(node));
         });
@@ -269,7 +274,9 @@ final class HeartbeatLoop {
       }
       group.newMachines().heard(from, fromBoot, mark.machines(), group.membership());
       if (group.view().isNews(from, fromBoot, mark)) {
-        Event event = new Event.PeerChosen(from, fromBoot, mark.chosenUpTo(), mark.participation());
+        Event event =
+            new Event.PeerChosen(
+                from, fromBoot, mark.chosenUpTo(), mark.participation(), mark.fastFailover());
         loops
             .mailboxOf(group.id())
             .offer(from, Mailbox.MESSAGE_OVERHEAD_BYTES, () -> group.groupLoop().step(event));
@@ -305,6 +312,18 @@ final class HeartbeatLoop {
   /** Called when the grants of this node to others change. Any group may now contend. */
   private void wakeGroups() {
     groups.values().forEach(group -> group.groupLoop().grantsChanged());
+  }
+
+  /** Called when a connection may have stayed closed for long enough to fail over. Rule F1. */
+  private void wakeGroupsOf(int master) {
+    if (stopped || grants.disconnectedFor(master, clock.nanos()) < 0) {
+      return;
+    }
+    for (Group group : groups.values()) {
+      if (group.hasFastFailover() && group.view().promised().node() == master) {
+        group.groupLoop().grantsChanged();
+      }
+    }
   }
 
   /** Called when the grants of others to this node change. Only leaders and candidates use them. */

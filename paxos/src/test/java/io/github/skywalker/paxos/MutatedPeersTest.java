@@ -220,7 +220,13 @@ final class MutatedPeersTest {
                 3,
                 List.of(
                     new Heartbeats.GroupProgress(
-                        GROUP, 10, Participation.VOTES, Set.of(1001, 1002), 0, Hosting.OPEN))),
+                        GROUP,
+                        10,
+                        Participation.VOTES,
+                        Set.of(1001, 1002),
+                        0,
+                        Hosting.OPEN,
+                        true))),
             9)
             .toBuilder());
     envelopes.add(

@@ -66,6 +66,7 @@ public class ProposalsStress {
             0,
             Map.of(),
             Set.of(),
+            Map.of(),
             null,
             null);
     Quota ofNode = new Quota("proposals on this node", 100, 1 << 20, null);

@@ -37,6 +37,7 @@ public final class HeartbeatCodec {
               .setEnded(mark.participation() == Participation.ENDED)
               .addAllMachines(mark.machines())
               .setFounders(mark.founders())
+              .setFastFailover(mark.fastFailover())
               .setHosting(io.github.skywalker.proto.Hosting.valueOf(mark.hosting().name())));
     }
     return Envelope.newBuilder().setHeartbeat(out).build();
@@ -72,7 +73,8 @@ public final class HeartbeatCodec {
               participation(mark),
               new TreeSet<>(mark.getMachinesList()),
               mark.getFounders(),
-              hosting(mark)));
+              hosting(mark),
+              mark.getFastFailover()));
     }
     return new Heartbeats.Heartbeat(
         in.getSentNanos(), in.getDigest(), marks, in.getMasterPriority(), in.getNamesAllGroups());

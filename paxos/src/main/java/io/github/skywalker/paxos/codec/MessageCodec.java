@@ -116,6 +116,7 @@ public final class MessageCodec {
               .setFirst(message.first())
               .setFrom(message.from())
               .setNext(message.next())
+              .setWaitNanos(message.waitNanos())
               .setStamp(write(message.stamp()));
       for (Message.Report report : message.reports()) {
         var each =
@@ -408,7 +409,8 @@ public final class MessageCodec {
         in.getFrom(),
         in.getNext(),
         reports,
-        read(in.getStamp()));
+        read(in.getStamp()),
+        in.getWaitNanos());
   }
 
   private static Message read(io.github.skywalker.proto.Learned in) throws MalformedValueException {

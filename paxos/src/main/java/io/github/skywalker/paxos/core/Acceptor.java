@@ -39,6 +39,7 @@ final class Acceptor {
   private final Instances instances;
   private final StepOutput out;
   private final Lease lease;
+  private final FastFailover failover;
 
   private Ballot promised;
 
@@ -62,6 +63,7 @@ final class Acceptor {
       GroupState state,
       Instances instances,
       Lease lease,
+      FastFailover failover,
       StepOutput out) {
     this.self = self;
     this.election = election;
@@ -70,6 +72,7 @@ final class Acceptor {
     this.state = state;
     this.instances = instances;
     this.lease = lease;
+    this.failover = failover;
     this.out = out;
   }
 
@@ -124,9 +127,12 @@ final class Acceptor {
    * forbidden while the owner of the promised ballot is heard from: Rule L13.
    */
   long protectedFor(int by, long now) {
+    if (failover.mayOverride(promised, now)) {
+      return 0;
+    }
     if (election) {
       return promised.node() == self && by != self
-          ? Math.max(grants.protectedFor(promised, released, by, now), lease.leftNanos(now))
+          ? Math.max(grants.protectedFor(promised, released, by, now), lease.confirmedNanos(now))
           : grants.protectedFor(promised, released, by, now);
     }
     boolean heard =
@@ -135,6 +141,12 @@ final class Acceptor {
             && promised.node() != by
             && grants.hears(promised.node(), promised.boot(), now);
     return heard ? 1 : 0;
+  }
+
+  /** Whether only fast failover lets the promise pass to this node at present. Rule F1. */
+  boolean overridesGrant(long now) {
+    return failover.mayOverride(promised, now)
+        && grants.protectedFor(promised, released, self, now) > 0;
   }
 
   /** Tells a node whether this acceptor would promise its ballot. Changes no state. Rule P1. */
@@ -182,7 +194,7 @@ final class Acceptor {
     }
     Ballot ballot = asked.ballot();
     if (ballot.equals(promised)) {
-      promise(from, asked);
+      promise(from, asked, now);
       return;
     }
     Message refusal = refusal(ballot, asked.first(), from, election, now);
@@ -191,14 +203,23 @@ final class Acceptor {
       return;
     }
     if (election) {
-      long left = grants.pass(promised, released, from, now);
+      long left = pass(from, now);
       if (left > 0) {
         out.send(from, new Leased(ballot, left));
         return;
       }
     }
     raise(ballot);
-    promise(from, asked);
+    promise(from, asked, now);
+  }
+
+  /** Lets the promise pass to a node. Returns 0, or for how long a grant forbids that. */
+  private long pass(int to, long now) {
+    if (!failover.mayOverride(promised, now)) {
+      return grants.pass(promised, released, to, now);
+    }
+    failover.passed(grants.override(promised, released, to, now), now);
+    return 0;
   }
 
   /**
@@ -210,7 +231,7 @@ final class Acceptor {
     if (isSuspended() || !ballot.above(promised)) {
       return false;
     }
-    if (election && grants.pass(promised, released, self, now) > 0) {
+    if (election && pass(self, now) > 0) {
       return false;
     }
     raise(ballot);
@@ -232,14 +253,14 @@ final class Acceptor {
   }
 
   /** Sends the parts of the promise that the proposer still lacks, when the promise is synced. */
-  private void promise(int from, Prepare asked) {
+  private void promise(int from, Prepare asked, long now) {
     if (asked.first() <= instances.floor()) {
       out.send(from, new Behind(asked.ballot(), instances.chosenUpTo()));
       return;
     }
     GrantStamp stamp = grants.stampFor(from);
     for (Promise part : promise(asked.ballot(), asked.first(), asked.from(), stamp)) {
-      out.sendWhenDurable(from, part);
+      out.sendWhenDurable(from, part.withWait(failover.waitNanos(now)));
     }
   }
 
@@ -273,7 +294,7 @@ final class Acceptor {
   }
 
   /** Phase 2b: votes for the value, or refuses it. Rule A2. */
-  void accept(int from, Accept asked) {
+  void accept(int from, Accept asked, long now) {
     if (isSuspended()) {
       return;
     }
@@ -285,6 +306,12 @@ final class Acceptor {
     if (!instances.isChosen(asked.instance())
         && !instances.hasRoomFor(asked.instance(), asked.value())) {
       return; // Rule Q2. The proposer repeats the Accept.
+    }
+    if (asked.ballot().above(promised)) {
+      if (election) { // No grant forbids an Accept.
+        failover.passed(grants.override(promised, released, from, now), now);
+      }
+      raise(asked.ballot());
     }
     vote(asked.ballot(), asked.instance(), asked.value());
     out.sendWhenDurable(
@@ -313,12 +340,7 @@ final class Acceptor {
   }
 
   private void vote(Ballot ballot, long instance, Value value) {
-    if (ballot.above(promised)) {
-      if (election && !released) {
-        grants.passed(promised, ballot.node());
-      }
-      raise(ballot);
-    }
+
     Invariant.check(ballot.equals(promised), "A vote in a ballot that is not the promised one");
     Invariant.check(!isSuspended(), "A vote of an acceptor that is suspended");
     // Rule A3.

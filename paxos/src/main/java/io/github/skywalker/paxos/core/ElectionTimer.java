@@ -98,6 +98,13 @@ final class ElectionTimer implements ElectionLimit.Candidate {
     }
   }
 
+  /** Sets a time to contend, unless one is set. */
+  void ensureSet(long nanos, long now) {
+    if (at == Grants.NEVER) {
+      at = now + nanos;
+    }
+  }
+
   /** Sets the time to contend, in place of the one that was set. */
   void set(long nanos, long now) {
     at = now + nanos;

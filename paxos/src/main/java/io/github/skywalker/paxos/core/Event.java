@@ -135,8 +135,15 @@ public sealed interface Event {
    *
    * @param boot the boot count of the peer
    */
-  record PeerChosen(int node, int boot, long chosenUpTo, Participation participation)
+  record PeerChosen(
+      int node, int boot, long chosenUpTo, Participation participation, boolean fastFailover)
       implements Event {
+
+    /** The news of a peer without fast failover. */
+    public PeerChosen(int node, int boot, long chosenUpTo, Participation participation) {
+      this(node, boot, chosenUpTo, participation, false);
+    }
+
     @Override
     public void to(Handler handler) {
       handler.peerChosen(this);

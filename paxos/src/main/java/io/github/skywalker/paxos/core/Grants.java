@@ -74,10 +74,10 @@ public final class Grants {
   private final Map<Integer, List<Held>> held = new HashMap<>();
 
   /**
-   * The peers whose connection has ended. A grant to such a peer may still run although the peer is
-   * dead.
+   * Since when the connection of each peer is closed. A grant to such a peer may still run although
+   * the peer is dead.
    */
-  private final Set<Integer> lost = new HashSet<>();
+  private final Map<Integer, Long> lost = new HashMap<>();
 
   /** See {@link #isExcluded}. */
   private final Set<Integer> excluded = new HashSet<>();
@@ -177,11 +177,24 @@ public final class Grants {
     return left;
   }
 
-  /** A promise has passed to another node by an Accept, which no grant forbids. Rule L3. */
+  /** A promise has passed to another node. Rule L3. */
   synchronized void passed(Ballot promised, int to) {
     if (!promised.isZero() && promised.node() != to) {
       given.computeIfAbsent(promised.node(), id -> new Given()).number++;
     }
+  }
+
+  /**
+   * Lets a promise pass to another node, whatever the grants say. Rules F1, F2, L3.
+   *
+   * @return for how long they would have protected it
+   */
+  synchronized long override(Ballot promised, boolean released, int to, long now) {
+    long left = protectedFor(promised, released, to, now);
+    if (!released) {
+      passed(promised, to);
+    }
+    return left;
   }
 
   /** The stamp of a confirmation to a peer. */
@@ -221,6 +234,11 @@ public final class Grants {
       }
     }
     return Long.MIN_VALUE;
+  }
+
+  /** The end of the waiting time after a restart; {@code Long.MIN_VALUE} if there was none. */
+  synchronized long waitUntil() {
+    return waitUntil;
   }
 
   /** The end of the waiting time after a restart; {@link #NEVER} if it is over. */
@@ -287,8 +305,8 @@ public final class Grants {
   }
 
   /** A peer was connected or disconnected. */
-  synchronized void setConnected(int peer, boolean connected) {
-    var unused = connected ? lost.remove(peer) : lost.add(peer);
+  synchronized void setConnected(int peer, boolean connected, long now) {
+    var unused = connected ? lost.remove(peer) : lost.putIfAbsent(peer, now);
   }
 
   /** The data directory of a peer was refused (Rule S1), or this node has admitted the peer. */
@@ -303,7 +321,19 @@ public final class Grants {
 
   /** Whether the connection to a peer has ended and no new one was made. */
   synchronized boolean isDisconnected(int peer) {
-    return lost.contains(peer);
+    return lost.containsKey(peer);
+  }
+
+  /** For how long the connection to a peer has been closed; -1 if it is open, or never was. */
+  public synchronized long disconnectedFor(int peer, long now) {
+    Long since = lost.get(peer);
+    return since == null ? -1 : now - since;
+  }
+
+  /** The boot count in the newest heartbeat of a peer; 0 if it has sent none. */
+  synchronized int bootOf(int peer) {
+    Given to = given.get(peer);
+    return to == null ? 0 : to.boot;
   }
 
   /** Whether a peer with this boot count was heard from within the lease. */
@@ -315,7 +345,8 @@ public final class Grants {
     return to != null && to.boot == peerBoot && left(to.until, now) > 0;
   }
 
-  private static long left(long until, long now) {
+  /** The time until a deadline, which is {@code Long.MIN_VALUE} if there is none. */
+  static long left(long until, long now) {
     return until == Long.MIN_VALUE ? 0 : Math.max(0, until - now);
   }
 }

@@ -48,11 +48,12 @@ public final class Heartbeats {
       Participation participation,
       Set<Integer> machines,
       int founders,
-      Hosting hosting) {
+      Hosting hosting,
+      boolean fastFailover) {
 
     /** Creates the state as version 0.1.0 tells it. */
     public GroupProgress(int group, long chosenUpTo, Participation participation) {
-      this(group, chosenUpTo, participation, Collections.emptySet(), 0, Hosting.NOT_TOLD);
+      this(group, chosenUpTo, participation, Collections.emptySet(), 0, Hosting.NOT_TOLD, false);
     }
   }
 
@@ -159,6 +160,11 @@ public final class Heartbeats {
     this.clocks = clocks;
   }
 
+  /** Returns the length of the grants that this node gives. */
+  public long leaseNanos() {
+    return leaseNanos;
+  }
+
   /** Returns the times in which the peers answer. Thread: any. */
   public RoundTrips roundTrips() {
     return roundTrips;
@@ -191,7 +197,7 @@ public final class Heartbeats {
     Peer peer = new Peer();
     peer.refreshAt = nextRefresh(now);
     peers.put(node, peer);
-    grants.setConnected(node, true);
+    grants.setConnected(node, true, now);
   }
 
   /**
@@ -204,9 +210,9 @@ public final class Heartbeats {
   }
 
   /** A peer is disconnected. The grant to it runs out by itself. */
-  public void disconnected(int node) {
+  public void disconnected(int node, long now) {
     peers.remove(node);
-    grants.setConnected(node, false);
+    grants.setConnected(node, false, now);
   }
 
   /** A group was opened, its {@code chosenUpTo} has risen, or the role of this node has changed. */

@@ -9,14 +9,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lease of this node in a group. While it is live, nothing is chosen in a higher ballot. It is
- * live while a majority has confirmed this node's ballot, each member with the stamp of a grant
- * that has not run out: Rule L3.
+ * The lease of this node in a group. While it is live, no other lease is, and without fast failover
+ * nothing is chosen in a higher ballot. It is live while a majority has confirmed this node's
+ * ballot, each member with the stamp of a grant that has not run out: Rule L3.
  *
  * <p>The lease ends for good when its ballot is released, or when a membership change is proposed
  * or recovered in it: Rules L7, L8.
  *
- * <p>Thread: group loop, except {@link #leftNanos}.
+ * <p>Thread: group loop, unless a method says otherwise.
  */
 public final class Lease {
 
@@ -24,10 +24,16 @@ public final class Lease {
    * The confirmations at one moment; never changed.
    *
    * @param counts whether the ballot is prepared
+   * @param notBefore when all leases of lower ballots have ended; {@code Long.MIN_VALUE} if the
+   *     promises have shown that: Rule F3
    * @param confirmed the stamps of each member's confirmations, with the newest last
    */
   private record View(
-      Ballot ballot, Voters voters, boolean counts, Map<Integer, List<GrantStamp>> confirmed) {
+      Ballot ballot,
+      Voters voters,
+      boolean counts,
+      long notBefore,
+      Map<Integer, List<GrantStamp>> confirmed) {
 
     /** The stamps of a member's confirmations; empty if there are none. */
     List<GrantStamp> of(int member) {
@@ -43,6 +49,7 @@ public final class Lease {
   private static final long MAX_CHECK_AGE_NANOS = 10_000_000;
 
   private final int self;
+  private final boolean mayBeOverridden;
   private final Grants grants;
   private volatile View view;
 
@@ -53,24 +60,54 @@ public final class Lease {
   private long liveUntil;
 
   Lease(int self, Grants grants, Voters voters) {
+    this(self, false, grants, voters);
+  }
+
+  /**
+   * Makes the lease of a group.
+   *
+   * @param mayBeOverridden whether the group has fast failover on this node
+   */
+  Lease(int self, boolean mayBeOverridden, Grants grants, Voters voters) {
     this.self = self;
+    this.mayBeOverridden = mayBeOverridden;
     this.grants = grants;
-    this.view = new View(Ballot.ZERO, voters, false, Map.of());
+    this.view = new View(Ballot.ZERO, voters, false, Long.MIN_VALUE, Map.of());
   }
 
   /** Begins with a new ballot, which is not prepared and not confirmed. */
   void begin(Ballot ballot, Voters itsVoters) {
-    view = new View(ballot, itsVoters, false, Map.of());
+    view = new View(ballot, itsVoters, false, Long.MIN_VALUE, Map.of());
+  }
+
+  /** A promise says that the lease of a lower ballot may be live for this long. Rule F3. */
+  void delay(long nanos, long nowNanos) {
+    if (nanos > Grants.left(view.notBefore, nowNanos)) {
+      view = new View(view.ballot, view.voters, view.counts, nowNanos + nanos, view.confirmed);
+    }
+  }
+
+  /**
+   * For how long the lease of a lower ballot may still be live. None is if all members have
+   * confirmed this ballot, since a member ends its own ballot before it confirms another. Rule F3.
+   */
+  long delayNanos(long nowNanos) {
+    return delayNanos(view, nowNanos);
+  }
+
+  private long delayNanos(View now, long nowNanos) {
+    long left = Grants.left(now.notBefore, nowNanos);
+    return left == 0 || isConfirmedByAll(now) ? 0 : left;
   }
 
   /** The ballot is prepared: the lease may become live. */
   void prepared() {
-    view = new View(view.ballot, view.voters, true, view.confirmed);
+    view = new View(view.ballot, view.voters, true, view.notBefore, view.confirmed);
   }
 
   /** Ends the lease for good in this ballot. */
   void end() {
-    view = new View(Ballot.ZERO, view.voters, false, Map.of());
+    view = new View(Ballot.ZERO, view.voters, false, Long.MIN_VALUE, Map.of());
   }
 
   /**
@@ -87,7 +124,7 @@ public final class Lease {
     stamps.add(stamp);
     Map<Integer, List<GrantStamp>> more = new TreeMap<>(now.confirmed);
     more.put(member, List.copyOf(stamps));
-    view = new View(now.ballot, now.voters, now.counts, more);
+    view = new View(now.ballot, now.voters, now.counts, now.notBefore, more);
   }
 
   /** Whether a member has confirmed this ballot, with or without a grant. */
@@ -97,8 +134,12 @@ public final class Lease {
 
   /** Whether every other member has confirmed this ballot, with or without a grant. */
   boolean isConfirmedByAll() {
-    for (int node : view.voters.nodes()) {
-      if (node != self && !isConfirmedBy(node)) {
+    return isConfirmedByAll(view);
+  }
+
+  private boolean isConfirmedByAll(View now) {
+    for (int node : now.voters.nodes()) {
+      if (node != self && !now.confirmed.containsKey(node)) {
         return false;
       }
     }
@@ -121,6 +162,23 @@ public final class Lease {
    */
   public long leftNanos(long nowNanos) {
     View now = view;
+    return delayNanos(now, nowNanos) > 0 ? 0 : confirmedNanos(now, nowNanos);
+  }
+
+  /** Whether a read can rely on the lease. Rules R3, F4. */
+  boolean coversReads(long nowNanos) {
+    return !mayBeOverridden && leftNanos(nowNanos) > 0;
+  }
+
+  /**
+   * Like {@link #leftNanos}, but also while the lease waits for the end of an earlier one. Thread:
+   * any.
+   */
+  public long confirmedNanos(long nowNanos) {
+    return confirmedNanos(view, nowNanos);
+  }
+
+  private long confirmedNanos(View now, long nowNanos) {
     int[] nodes = now.voters.nodes();
     if (!now.counts || nodes.length == 0) {
       return 0;
@@ -135,14 +193,14 @@ public final class Lease {
   }
 
   /**
-   * Whether the lease is live, by a result of {@link #leftNanos} that may be up to 10 ms old. That
-   * is precise enough for the timer of {@link LeaseMonitor}, but not for reads and promises.
+   * Whether the lease is live, by a result of {@link #confirmedNanos} that may be up to 10 ms old.
+   * That is precise enough for the timer of {@link LeaseMonitor}, but not for reads and promises.
    */
   @SuppressWarnings("ReferenceEquality") // Each change creates a new view.
   boolean wasLiveRecently(long nowNanos) {
     if (checked != view || liveUntil - nowNanos <= 0) {
       checked = view;
-      liveUntil = nowNanos + Math.min(leftNanos(nowNanos), MAX_CHECK_AGE_NANOS);
+      liveUntil = nowNanos + Math.min(confirmedNanos(nowNanos), MAX_CHECK_AGE_NANOS);
     }
     return liveUntil - nowNanos > 0;
   }

@@ -63,10 +63,30 @@ public sealed interface Message {
    * Phase 1b: promises the ballot, and reports the values that the acceptor holds at the instances
    * from {@code from} to {@code next} - 1. The last part has {@code next} = 0. A promise is
    * complete when its parts cover everything from {@code first} on. Rule P7.
+   *
+   * @param waitNanos for how long the lease of a lower ballot may still rely on the acceptor: Rule
+   *     F2
    */
   record Promise(
-      Ballot ballot, long first, long from, long next, List<Report> reports, GrantStamp stamp)
+      Ballot ballot,
+      long first,
+      long from,
+      long next,
+      List<Report> reports,
+      GrantStamp stamp,
+      long waitNanos)
       implements Vote {
+
+    /** A promise that delays no lease. */
+    public Promise(
+        Ballot ballot, long first, long from, long next, List<Report> reports, GrantStamp stamp) {
+      this(ballot, first, from, next, reports, stamp, 0);
+    }
+
+    Promise withWait(long nanos) {
+      return new Promise(ballot, first, from, next, reports, stamp, nanos);
+    }
+
     @Override
     public void to(Handler handler, int from) {
       handler.promise(from, this);

@@ -158,7 +158,7 @@ final class MessageDispatcher implements Message.Handler {
         return;
       }
     }
-    if (isMine(part.ballot())) {
+    if (isMine(part.ballot()) && part.waitNanos() >= 0 && part.waitNanos() <= MAX_WAIT) {
       proposer.promised(from, part, now);
     }
   }
@@ -181,8 +181,7 @@ final class MessageDispatcher implements Message.Handler {
   }
 
   /**
-   * The longest wait after {@link Message.Leased}, whatever the peer names. Asking again costs
-   * little.
+   * The longest lease, and so the longest wait that a peer can ask for. Asking again costs little.
    */
   private static final long MAX_WAIT = 60_000_000_000L;
 
@@ -212,7 +211,7 @@ final class MessageDispatcher implements Message.Handler {
       learner.heard(from, asked.upTo(), now);
       return;
     }
-    acceptor.accept(from, asked);
+    acceptor.accept(from, asked, now);
     learner.announced(from, asked.ballot(), asked.upTo(), now);
     noteLeader(asked.ballot());
   }

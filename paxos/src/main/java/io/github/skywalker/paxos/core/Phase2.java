@@ -45,6 +45,12 @@ final class Phase2 {
   /** The first instance for a new value. The ones before it get the reported values. */
   private final long ownFirst;
 
+  /** No membership change is proposed before this time. */
+  private long changesFrom;
+
+  /** Whether a change waits for {@link #changesFrom}. */
+  private boolean delaysChange;
+
   private boolean masterEntrySent;
 
   /** Whether a membership change was proposed. No value is proposed after it: Rule M2. */
@@ -66,10 +72,12 @@ final class Phase2 {
    * Begins when Phase 1 is complete.
    *
    * @param masterEntry the first own value, Rule L9; null in a group without election
+   * @param changesFrom when the leases of all lower ballots have ended: Rule F3
    */
   Phase2(
       Phase1 phase1,
       @Nullable Value masterEntry,
+      long changesFrom,
       int windowInstances,
       long retryNanos,
       Acceptor acceptor,
@@ -84,6 +92,7 @@ final class Phase2 {
     this.voters = phase1.voters();
     this.reported = phase1.reported();
     this.masterEntry = masterEntry;
+    this.changesFrom = changesFrom;
     this.windowInstances = windowInstances;
     this.acceptor = acceptor;
     this.instances = instances;
@@ -134,7 +143,8 @@ final class Phase2 {
 
   private @Nullable Value nextValue(boolean mayTakeNew, long now) {
     if (window.next() < ownFirst) {
-      return reported.take(window.next());
+      boolean isChange = reported.pick(window.next()).kind() == Value.Kind.CHANGE;
+      return isChange && !mayChange(now) ? null : reported.take(window.next());
     }
     if (!mayTakeNew) {
       return null;
@@ -143,7 +153,7 @@ final class Phase2 {
       masterEntrySent = true;
       return masterEntry;
     }
-    if (changes.isWaiting()) {
+    if (changes.isWaiting() && mayChange(now)) {
       Value change = nextChange(now);
       if (change != null || changes.isWaiting()) {
         return change;
@@ -161,6 +171,19 @@ final class Phase2 {
     boolean eager = window.size() < EAGER_INSTANCES;
     List<Entry> batch = eager || entryQueues.hasFullBatch() ? entryQueues.next() : List.of();
     return batch.isEmpty() ? null : Value.batch(batch, time.give(window.next(), voters, now));
+  }
+
+  /** Lets changes be proposed as soon as the lease shows that no earlier one is live. Rule F3. */
+  void watch(Lease lease, long now) {
+    if (changesFrom - now > 0 && lease.isConfirmedByAll()) {
+      changesFrom = now;
+    }
+  }
+
+  /** Whether a change may be proposed. The new members would not know of an earlier lease. */
+  private boolean mayChange(long now) {
+    delaysChange = changesFrom - now > 0;
+    return !delaysChange;
   }
 
   /** Returns the next change to propose, or null. Rule M2. */
@@ -252,10 +275,11 @@ final class Phase2 {
   }
 
   long deadline() {
-    return Math.min(retry.at(), wakeUpAt);
+    return Math.min(Math.min(retry.at(), wakeUpAt), delaysChange ? changesFrom : Grants.NEVER);
   }
 
   void due(long now) {
+    delaysChange &= changesFrom - now > 0;
     if (retry.due(now)) {
       for (int node : voters.nodes()) {
         resend(node, RESENT_BYTES << (retry.doublings() - 1));

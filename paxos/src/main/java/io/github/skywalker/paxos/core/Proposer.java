@@ -23,6 +23,7 @@ final class Proposer {
   private final Acceptor acceptor;
   private final Learner learner;
   private final Lease lease;
+  private final FastFailover failover;
   private final ElectionTimer electionTimer;
   private final BallotReleases releases;
   private final EntryQueues entryQueues;
@@ -51,6 +52,7 @@ final class Proposer {
       Acceptor acceptor,
       Learner learner,
       Lease lease,
+      FastFailover failover,
       ElectionTimer electionTimer,
       BallotReleases releases,
       EntryQueues entryQueues,
@@ -65,6 +67,7 @@ final class Proposer {
     this.acceptor = acceptor;
     this.learner = learner;
     this.lease = lease;
+    this.failover = failover;
     this.electionTimer = electionTimer;
     this.releases = releases;
     this.entryQueues = entryQueues;
@@ -146,6 +149,9 @@ final class Proposer {
       contend(now);
     }
     if (phase == Phase.IDLE && !electionTimer.isQueued()) {
+      if (acceptor.overridesGrant(now)) {
+        electionTimer.ensureSet(failover.turnNanos(), now);
+      }
       electionTimer.ensureSet(now);
     }
   }
@@ -267,6 +273,7 @@ final class Proposer {
     become(Phase.PREPARING);
     canvass = null;
     lease.begin(ballot, voters);
+    lease.delay(failover.waitNanos(now), now);
     Phase1 begun = new Phase1(ballot, voters, self, options.retryNanos(), instances, acceptor, out);
     phase1 = begun;
     begun.open(now);
@@ -294,6 +301,7 @@ final class Proposer {
     lease.confirm(from, part.ballot(), part.stamp());
     Phase1 present = phase1;
     if (present != null) {
+      lease.delay(part.waitNanos(), now);
       present.promised(from, part);
       leadIfComplete(present, now);
     }
@@ -344,7 +352,7 @@ final class Proposer {
     phase1 = null;
     electionTimer.succeeded();
     entryQueues.clear();
-    Phase2 begun = begin(present);
+    Phase2 begun = begin(present, now);
     phase2 = begun;
     changes.begin(ballot);
     if (begun.recoversChange()) {
@@ -360,7 +368,7 @@ final class Proposer {
     out.report(new Outcome.Prepared(true, ballot.round()));
   }
 
-  private Phase2 begin(Phase1 completed) {
+  private Phase2 begin(Phase1 completed, long now) {
     time.begin();
     Value masterEntry =
         options.election()
@@ -369,6 +377,7 @@ final class Proposer {
     return new Phase2(
         completed,
         masterEntry,
+        now + lease.delayNanos(now),
         options.windowInstances(),
         options.retryNanos(),
         acceptor,
@@ -391,6 +400,7 @@ final class Proposer {
     if (present == null) {
       return;
     }
+    present.watch(lease, now);
     boolean counted;
     do {
       if (present.pump(phase == Phase.PREPARED, now)) {

@@ -141,7 +141,7 @@ final class Reads {
     if (!rounds.isActive()) {
       return;
     }
-    if (!asked.majority() && lease.leftNanos(now) > 0) {
+    if (!asked.majority() && lease.coversReads(now)) {
       out.send(from, new Message.ReadAt(asked.id(), index));
     } else if (rounds.size() < MAX_PENDING) {
       rounds.add(from, asked.id(), index, now);
@@ -181,7 +181,7 @@ final class Reads {
     if (!rounds.isActive()) {
       ask(leader, mayLead, now);
     } else if (!waiting.isEmpty()) {
-      boolean leased = lease.leftNanos(now) > 0;
+      boolean leased = lease.coversReads(now);
       List<Barrier> unconfirmed = new ArrayList<>();
       for (Barrier each = waiting.poll(); each != null; each = waiting.poll()) {
         if (each.majority || !leased) {

@@ -43,6 +43,8 @@ public final class Replica {
    * @param tailShare the most bytes of chosen values that the group may keep in memory for nodes
    *     that lag a little; it changes with the number of groups
    * @param seed the seed of the random delays
+   * @param group the id of the group
+   * @param fastFailover whether the grant to a master that is gone may be overridden: Rule F1
    */
   public record Options(
       int self,
@@ -54,7 +56,37 @@ public final class Replica {
       long maxElectionDelayNanos,
       long leaseNanos,
       LongSupplier tailShare,
-      long seed) {}
+      long seed,
+      int group,
+      boolean fastFailover) {
+
+    /** The settings of a replica without fast failover. */
+    public Options(
+        int self,
+        int boot,
+        boolean election,
+        int windowInstances,
+        int maxValueBytes,
+        long retryNanos,
+        long maxElectionDelayNanos,
+        long leaseNanos,
+        LongSupplier tailShare,
+        long seed) {
+      this(
+          self,
+          boot,
+          election,
+          windowInstances,
+          maxValueBytes,
+          retryNanos,
+          maxElectionDelayNanos,
+          leaseNanos,
+          tailShare,
+          seed,
+          0,
+          false);
+    }
+  }
 
   /**
    * How many windows of chosen values stay in memory. Two are enough for a node that lags by a
@@ -74,6 +106,7 @@ public final class Replica {
   private final Disagreement disagreement;
   private final StepOutput out;
   private final Lease lease;
+  private final FastFailover failover;
   private final Acceptor acceptor;
   private final Learner learner;
   private final OwnEntries ownEntries;
@@ -142,9 +175,11 @@ public final class Replica {
     this.out = new StepOutput(self);
     this.disagreement = new Disagreement(self, retry, grants, state, instances, out);
     Voters voters = new Voters(founding);
-    this.lease = new Lease(self, grants, voters);
+    this.lease = new Lease(self, options.fastFailover(), grants, voters);
+    this.failover = new FastFailover(options, promised, grants, state);
     this.acceptor =
-        new Acceptor(self, options.election(), promised, grants, state, instances, lease, out);
+        new Acceptor(
+            self, options.election(), promised, grants, state, instances, lease, failover, out);
     this.learner = new Learner(self, retry, grants, state, instances, disagreement, out, execution);
     this.ownEntries = new OwnEntries(self, boot, out);
     this.entryQueues = new EntryQueues(ownEntries, state.origins(), options.maxValueBytes());
@@ -162,6 +197,7 @@ public final class Replica {
             acceptor,
             learner,
             lease,
+            failover,
             electionTimer,
             releases,
             entryQueues,
@@ -537,6 +573,7 @@ public final class Replica {
           if (haltReason != null) {
             return;
           }
+          failover.told(event.node(), event.boot(), event.fastFailover());
           learner.votes(event.node(), event.participation() == Participation.VOTES);
           if (event.participation() == Participation.ENDED) {
             disagreement.ended(event.node());
@@ -685,6 +722,11 @@ public final class Replica {
   /** How many proposals of this node are not executed yet. */
   public int pendingProposals() {
     return ownEntries.size();
+  }
+
+  /** The boot count of each peer that has fast failover in the group; never changed. */
+  public Map<Integer, Integer> fastPeers() {
+    return failover.peers();
   }
 
   /** The ids of the peers that do not vote; never changed. */

@@ -31,7 +31,7 @@ final class ApplicationWatch {
   private final Proposals proposals;
   private final NodeObserver observer;
   private final Clock clock;
-  private final BooleanSupplier isMaster;
+  private final BooleanSupplier leads;
   private final Runnable retire;
 
   /** When the machines were first seen to lag too far; 0 if they do not. */
@@ -46,14 +46,14 @@ final class ApplicationWatch {
       Proposals proposals,
       NodeObserver observer,
       Clock clock,
-      BooleanSupplier isMaster,
+      BooleanSupplier leads,
       Runnable retire) {
     this.options = options;
     this.applier = applier;
     this.proposals = proposals;
     this.observer = observer;
     this.clock = clock;
-    this.isMaster = isMaster;
+    this.leads = leads;
     this.retire = retire;
   }
 
@@ -73,7 +73,7 @@ final class ApplicationWatch {
       isLagLogged = false;
     } else if (behindSince == 0) {
       behindSince = clock.nanos();
-    } else if (isMaster.getAsBoolean() && clock.nanos() - behindSince > MAX_DELAY_NANOS) {
+    } else if (leads.getAsBoolean() && clock.nanos() - behindSince > MAX_DELAY_NANOS) {
       behindSince = 0;
       logLag();
       retire.run();

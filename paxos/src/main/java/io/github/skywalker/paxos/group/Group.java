@@ -106,7 +106,7 @@ public final class Group
                 options,
                 services.proposals(),
                 this::view,
-                this::isMaster,
+                this::leads,
                 this::unappliedBytes,
                 newMachines,
                 services.clocks()::isUsed,
@@ -151,7 +151,7 @@ public final class Group
             proposals,
             services.observer(),
             clock,
-            this::isMaster,
+            this::leads,
             () -> post(new Event.Retire(new CompletableFuture<ProposeResult>(), deadline())));
     this.checkpointing = kept == null ? null : createCheckpointing(kept, callbacks);
     if (checkpointing != null) {
@@ -346,6 +346,16 @@ public final class Group
   /** Whether the group elects a master. */
   public boolean hasElection() {
     return options.useMaster();
+  }
+
+  /** Whether the group has fast failover on this node. */
+  public boolean hasFastFailover() {
+    return options.useMaster() && options.fastFailover();
+  }
+
+  /** Whether this node is master, or only waits for the end of its predecessor's lease. Rule F3. */
+  public boolean leads() {
+    return view().leads() && replica.lease().confirmedNanos(clock.nanos()) > 0;
   }
 
   /** Whether this node is master, with a live lease. */

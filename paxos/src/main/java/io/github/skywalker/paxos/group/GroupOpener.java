@@ -157,7 +157,9 @@ public final class GroupOpener {
         group.maxElectionDelay().toNanos(),
         node.lease().toNanos(),
         tailShare,
-        services.world().seed());
+        services.world().seed(),
+        group.id(),
+        group.useMaster() && group.fastFailover());
   }
 
   private Membership founding(LogRecordCodec.@Nullable State state) throws IOException {

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param peers for each node that was heard of, the highest instance that it is known to have
  *     learned
  * @param notVoting the peers that do not vote in the group
+ * @param fastPeers the boot count of each peer that has fast failover in the group
  * @param dispute describes a different chosen value of another node (Rule V2); null if there is
  *     none
  * @param haltReason the reason why this node has halted the group or does not vote in it; null if
@@ -47,6 +48,7 @@ public record GroupView(
     int pendingProposals,
     Map<Integer, Long> peers,
     Set<Integer> notVoting,
+    Map<Integer, Integer> fastPeers,
     @Nullable String dispute,
     @Nullable String haltReason) {
 
@@ -67,6 +69,7 @@ public record GroupView(
         replica.pendingProposals(),
         replica.peers(),
         replica.notVoting(),
+        replica.fastPeers(),
         replica.dispute(),
         haltReason(replica));
   }
@@ -176,7 +179,8 @@ public record GroupView(
    * @param mark the progress of the peer in this group
    */
   public boolean isNews(int peer, int boot, Heartbeats.GroupProgress mark) {
-    if (notVoting.contains(peer) == (mark.participation() == Participation.VOTES)) {
+    if (notVoting.contains(peer) == (mark.participation() == Participation.VOTES)
+        || mark.fastFailover() != (fastPeers.getOrDefault(peer, 0) == boot)) {
       return true;
     }
     if (mark.participation() == Participation.ENDED) {

@@ -51,7 +51,7 @@ public final class ProposalAdmission {
   private final int node;
   private final GroupOptions options;
   private final Supplier<GroupView> group;
-  private final BooleanSupplier isMaster;
+  private final BooleanSupplier leads;
   private final LongSupplier unappliedBytes;
   private final NewMachines newMachines;
   private final BooleanSupplier canHaveTime;
@@ -72,7 +72,7 @@ public final class ProposalAdmission {
    *
    * @param ofNode bounds the proposals of all groups of the node together
    * @param group returns the present state of the group
-   * @param isMaster returns whether this node is master with a live lease
+   * @param leads see {@link Group#leads}
    * @param unappliedBytes returns the size of the decided values that are not applied yet
    * @param newMachines knows which machines take no proposals yet
    * @param canHaveTime returns whether new values get a time
@@ -84,7 +84,7 @@ public final class ProposalAdmission {
       GroupOptions options,
       Quota ofNode,
       Supplier<GroupView> group,
-      BooleanSupplier isMaster,
+      BooleanSupplier leads,
       LongSupplier unappliedBytes,
       NewMachines newMachines,
       BooleanSupplier canHaveTime,
@@ -93,7 +93,7 @@ public final class ProposalAdmission {
     this.node = node;
     this.options = options;
     this.group = group;
-    this.isMaster = isMaster;
+    this.leads = leads;
     this.unappliedBytes = unappliedBytes;
     this.newMachines = newMachines;
     this.canHaveTime = canHaveTime;
@@ -163,7 +163,7 @@ public final class ProposalAdmission {
     if (fence.isPresent() && (master.isEmpty() || master.get().version() != fence.getAsLong())) {
       return refused(Status.CONFLICT, master, "the expected master version is not the current one");
     }
-    if (!options.forwardToMaster() && options.useMaster() && !isMaster.getAsBoolean()) {
+    if (!options.forwardToMaster() && options.useMaster() && !leads.getAsBoolean()) {
       return refused(Status.NOT_MASTER, master, "this node is not master");
     }
     long unapplied = unappliedBytes.getAsLong();

@@ -185,7 +185,7 @@ public final class HealthCheck {
       return false;
     }
     if (view.leads()) {
-      return group.isMaster();
+      return group.leads();
     }
     Ballot master = view.masterBallot();
     boolean isReplaced =

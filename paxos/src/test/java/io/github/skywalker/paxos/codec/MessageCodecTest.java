@@ -86,7 +86,7 @@ class MessageCodecTest {
             List.of(
                 new Heartbeats.GroupProgress(1, 10, Participation.LEARNS),
                 new Heartbeats.GroupProgress(
-                    2, 20, Participation.VOTES, Set.of(1001, 1002), -7, Hosting.LEADING)));
+                    2, 20, Participation.VOTES, Set.of(1001, 1002), -7, Hosting.LEADING, true)));
     assertEquals(beat, HeartbeatCodec.read(HeartbeatCodec.write(beat, 7).getHeartbeat()));
     Heartbeats.Grant grant = new Heartbeats.Grant(5, 2, 100, MessageSamples.STAMP, 3);
     assertEquals(grant, HeartbeatCodec.read(HeartbeatCodec.write(grant).getGrant()));

@@ -140,7 +140,7 @@ class HeartbeatsTest {
     heartbeats.answer(PEER, 1, new Heartbeats.Heartbeat(0, 0, List.of(), Heartbeats.CLOSING), 2);
     assertEquals(Map.of(), heartbeats.successors(2), "it closes");
     heartbeats.answer(PEER, 1, asked, 2);
-    heartbeats.disconnected(PEER);
+    heartbeats.disconnected(PEER, 2);
     assertEquals(Map.of(), heartbeats.successors(2));
   }
 }

@@ -29,7 +29,20 @@ class Phase1Test {
   private final Grants grants = new Grants(1, 1, Long.MIN_VALUE);
   private final Lease lease = new Lease(1, grants, voters(3));
   private final Acceptor acceptor =
-      new Acceptor(1, true, Ballot.ZERO, grants, state, instances, lease, out);
+      new Acceptor(
+          1,
+          true,
+          Ballot.ZERO,
+          grants,
+          state,
+          instances,
+          lease,
+          new FastFailover(
+              new Replica.Options(1, 1, true, 4, 1000, 100, 0, 1000, () -> 0, 1),
+              Ballot.ZERO,
+              grants,
+              state),
+          out);
   private Phase1 phase1;
 
   @BeforeEach

@@ -42,7 +42,20 @@ class Phase2Test {
   private final Grants grants = new Grants(1, 1, Long.MIN_VALUE);
   private final Lease lease = new Lease(1, grants, voters(3));
   private final Acceptor acceptor =
-      new Acceptor(1, true, Ballot.ZERO, grants, state, instances, lease, out);
+      new Acceptor(
+          1,
+          true,
+          Ballot.ZERO,
+          grants,
+          state,
+          instances,
+          lease,
+          new FastFailover(
+              new Replica.Options(1, 1, true, 4, 1000, 100, 0, 1000, () -> 0, 1),
+              Ballot.ZERO,
+              grants,
+              state),
+          out);
   private final OwnEntries ownEntries = new OwnEntries(1, 1, out);
   private final EntryQueues entryQueues =
       new EntryQueues(ownEntries, state.origins(), MAX_VALUE_BYTES);
@@ -80,6 +93,7 @@ class Phase2Test {
     return new Phase2(
         phase1,
         masterEntry,
+        0,
         WINDOW,
         RETRY,
         acceptor,

@@ -22,7 +22,7 @@ import java.util.TreeSet;
  * output. Only the script delivers messages, syncs disks and lets time pass.
  *
  * <pre>
- * cluster 1 2 3 [joiners=4] [election=no] [window=4] [delay=0]   starts a new group
+ * cluster 1 2 3 [joiners=4] [election=no] [fast=1,2] [window=4] [delay=0]   starts a new group
  * tick 1              the timer of node 1 fires, if its deadline has passed
  * pass 100            100 milliseconds pass, and no timer fires
  * deliver 1>2 [n]     delivers the oldest message from 1 to 2, or the n oldest
@@ -39,6 +39,7 @@ import java.util.TreeSet;
  * retire 1 t [to=2]   a user of 1 asks to hand its mastership over
  * beat 1>2 [ago=50]   2 has answered a heartbeat with a grant; it was sent 50 ms ago
  * lapse 1             node 1 checks which of its grants have run out
+ * wake 1              node 1 checks for how long its connections have been closed
  * passes 2 1          at node 2, the promise of another group passes from 1 to another node
  * knows 1 2 9         a heartbeat tells 1 that the chosenUpTo of 2 is 9; learns-only; ended
  * connect 1 2         1 has a new connection to 2
@@ -65,6 +66,10 @@ final class ScriptedCluster {
   private final TreeMap<String, ArrayDeque<Message>> links = new TreeMap<>();
   private final TreeSet<String> held = new TreeSet<>();
   private final StringBuilder told = new StringBuilder();
+
+  /** The nodes that have fast failover. */
+  private final TreeSet<Integer> fast = new TreeSet<>();
+
   private boolean brief;
   private long now = 10_000 * MS;
   private long changes;
@@ -122,6 +127,7 @@ final class ScriptedCluster {
           testNode(words).step(new Event.GrantsChanged(), now);
         }
       }
+      case "wake" -> testNode(words).step(new Event.GrantsChanged(), now);
       case "passes" -> {
         int former = (int) number(words.get(1));
         testNode(words).grants().passed(new Ballot(0, 1, former, 1), former + 1);
@@ -135,14 +141,18 @@ final class ScriptedCluster {
                 : words.contains("learns-only") ? Participation.LEARNS : Participation.VOTES;
         testNode(words).grants().give(peer, boot, now + LEASE);
         testNode(words)
-            .step(new Event.PeerChosen(peer, boot, number(words.get(2)), participation), now);
+            .step(
+                new Event.PeerChosen(
+                    peer, boot, number(words.get(2)), participation, fast.contains(peer)),
+                now);
       }
       case "connect" -> {
         int peer = (int) number(words.get(1));
-        testNode(words).grants().setConnected(peer, true);
+        testNode(words).grants().setConnected(peer, true, now);
         testNode(words).step(new Event.Connected(peer), now);
       }
-      case "disconnect" -> testNode(words).grants().setConnected((int) number(words.get(1)), false);
+      case "disconnect" ->
+          testNode(words).grants().setConnected((int) number(words.get(1)), false, now);
       case "crash" -> testNode(words).crash();
       case "restart" -> {
         long wait = number(options.getOrDefault("wait", "0")) * MS;
@@ -193,6 +203,9 @@ final class ScriptedCluster {
     int window = (int) number(options.getOrDefault("window", "4"));
     long delay = number(options.getOrDefault("delay", "0")) * MS;
     int maxValueBytes = (int) number(options.getOrDefault("bytes", "1000"));
+    for (String node : options.getOrDefault("fast", "0").split(",", -1)) {
+      fast.add((int) number(node));
+    }
     for (Member member : founding.members()) {
       found(member.nodeId(), founding, election, window, delay, maxValueBytes);
     }
@@ -221,7 +234,9 @@ final class ScriptedCluster {
                     delay,
                     LEASE,
                     () -> Long.MAX_VALUE,
-                    id),
+                    id,
+                    0,
+                    fast.contains(id)),
             watcher);
     testNodes.put(id, testNode);
     testNode.start(Long.MIN_VALUE);

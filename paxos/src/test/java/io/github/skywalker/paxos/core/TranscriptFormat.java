@@ -166,7 +166,14 @@ final class TranscriptFormat implements Message.Handler {
             ? ""
             : " part " + it.from() + (it.next() == 0 ? " to end" : " to before " + it.next());
     said =
-        it.ballot() + " from " + it.first() + part + " " + reports(it.reports()) + of(it.stamp());
+        it.ballot()
+            + " from "
+            + it.first()
+            + part
+            + " "
+            + reports(it.reports())
+            + of(it.stamp())
+            + (it.waitNanos() == 0 ? "" : ", wait " + it.waitNanos() / 1_000_000 + " ms");
   }
 
   @Override

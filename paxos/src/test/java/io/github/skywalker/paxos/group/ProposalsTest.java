@@ -70,6 +70,7 @@ final class ProposalsTest {
             0,
             Map.of(),
             Set.of(),
+            Map.of(),
             null,
             null);
     return new ProposalAdmission(

@@ -18,7 +18,8 @@ import java.util.TreeMap;
 
 /**
  * Measures three processes with thousands of idle groups: their processor time, the time to restart
- * a node, and the time until the groups of a killed node have new masters.
+ * a node, and the time until the groups of a killed node have new masters. The groups have fast
+ * failover.
  */
 final class IdleBenchmark {
 
@@ -31,7 +32,7 @@ final class IdleBenchmark {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
   /** The time between two checks for new masters. */
-  private static final Duration LOOK = Duration.ofMillis(20);
+  private static final Duration LOOK = Duration.ofMillis(50);
 
   private static final double NANOS_PER_SECOND = 1e9;
 
@@ -73,7 +74,7 @@ final class IdleBenchmark {
 
   private void start(Member member) throws IOException {
     Path own = directory.resolve("node-" + member.nodeId());
-    endpoints.put(member.nodeId(), RemoteNode.start(member, members, work, own));
+    endpoints.put(member.nodeId(), RemoteNode.start(member, members, work, own, "--fast-failover"));
   }
 
   private BitSet all() {
@@ -89,7 +90,7 @@ final class IdleBenchmark {
     long said = System.nanoTime();
     while (!missing.isEmpty()) {
       for (RemoteNode endpoint : endpoints.values()) {
-        for (int group : endpoint.ledGroups()) {
+        for (int group : endpoint.electedGroups()) {
           if (missing.get(group)) {
             missing.clear(group);
             times.add(since(begun));

@@ -25,11 +25,12 @@ import picocli.CommandLine.Option;
 
 /**
  * The command line program, with the commands {@code run}, {@code sweep}, {@code limit}, {@code
- * table}, {@code reads}, {@code idle} and {@code overload}.
+ * table}, {@code reads}, {@code idle}, {@code failover} and {@code overload}.
  */
 @Command(
     name = "benchmark",
     synopsisSubcommandLabel = "COMMAND",
+    subcommands = FailoverCommand.class,
     mixinStandardHelpOptions = true,
     description = "Measures the library, and compares it with the limits of this machine.")
 public final class Main {
@@ -43,7 +44,8 @@ public final class Main {
   }
 
   static CommandLine program() {
-    return withVersion(WorkloadCommandLine.of(new Main()));
+    return withVersion(
+        WorkloadCommandLine.of(new Main()).setCaseInsensitiveEnumValuesAllowed(true));
   }
 
   /** Makes {@code --version} work for the program and for each of its commands. */
@@ -256,20 +258,7 @@ public final class Main {
               description = "directory on the disk to measure; default ${DEFAULT-VALUE}")
           Path data)
       throws IOException {
-    Workload work =
-        new Workload(
-            groups,
-            1,
-            1,
-            warmup,
-            duration,
-            Workload.Mode.PROCESSES,
-            Workload.ProposeAt.ANY,
-            Workload.Storage.JOURNAL,
-            data,
-            0,
-            Workload.Consistency.LINEARIZABLE,
-            0);
+    Workload work = Workload.ofProcesses(groups, warmup, duration, data);
     Files.createDirectories(data);
     LimitMeter.checkIsDisk(data);
     Path directory = Files.createTempDirectory(data, "idle-");
@@ -369,12 +358,17 @@ public final class Main {
   int node(
       @Mixin WorkloadOptions options,
       @Option(names = "--id", required = true) int id,
+      @Option(names = "--fast-failover") boolean fastFailover,
       @Option(names = "--members", split = ",", required = true) List<String> members,
       @Option(names = "--directory", required = true) Path directory)
       throws IOException {
     List<Member> parsed = members.stream().map(Member::parse).toList();
     Member self = parsed.stream().filter(member -> member.nodeId() == id).findFirst().orElseThrow();
-    try (LocalNode endpoint = new LocalNode(self, parsed, options.workload(), directory)) {
+    try (LocalNode endpoint =
+        fastFailover
+            ? new LocalNode(
+                self, parsed, options.workload(), directory, group -> group.fastFailover(true))
+            : new LocalNode(self, parsed, options.workload(), directory)) {
       NodeProcess.serve(endpoint, System.in, System.out);
     }
     return CommandLine.ExitCode.OK;

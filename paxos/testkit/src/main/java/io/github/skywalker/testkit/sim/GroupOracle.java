@@ -54,7 +54,7 @@ final class GroupOracle {
     this.figures = figures;
     this.chosen = new ChosenLog(group, founders, judge, operations, figures);
     this.ballots = new Ballots(group, judge, chosen);
-    this.leases = new Leases(group, judge, figures, swarm.keepsClocks());
+    this.leases = new Leases(group, judge, figures, swarm);
   }
 
   int group() {

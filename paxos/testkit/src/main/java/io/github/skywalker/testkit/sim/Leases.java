@@ -14,16 +14,16 @@ final class Leases {
   private final int group;
   private final Judge judge;
   private final Figures figures;
-  private final boolean asserted;
+  private final Swarm swarm;
 
   /** The replicas that became prepared in their present process. Only these can hold a lease. */
   private final List<ObservedReplica> prepared = new ArrayList<>();
 
-  Leases(int group, Judge judge, Figures figures, boolean asserted) {
+  Leases(int group, Judge judge, Figures figures, Swarm swarm) {
+    this.swarm = swarm;
     this.group = group;
     this.judge = judge;
     this.figures = figures;
-    this.asserted = asserted;
   }
 
   /** Notes that a replica became prepared. */
@@ -35,6 +35,10 @@ final class Leases {
       }
     }
     prepared.add(observed);
+    long now = observed.host().clock().nanos();
+    if (observed.replica().lease().confirmedNanos(now) > left(observed)) {
+      figures.count("leaders that wait for an earlier lease");
+    }
   }
 
   /** Notes that a node was restarted, and so holds no lease. */
@@ -68,18 +72,26 @@ final class Leases {
     }
   }
 
-  /** Checks that no lease of a lower ballot is live when this ballot chooses a value. */
+  /**
+   * Checks that no lease of a lower ballot is live when this ballot chooses a value. Fast failover
+   * gives that up, between nodes that have the option.
+   */
   void chosen(Ballot ballot) {
     for (ObservedReplica observed : prepared) {
       Replica replica = observed.replica();
-      if (replica != null && ballot.above(replica.prepared()) && left(observed) > 0) {
+      boolean mayBeOverridden =
+          swarm.hasFastFailover(observed.host().id()) && swarm.hasFastFailover(ballot.node());
+      if (!mayBeOverridden
+          && replica != null
+          && ballot.above(replica.prepared())
+          && left(observed) > 0) {
         breach("%s has chosen, and node %d holds a lease", ballot, observed.host().id());
       }
     }
   }
 
   private void breach(String format, Object... arguments) {
-    if (asserted) {
+    if (swarm.keepsClocks()) {
       judge.fail("at most one live lease", "group " + group + ": " + format, arguments);
     } else {
       figures.count("leases broken where clocks do not keep the bound");

@@ -76,7 +76,7 @@ final class LinkFaults {
     long before = figures.of("messages cut off");
     links.forEach(link -> fabric.conditions().cut(link[0], link[1]));
     scheduler.after(
-        random.nextLong(2 * Scheduler.SECONDS),
+        random.nextLong(swarm.hasFastFailover() ? swarm.leaseNanos / 4 : 2 * Scheduler.SECONDS),
         () -> List.copyOf(fabric.connections()).forEach(this::endIfCut));
     scheduler.after(
         crashes.randomDuration(random),
@@ -145,7 +145,8 @@ final class LinkFaults {
     }
     if (broken) { // Otherwise the connections survive and only lose messages.
       scheduler.after(
-          random.nextLong(nanos), () -> List.copyOf(fabric.connections()).forEach(this::endIfCut));
+          random.nextLong(swarm.hasFastFailover() ? nanos / 8 + 1 : nanos),
+          () -> List.copyOf(fabric.connections()).forEach(this::endIfCut));
     }
   }
 

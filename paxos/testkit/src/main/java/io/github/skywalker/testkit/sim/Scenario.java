@@ -13,6 +13,9 @@ enum Scenario {
   SWARM,
   /** The master is cut off from some nodes, and others restart, while its lease is live. */
   LEASES,
+  /** Fast failover from masters that are dead, or alive behind closed connections. */
+  FAILOVERS,
+
   /** Reads at a master that was replaced and does not know it. */
   READS,
   /** Masters on suspended machines, and clocks with different rates. */
@@ -83,6 +86,20 @@ enum Scenario {
               .part("strikes of KILLS", 0.5, 1)
               .part("strikes of RESTARTS", 0.5, 1)
               .part("writes that attract a crash", 0.7, 1);
+      case FAILOVERS ->
+          small()
+              .always(Fault.WANDERING_CUTS, Fault.KILLS)
+              .often(
+                  Fault.PARTED_PAIRS,
+                  Fault.PARTITIONS,
+                  Fault.RETIREMENTS,
+                  Fault.CHANGES,
+                  Fault.RESETS)
+              .yes("fast failover")
+              .part("cluster", 0, 0.65)
+              .part("strikes of KILLS", 0.5, 1)
+              .part("changes", 0, 0.4)
+              .part("reads", 0, 0.2);
       case READS ->
           small()
               .always(Fault.WANDERING_CUTS)
@@ -217,6 +234,7 @@ enum Scenario {
         .no("many groups")
         .part("few", 0, 0)
         .no("groups come")
+        .no("fast failover")
         .no("machines")
         .no("durable machines")
         .no("masters")
@@ -242,6 +260,7 @@ enum Scenario {
     return switch (this) {
       case SWARM -> List.of();
       case LEASES -> List.of("pairs parted", "masterships");
+      case FAILOVERS -> List.of("leaders that wait for an earlier lease");
       case READS -> List.of("reads at a leader who is deposed");
       case CLOCKS -> List.of("suspensions", "masterships");
       case BALLOTS -> List.of("cuts that wander", "masterships", "answers echoed");

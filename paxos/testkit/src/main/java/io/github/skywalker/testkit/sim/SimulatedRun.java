@@ -321,6 +321,7 @@ public final class SimulatedRun {
         GroupOptions.builder(group)
             .useMaster(group >= swarm.groupsWithoutMaster)
             .forwardToMaster(swarm.forwards)
+            .fastFailover(swarm.hasFastFailover(process.host().id()))
             .windowInstances(swarm.window)
             .maxValueBytes(swarm.maxValueBytes)
             .maxProposalBytes(swarm.maxProposalBytes())

@@ -74,6 +74,9 @@ final class Swarm {
   final int groupLoops;
   final boolean forwards;
 
+  /** The nodes that have fast failover, as bits. */
+  private final long fastNodes;
+
   final long hopNanos;
   final long diskNanos;
   final long slowNanos;
@@ -169,6 +172,13 @@ final class Swarm {
     maxUnapplied = chance("little unapplied", 3) ? 1 << (8 + below("unapplied", 7)) : 1 << 20;
     groupLoops = 1 + below("loops", 3);
     forwards = !chance("no forwarding", 5);
+    boolean isFast = chance("fast failover", 4);
+    fastNodes =
+        !isFast
+            ? 0
+            : chance("a node without fast failover", 8)
+                ? ~(2L << below("node without", founders))
+                : -1;
 
     hopNanos = between("hop", MICROS, 200 * MICROS, MICROS, retryNanos / 50);
     diskNanos = between("disk", 20 * MICROS, 20 * MILLIS, 20 * MICROS, retryNanos / 4);
@@ -284,6 +294,14 @@ final class Swarm {
     return node > allMembers();
   }
 
+  boolean hasFastFailover(int node) {
+    return (fastNodes >> node & 1) != 0;
+  }
+
+  boolean hasFastFailover() {
+    return fastNodes != 0;
+  }
+
   boolean has(Fault fault) {
     return faults.contains(fault);
   }
@@ -332,7 +350,7 @@ final class Swarm {
             + " %d %s machines each%n"
             + "  lease %d ms, retry %d ms, election %d ms, clocks ± %d ppm, run %.1f s%n"
             + "  window %d, values %d B, pending %d of %d B, reads %d, unapplied %d B,"
-            + " segments %d KiB, loops %d, forwards %s%n"
+            + " segments %d KiB, loops %d, forwards %s, fast failover %s%n"
             + "  hop %d µs, disk %d µs, machines up to %d ms, delay %d µs (asymmetry %.1f)%n"
             + "  ways up to %d ms%n"
             + "  loss %.3f, repetition %.3f, late %.3f (%d ms), reordering %.2f, corruption %.4f%n"
@@ -363,6 +381,7 @@ final class Swarm {
         segmentBytes >> 10,
         groupLoops,
         forwards,
+        fastNodes == -1 ? "on" : fastNodes == 0 ? "off" : "except on one node",
         hopNanos / MICROS,
         diskNanos / MICROS,
         has(Fault.SLOW_MACHINES) ? slowNanos / MILLIS : 0,

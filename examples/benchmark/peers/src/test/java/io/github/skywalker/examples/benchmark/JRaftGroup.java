@@ -22,7 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The three replicas of one SOFAJRaft group. */
+/** The replicas of one SOFAJRaft group in this process. */
 final class JRaftGroup {
 
   /** Counts and hashes the executed values, like {@code CountingMachine}. */

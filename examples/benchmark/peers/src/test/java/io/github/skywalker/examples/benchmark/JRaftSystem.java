@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import com.alipay.sofa.jraft.rpc.RpcServer;
+import io.github.skywalker.api.Member;
 import io.github.skywalker.examples.benchmark.load.Workload;
 import io.github.skywalker.examples.benchmark.system.Endpoint;
 import io.github.skywalker.examples.benchmark.system.SystemUnderTest;
@@ -31,6 +32,19 @@ final class JRaftSystem implements SystemUnderTest {
   @Override
   public List<Endpoint> start(Workload work, Path directory) throws IOException {
     List<PeerId> peers = peers();
+    return List.of(start(peers, peers, work.groups(), directory));
+  }
+
+  /** Starts one replica of each group. The other two are in other processes. */
+  static JRaftEndpoint startNode(int id, List<Member> members, int groups, Path directory)
+      throws IOException {
+    List<PeerId> all =
+        members.stream().map(member -> new PeerId(member.host(), member.port())).toList();
+    return start(List.of(all.get(id - 1)), all, groups, directory);
+  }
+
+  private static JRaftEndpoint start(
+      List<PeerId> peers, List<PeerId> all, int groupCount, Path directory) throws IOException {
     List<RpcServer> servers = new ArrayList<>();
     for (PeerId peer : peers) {
       RpcServer server = RaftRpcServerFactory.createRaftRpcServer(peer.getEndpoint());
@@ -40,10 +54,10 @@ final class JRaftSystem implements SystemUnderTest {
       servers.add(server);
     }
     List<JRaftGroup> groups = new ArrayList<>();
-    for (int group = 0; group < work.groups(); group++) {
-      groups.add(new JRaftGroup(group, peers, new Configuration(peers), servers, directory));
+    for (int group = 0; group < groupCount; group++) {
+      groups.add(new JRaftGroup(group, peers, new Configuration(all), servers, directory));
     }
-    return List.of(new JRaftEndpoint(groups, servers));
+    return new JRaftEndpoint(groups, servers);
   }
 
   /** Finds free addresses. */

@@ -1,8 +1,16 @@
 package io.github.skywalker.examples.benchmark;
 
+import io.github.skywalker.api.Member;
+import io.github.skywalker.examples.benchmark.failover.WaitingClients;
 import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 
-/** Measures SOFAJRaft for the command {@code benchmark table}. */
+/**
+ * Measures SOFAJRaft for the command {@code benchmark table}. With arguments, runs one node for
+ * {@code benchmark failover}.
+ */
 final class JRaftWorker {
 
   /**
@@ -20,7 +28,18 @@ final class JRaftWorker {
         System.err); // Standard output is only for results, and SOFAJRaft also prints to it.
     System.setProperty("jraft.closure.threadpool.size.max", MAX_POOL_THREADS);
     System.setProperty("jraft.internal.closure.threadpool.size.max", MAX_POOL_THREADS);
-    Worker.serve(new JRaftSystem(), System.in, answers);
+    if (arguments.length == 0) {
+      Worker.serve(new JRaftSystem(), System.in, answers);
+    } else {
+      int groups = Integer.parseInt(arguments[2]);
+      List<Member> members = Stream.of(arguments).skip(3).map(Member::parse).toList();
+      WaitingClients.serve(
+          JRaftSystem.startNode(
+              Integer.parseInt(arguments[0]), members, groups, Path.of(arguments[1])),
+          groups,
+          System.in,
+          answers);
+    }
     System.exit(0); // Some threads of SOFAJRaft would keep the process alive.
   }
 }

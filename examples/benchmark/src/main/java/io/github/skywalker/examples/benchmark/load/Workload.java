@@ -158,4 +158,21 @@ public record Workload(
               + Durations.show(time));
     }
   }
+
+  /** Returns a workload for three processes that all take proposals, with the journal. */
+  public static Workload ofProcesses(int groups, Duration warmup, Duration duration, Path data) {
+    return new Workload(
+        groups,
+        1,
+        1,
+        warmup,
+        duration,
+        Mode.PROCESSES,
+        ProposeAt.ANY,
+        Storage.JOURNAL,
+        data,
+        0,
+        Consistency.LINEARIZABLE,
+        0);
+  }
 }

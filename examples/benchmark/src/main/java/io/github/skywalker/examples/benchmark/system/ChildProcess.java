@@ -112,6 +112,15 @@ public final class ChildProcess implements AutoCloseable {
     in.close();
   }
 
+  /** Stops the process with SIGSTOP. */
+  public void pause() throws IOException {
+    Process kill =
+        new ProcessBuilder("sh", "-c", "kill -STOP " + process.pid()).inheritIO().start();
+    if (kill.onExit().join().exitValue() != 0) {
+      throw new IOException("SIGSTOP could not be sent to process " + process.pid());
+    }
+  }
+
   /** Kills the process, and waits until it has exited. */
   public void kill() {
     process.destroyForcibly().onExit().join();

@@ -105,6 +105,17 @@ public final class LocalNode implements Endpoint, Target {
     return IntStream.range(0, machines.size()).filter(node::isMaster).boxed().toList();
   }
 
+  /** See {@link RemoteNode#electedGroups}. */
+  List<Integer> electedGroups() {
+    int self = node.self().nodeId();
+    return IntStream.range(0, machines.size())
+        .filter(
+            group ->
+                node.master(group).filter(master -> master.member().nodeId() == self).isPresent())
+        .boxed()
+        .toList();
+  }
+
   /** Returns the number of groups that this node cannot serve at present. */
   public int unavailableGroups() {
     return node.statistics().groups().unavailable();

@@ -24,7 +24,8 @@ public final class RemoteNode implements Endpoint {
     this.child = child;
   }
 
-  public static RemoteNode start(Member self, List<Member> members, Workload work, Path directory)
+  public static RemoteNode start(
+      Member self, List<Member> members, Workload work, Path directory, String... flags)
       throws IOException {
     List<String> command = new ArrayList<>(ChildProcess.java());
     command.add(MAIN_CLASS);
@@ -33,12 +34,20 @@ public final class RemoteNode implements Endpoint {
     command.addAll(
         List.of("--members", String.join(",", members.stream().map(Member::toString).toList())));
     command.addAll(WorkloadOptions.words(work));
+    command.addAll(List.of(flags));
     return new RemoteNode(ChildProcess.start(command));
   }
 
   @Override
   public List<Integer> ledGroups() throws IOException {
     return split(child.ask("led")).map(Integer::valueOf).toList();
+  }
+
+  /**
+   * Returns the groups whose last master entry is of this node, even if its lease has not begun.
+   */
+  public List<Integer> electedGroups() throws IOException {
+    return split(child.ask("elected")).map(Integer::valueOf).toList();
   }
 
   /** Describes the state of a group. */

@@ -138,6 +138,7 @@ public final class Server implements AutoCloseable {
     for (int group = 0; group < databases.size(); group++) {
       GroupOptions.Builder each =
           GroupOptions.builder(group)
+              .fastFailover(true)
               .machine(databases.get(group))
               .maxProposalBytes(Limits.PROPOSAL_BYTES)
               .maxUnappliedBytes(

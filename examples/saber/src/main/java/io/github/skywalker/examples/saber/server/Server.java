@@ -77,6 +77,7 @@ public final class Server implements AutoCloseable {
     Member self = settings.self().member();
     GroupOptions.Builder group =
         GroupOptions.builder(Shared.GROUP)
+            .fastFailover(true)
             .machine(machine)
             .maxProposalBytes(Settings.MAX_REQUEST_BYTES + (1 << 20))
             .maxElectionDelay(Duration.ofMillis(125))

@@ -67,6 +67,7 @@ public final class NodeServer {
       machines.add(machine);
       GroupOptions.Builder groupOptions =
           GroupOptions.builder(group)
+              .fastFailover(group % 2 == 1)
               .machine(machine)
               .maxProposalBytes(NodeSettings.MAX_PROPOSAL_BYTES)
               .proposeTimeout(settings.proposeTimeout())
