@@ -14,7 +14,8 @@ import java.util.stream.Stream;
  * @param problems the reasons; empty if the node is ready
  * @param warnings replicas that are missing: a group that is on the disk of this node but not open,
  *     a connected member that has not opened a group of this node, and a connected node whose group
- *     with the same id has other founding members. They do not keep the node from being ready.
+ *     with the same id has other founding members. Also a link between two running members that is
+ *     cut. They do not keep the node from being ready.
  */
 public record Health(List<Problem> problems, List<Problem> warnings) {
 

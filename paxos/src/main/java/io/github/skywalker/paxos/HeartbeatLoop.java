@@ -139,7 +139,13 @@ final class HeartbeatLoop {
     onBeat.run();
     busy.removeIf(group -> !group.watch());
     peerDirectory.askForLost(groups.values(), clock.nanos());
-    loop.at(clock.nanos() + periodNanos, this::beat);
+    long next = clock.nanos() + periodNanos;
+    loop.at(
+        next,
+        () -> {
+          heartbeats.timerFired(clock.nanos() - next);
+          beat();
+        });
   }
 
   private void send(int node, Heartbeats.Heartbeat beat) {

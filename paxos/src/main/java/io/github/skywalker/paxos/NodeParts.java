@@ -22,6 +22,7 @@ import io.github.skywalker.paxos.group.NodeServices;
 import io.github.skywalker.paxos.group.Probe;
 import io.github.skywalker.paxos.group.ResultCounter;
 import io.github.skywalker.paxos.masters.ClockWatch;
+import io.github.skywalker.paxos.masters.LinkWatch;
 import io.github.skywalker.paxos.masters.MasterBalancer;
 import io.github.skywalker.paxos.monitoring.CountingObserver;
 import io.github.skywalker.paxos.monitoring.HealthCheck;
@@ -77,6 +78,7 @@ final class NodeParts {
   private final ServiceMonitor serviceMonitor;
   private final WarningLog warningLog;
   private final ClockWatch clockWatch;
+  private final LinkWatch linkWatch;
   final PeerAdmission peerAdmission;
   final StartCheck startCheck;
   final OwnExclusion exclusion;
@@ -165,9 +167,22 @@ final class NodeParts {
       router.setPeerDirectory(peerDirectory);
       boolean isNew = storage.directory().format() == 1 && storage.directory().madeForFormat() > 1;
       BooleanSupplier hasTime = () -> storage.directory().finalizedFormat() >= 2;
+      WallClocks clocks = new WallClocks(world.clock()::wallMillis, hasTime);
+      Heartbeats heartbeats =
+          new Heartbeats(
+              storage.boot(),
+              options.lease().toNanos(),
+              new LeaseTime(options.maxClockDriftPpm(), Clock.MIN_DETECTED_SUSPENSION_NANOS),
+              options.learnPeriod().toNanos(),
+              world.seed(),
+              grants,
+              clocks);
+      heartbeats.setMasterPriority(options.masterPriority());
+      this.linkWatch = new LinkWatch(options.self().nodeId(), heartbeats, world.clock());
       PeerGroups peerGroups = new PeerGroups();
       this.replicaCheck =
-          new ReplicaCheck(options.self().nodeId(), groups, peerGroups, grants, world.clock());
+          new ReplicaCheck(
+              options.self().nodeId(), groups, peerGroups, linkWatch::links, grants, world.clock());
       this.warningLog = new WarningLog(replicaCheck::warnings, world.clock());
       this.healthCheck =
           new HealthCheck(
@@ -181,24 +196,14 @@ final class NodeParts {
               () -> isNew || hasTime.getAsBoolean());
       this.readySignal =
           new ReadySignal(healthCheck, loops.ofHeartbeats(), world.clock(), loops.callbacks());
-      WallClocks clocks = new WallClocks(world.clock()::wallMillis, hasTime);
       this.serviceMonitor = new ServiceMonitor(healthCheck::findings, world.clock());
-      Heartbeats heartbeats =
-          new Heartbeats(
-              storage.boot(),
-              options.lease().toNanos(),
-              new LeaseTime(options.maxClockDriftPpm(), Clock.MIN_DETECTED_SUSPENSION_NANOS),
-              options.learnPeriod().toNanos(),
-              world.seed(),
-              grants,
-              clocks);
-      heartbeats.setMasterPriority(options.masterPriority());
       this.masterBalancer =
           new MasterBalancer(
               options.self().nodeId(),
               options.masterPriority(),
               world.clock(),
               heartbeats,
+              linkWatch,
               options.lease().toNanos(),
               groups.values());
       this.clockWatch =
@@ -357,6 +362,7 @@ final class NodeParts {
 
   private void afterBeat() {
     finalizeNewCluster();
+    linkWatch.check();
     serviceMonitor.check();
     warningLog.check();
     if (!shutdown.hasBegun()) {

@@ -3,15 +3,20 @@ package io.github.skywalker.paxos.codec;
 import io.github.skywalker.paxos.codec.MessageCodec.MalformedMessageException;
 import io.github.skywalker.paxos.core.Heartbeats;
 import io.github.skywalker.paxos.core.Hosting;
+import io.github.skywalker.paxos.core.LinkReport;
 import io.github.skywalker.paxos.core.Participation;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.GroupMark;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Converts heartbeats and grants between the classes of the core and those of Protocol Buffers. */
 public final class HeartbeatCodec {
+
+  /** Far more than any cluster has. */
+  private static final int MAX_LINKS = 30_000;
 
   private HeartbeatCodec() {}
 
@@ -27,7 +32,13 @@ public final class HeartbeatCodec {
             .setDigest(beat.changeNumber())
             .setSyncedBatch(syncedBatch)
             .setMasterPriority(beat.masterPriority())
-            .setNamesAllGroups(beat.namesAllGroups());
+            .setNamesAllGroups(beat.namesAllGroups())
+            .setLinks(
+                io.github.skywalker.proto.LinkReport.newBuilder()
+                    .addAllReached(beat.links().reached())
+                    .addAllCut(beat.links().cut())
+                    .putAllDelayMillis(beat.links().delayMillis())
+                    .setSlow(beat.links().isSlow()));
     for (Heartbeats.GroupProgress mark : beat.progress()) {
       out.addMarks(
           GroupMark.newBuilder()
@@ -77,7 +88,25 @@ public final class HeartbeatCodec {
               mark.getFastFailover()));
     }
     return new Heartbeats.Heartbeat(
-        in.getSentNanos(), in.getDigest(), marks, in.getMasterPriority(), in.getNamesAllGroups());
+        in.getSentNanos(),
+        in.getDigest(),
+        marks,
+        in.getMasterPriority(),
+        in.getNamesAllGroups(),
+        read(in.getLinks()));
+  }
+
+  private static LinkReport read(io.github.skywalker.proto.LinkReport in)
+      throws MalformedMessageException {
+    if (in.getReachedCount() + in.getCutCount() + in.getDelayMillisCount() > MAX_LINKS) {
+      throw new MalformedMessageException(
+          "a heartbeat with more than " + MAX_LINKS + " links", null);
+    }
+    return new LinkReport(
+        new TreeSet<>(in.getReachedList()),
+        new TreeSet<>(in.getCutList()),
+        new TreeMap<>(in.getDelayMillisMap()),
+        in.getSlow());
   }
 
   private static Hosting hosting(GroupMark mark) {

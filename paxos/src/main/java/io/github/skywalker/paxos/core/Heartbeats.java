@@ -73,12 +73,13 @@ public final class Heartbeats {
       long changeNumber,
       List<GroupProgress> progress,
       int masterPriority,
-      boolean namesAllGroups) {
+      boolean namesAllGroups,
+      LinkReport links) {
 
     /** A heartbeat of this version. */
     public Heartbeat(
         long sentNanos, long changeNumber, List<GroupProgress> progress, int masterPriority) {
-      this(sentNanos, changeNumber, progress, masterPriority, true);
+      this(sentNanos, changeNumber, progress, masterPriority, true, LinkReport.NONE);
     }
 
     /** A heartbeat of a node with the default priority. */
@@ -115,6 +116,7 @@ public final class Heartbeats {
     long acknowledged;
     long refreshAt;
     int masterPriority;
+    LinkReport links = LinkReport.NONE;
   }
 
   private final int boot;
@@ -134,6 +136,8 @@ public final class Heartbeats {
   private final Set<Integer> ended = new LinkedHashSet<>();
   private long changeNumber;
   private volatile int masterPriority;
+  private final AnswerDelays delays;
+  private LinkReport links = LinkReport.NONE;
 
   /**
    * Starts without peers.
@@ -156,6 +160,7 @@ public final class Heartbeats {
     this.boot = boot;
     this.leaseNanos = leaseNanos;
     this.leaseTime = leaseTime;
+    this.delays = new AnswerDelays(leaseNanos);
     this.grants = grants;
     this.clocks = clocks;
   }
@@ -192,6 +197,40 @@ public final class Heartbeats {
     return able;
   }
 
+  /** Sets the report that the next heartbeats carry. */
+  public void setLinks(LinkReport own) {
+    links = own;
+  }
+
+  /**
+   * Returns the last reports of the peers that are connected and were heard from within the lease.
+   */
+  public Map<Integer, LinkReport> reports(long now) {
+    Map<Integer, LinkReport> reports = new TreeMap<>();
+    peers.forEach(
+        (node, peer) -> {
+          if (grants.hears(node, now)) {
+            reports.put(node, peer.links);
+          }
+        });
+    return reports;
+  }
+
+  /** See {@link LinkReport#reached}. */
+  public Set<Integer> reached(long now) {
+    return delays.reached(now);
+  }
+
+  /** Notes how late the timer of the heartbeats has fired. */
+  public void timerFired(long lateNanos) {
+    delays.beat(lateNanos);
+  }
+
+  /** See {@link LinkReport#delayMillis}. */
+  public Map<Integer, Integer> slowPeers() {
+    return delays.slowPeers();
+  }
+
   /** A peer is connected. The next heartbeat tells it about all groups. */
   public void connected(int node, long now) {
     Peer peer = new Peer();
@@ -212,6 +251,7 @@ public final class Heartbeats {
   /** A peer is disconnected. The grant to it runs out by itself. */
   public void disconnected(int node, long now) {
     peers.remove(node);
+    delays.disconnected(node);
     grants.setConnected(node, false, now);
   }
 
@@ -259,7 +299,7 @@ public final class Heartbeats {
       }
       news.add(mark.getValue());
     }
-    return new Heartbeat(now, upTo, news, masterPriority);
+    return new Heartbeat(now, upTo, news, masterPriority, true, links);
   }
 
   /**
@@ -276,6 +316,7 @@ public final class Heartbeats {
     Peer peer = peers.get(from);
     if (peer != null) {
       peer.masterPriority = asked.masterPriority();
+      peer.links = asked.links();
     }
     return new Grant(
         asked.sentNanos(), fromBoot, leaseNanos, stamp, asked.changeNumber(), clocks.millis());
@@ -302,6 +343,9 @@ public final class Heartbeats {
       peer.acknowledged = Math.max(peer.acknowledged, grant.changeNumber());
     }
     roundTrips.answered(from, grant.sentNanos(), now);
+    if (peer != null) {
+      delays.answered(from, grant.sentNanos(), now);
+    }
     boolean isNewClock = clocks.heard(from, grant.wallMillis(), grant.sentNanos(), now);
     long counted = leaseTime.counted(grant.leaseNanos());
     long until = grant.sentNanos() + counted;

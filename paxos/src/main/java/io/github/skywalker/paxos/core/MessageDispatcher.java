@@ -158,7 +158,7 @@ final class MessageDispatcher implements Message.Handler {
         return;
       }
     }
-    if (isMine(part.ballot()) && part.waitNanos() >= 0 && part.waitNanos() <= MAX_WAIT) {
+    if (isMine(part.ballot())) {
       proposer.promised(from, part, now);
     }
   }
@@ -183,7 +183,7 @@ final class MessageDispatcher implements Message.Handler {
   /**
    * The longest lease, and so the longest wait that a peer can ask for. Asking again costs little.
    */
-  private static final long MAX_WAIT = 60_000_000_000L;
+  static final long MAX_WAIT = 60_000_000_000L;
 
   @Override
   public void behind(int from, Message.Behind answer) {

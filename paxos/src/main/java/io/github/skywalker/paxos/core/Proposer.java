@@ -301,7 +301,7 @@ final class Proposer {
     lease.confirm(from, part.ballot(), part.stamp());
     Phase1 present = phase1;
     if (present != null) {
-      lease.delay(part.waitNanos(), now);
+      lease.delay(Math.min(part.waitNanos(), MessageDispatcher.MAX_WAIT), now);
       present.promised(from, part);
       leadIfComplete(present, now);
     }

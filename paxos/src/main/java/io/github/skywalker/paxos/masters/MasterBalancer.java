@@ -25,6 +25,9 @@ import org.slf4j.LoggerFactory;
  * move at once. The groups are examined only after a change of a master, a membership or the
  * available nodes, so a balanced node does no work.
  *
+ * <p>A node that reaches fewer members than another one, or is slow, hands its groups over at once:
+ * Rule N3.
+ *
  * <p>Thread: heartbeat loop, unless a method says otherwise.
  */
 public final class MasterBalancer {
@@ -36,6 +39,9 @@ public final class MasterBalancer {
 
   /** The most groups that move at once. */
   private static final int MAX_MOVING = 32;
+
+  /** The most groups that leave a node with a cut link, or a slow one, at once. */
+  private static final int MAX_LEAVING = 1024;
 
   /**
    * The number of concurrent hand-overs is one, plus one for every {@code GROUPS_FOR_ONE} groups
@@ -64,6 +70,7 @@ public final class MasterBalancer {
   private final long quietNanos;
 
   private final Collection<Group> groups;
+  private final LinkWatch linkWatch;
 
   /** The number of changes of masters and memberships since the last heartbeat. */
   private final AtomicInteger changes = new AtomicInteger();
@@ -79,6 +86,12 @@ public final class MasterBalancer {
    * changed.
    */
   private volatile Map<Integer, Integer> others = Map.of();
+
+  /** The state of the links at the last heartbeat. */
+  private volatile Links links = Links.WHOLE;
+
+  /** Whether this node may lead groups that another member can serve better. */
+  private boolean mayHaveToLeave;
 
   /** No group is handed over before this time. */
   private long pausedUntil;
@@ -110,12 +123,14 @@ public final class MasterBalancer {
       int priority,
       Clock clock,
       Heartbeats heartbeats,
+      LinkWatch linkWatch,
       long leaseNanos,
       Collection<Group> groups) {
     this.self = self;
     this.priority = priority;
     this.clock = clock;
     this.heartbeats = heartbeats;
+    this.linkWatch = linkWatch;
     this.steadyNanos = STEADY_LEASES * leaseNanos;
     this.quietNanos = leaseNanos / 2;
     this.groups = groups;
@@ -139,8 +154,10 @@ public final class MasterBalancer {
   public void beat() {
     long now = clock.nanos();
     Map<Integer, Integer> available = heartbeats.successors(now);
-    if (!available.equals(others)) {
+    if (!available.equals(others) || !linkWatch.links().equals(links)) {
       others = available;
+      links = linkWatch.links();
+      mayHaveToLeave = true;
       pauseFrom(now);
     }
     if (openGroups != groups.size()) {
@@ -151,6 +168,10 @@ public final class MasterBalancer {
     moving.removeIf(move -> hasEnded(move, now));
     int seen = changes.getAndSet(0);
     isDue |= seen > 0;
+    mayHaveToLeave |= seen > 0;
+    if (mayHaveToLeave) {
+      mayHaveToLeave = (links.isSelfSlow() || !links.avoided().isEmpty()) && leave(now);
+    }
     if (seen > began - moving.size() && pausedUntil - now < quietNanos) {
       pausedUntil = now + quietNanos; // Other nodes hand over, or elect masters.
     }
@@ -198,23 +219,84 @@ public final class MasterBalancer {
         || (movesOthers ? group.hasElection() && !group.isBalanced() : group.isBalanced());
   }
 
-  private void handOver(long now) {
+  /** Hands over the groups that other members can serve better. Returns whether there are any. */
+  private boolean leave(long now) {
+    List<Group> elected = groups.stream().filter(Group::hasElection).toList();
+    SuccessorPlan plan =
+        SuccessorPlan.of(
+            elected,
+            self,
+            members -> bestOthers(members, links.handicap(self, links.isSelfSlow(), members)),
+            -1);
+    int begun = begin(plan, MAX_LEAVING, now);
+    if (begun > 0) {
+      log.info(
+          "Node {} hands over {} groups, because {}.",
+          self,
+          begun,
+          links.isSelfSlow() ? "it is slow" : "other nodes reach more of their members");
+    }
+    return !plan.successors().isEmpty() || !plan.isComplete();
+  }
+
+  /**
+   * Returns priorities by which this node hands all groups to the members with the lowest handicap.
+   *
+   * @param limit nothing is handed over unless that handicap is below this limit
+   */
+  private Map<Integer, Integer> bestOthers(List<Integer> members, int limit) {
+    Map<Integer, Integer> available = others;
+    Links known = links;
+    TreeMap<Integer, Map<Integer, Integer>> byHandicap = new TreeMap<>();
+    for (int node : members) {
+      Integer itsPriority = available.get(node);
+      int handicap = known.handicap(node, known.slow().contains(node), members);
+      if (itsPriority != null && handicap < limit) {
+        byHandicap
+            .computeIfAbsent(handicap, none -> new TreeMap<>(Map.of(self, Integer.MIN_VALUE)))
+            .put(node, itsPriority);
+      }
+    }
+    return byHandicap.isEmpty() ? Map.of() : byHandicap.firstEntry().getValue();
+  }
+
+  /**
+   * Returns the priorities of the members that share the groups evenly. While a link is cut,
+   * members see different nodes and would compute different shares, so none are computed.
+   */
+  private Map<Integer, Integer> sharing(List<Integer> members) {
+    if (!isFit) {
+      return bestOthers(members, Integer.MAX_VALUE);
+    }
+    if (links.divides(members)) {
+      return Map.of();
+    }
     Map<Integer, Integer> priorities = new TreeMap<>(others);
-    priorities.put(self, isFit ? priority : Integer.MIN_VALUE);
-    List<Group> balanced = groups.stream().filter(this::mayMove).toList();
-    SuccessorPlan plan = SuccessorPlan.of(balanced, self, priorities, lastMoved);
-    int most = Math.min(MAX_MOVING, 1 + plan.successors().size() / GROUPS_FOR_ONE);
+    priorities.put(self, priority);
+    priorities.keySet().removeAll(links.slow());
+    return priorities;
+  }
+
+  /** Begins hand-overs until a number of groups moves. Returns how many have begun. */
+  private int begin(SuccessorPlan plan, int most, long now) {
+    int before = moving.size();
     for (Map.Entry<Group, Integer> next : plan.successors().entrySet()) {
-      if (moving.size() == most) {
+      if (moving.size() >= most) {
         break;
       }
       Group group = next.getKey();
-      Ballot before = group.view().masterBallot();
+      Ballot last = group.view().masterBallot();
       CompletableFuture<ProposeResult> answer = group.transferMaster(next.getValue());
-      moving.add(new Move(group, before, answer, now + group.patienceNanos()));
+      moving.add(new Move(group, last, answer, now + group.patienceNanos()));
       lastMoved = group.id();
-      moved++;
     }
+    return moving.size() - before;
+  }
+
+  private void handOver(long now) {
+    List<Group> balanced = groups.stream().filter(this::mayMove).toList();
+    SuccessorPlan plan = SuccessorPlan.of(balanced, self, this::sharing, lastMoved);
+    moved += begin(plan, Math.min(MAX_MOVING, 1 + plan.successors().size() / GROUPS_FOR_ONE), now);
     if (!moving.isEmpty()) {
       isDue = true;
     } else if (movesOthers) {
@@ -237,8 +319,7 @@ public final class MasterBalancer {
    */
   public Map<Group, Integer> close() {
     heartbeats.setMasterPriority(Heartbeats.CLOSING);
-    Map<Integer, Integer> priorities = new TreeMap<>(others);
-    priorities.put(self, Integer.MIN_VALUE);
-    return SuccessorPlan.of(groups, self, priorities, -1).successors();
+    return SuccessorPlan.of(groups, self, members -> bestOthers(members, Integer.MAX_VALUE), -1)
+        .successors();
   }
 }

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * The groups that one node should hand over, with their successors.
@@ -25,10 +26,10 @@ record SuccessorPlan(Map<Group, Integer> successors, boolean isComplete) {
    * The groups with the same members: the placement of their masters, and the groups that the node
    * leads.
    */
-  private record SameMembers(MasterPlacement placement, List<Group> own) {
+  private record SameMembers(List<Integer> members, MasterPlacement placement, List<Group> own) {
 
     SameMembers(List<Integer> members) {
-      this(new MasterPlacement(members), new ArrayList<>());
+      this(members, new MasterPlacement(members), new ArrayList<>());
     }
   }
 
@@ -36,12 +37,15 @@ record SuccessorPlan(Map<Group, Integer> successors, boolean isComplete) {
    * Plans the hand-overs of a node.
    *
    * @param groups the groups that are taken into account
-   * @param priorities the priorities of the available nodes, by node id; see {@link
-   *     MasterPlacement#moves}
+   * @param priorities returns the priorities of the available nodes for the members of a group; see
+   *     {@link MasterPlacement#moves}
    * @param after the hand-overs begin with the first group whose id is higher than this
    */
   static SuccessorPlan of(
-      Iterable<Group> groups, int self, Map<Integer, Integer> priorities, int after) {
+      Iterable<Group> groups,
+      int self,
+      Function<List<Integer>, Map<Integer, Integer>> priorities,
+      int after) {
     Map<List<Integer>, SameMembers> byMembers = new HashMap<>();
     for (Group group : groups) {
       GroupView view = group.view();
@@ -58,7 +62,9 @@ record SuccessorPlan(Map<Group, Integer> successors, boolean isComplete) {
     boolean isComplete = true;
     for (SameMembers set : byMembers.values()) {
       Map<Integer, Integer> places = new TreeMap<>();
-      set.placement.moves(self, priorities).forEach(node -> places.merge(node, 1, Integer::sum));
+      set.placement
+          .moves(self, priorities.apply(set.members))
+          .forEach(node -> places.merge(node, 1, Integer::sum));
       set.own.sort(
           Comparator.comparing((Group group) -> group.id() <= after).thenComparing(Group::id));
       for (Group group : set.own) {

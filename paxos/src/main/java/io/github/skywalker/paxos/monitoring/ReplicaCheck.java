@@ -10,6 +10,7 @@ import io.github.skywalker.paxos.core.Participation;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupView;
+import io.github.skywalker.paxos.masters.Links;
 import io.github.skywalker.util.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +37,7 @@ public final class ReplicaCheck {
   private final int self;
   private final Map<Integer, Group> groups;
   private final PeerGroups peers;
+  private final Supplier<Links> links;
   private final Grants grants;
   private final Clock clock;
 
@@ -47,10 +50,16 @@ public final class ReplicaCheck {
    * @param groups a view of the groups that are open on the node
    */
   public ReplicaCheck(
-      int self, Map<Integer, Group> groups, PeerGroups peers, Grants grants, Clock clock) {
+      int self,
+      Map<Integer, Group> groups,
+      PeerGroups peers,
+      Supplier<Links> links,
+      Grants grants,
+      Clock clock) {
     this.self = self;
     this.groups = groups;
     this.peers = peers;
+    this.links = links;
     this.grants = grants;
     this.clock = clock;
   }
@@ -74,7 +83,22 @@ public final class ReplicaCheck {
         add(found, warning(group, node), group.id());
       }
     }
+    for (Links.Link link : links.get().cut()) {
+      String warning =
+          describe(link)
+              + ", although both run. Masters move to the members that reach the most others. Check"
+              + " the routes and firewalls between the two";
+      for (Group group : groups.values()) {
+        if (group.membership().contains(link.low()) && group.membership().contains(link.high())) {
+          add(found, warning, group.id());
+        }
+      }
+    }
     return problems(found);
+  }
+
+  private static String describe(Links.Link link) {
+    return "the link between node " + link.low() + " and node " + link.high() + " is cut";
   }
 
   private @Nullable String warning(Group group, int node) {
@@ -112,14 +136,27 @@ public final class ReplicaCheck {
       return null;
     }
     List<String> missing = new ArrayList<>();
+    List<Integer> voters = new ArrayList<>();
     for (Member member : membership.members()) {
       String why = member.nodeId() == self ? null : whyNotCounted(group, member.nodeId(), now);
       if (why != null) {
         missing.add("node " + member.nodeId() + " " + why);
+      } else if (member.nodeId() != self) {
+        voters.add(member.nodeId());
       }
     }
     int all = membership.members().size();
-    int left = all - 1 - missing.size();
+    Set<Links.Link> cut = links.get().cut();
+    long left = 0;
+    for (int master : voters) {
+      left =
+          Math.max(
+              left,
+              voters.stream().filter(node -> !cut.contains(Links.Link.of(master, node))).count());
+    }
+    cut.stream()
+        .filter(link -> voters.contains(link.low()) && voters.contains(link.high()))
+        .forEach(link -> missing.add(describe(link)));
     return left >= membership.majority()
         ? null
         : "without node "

@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import io.github.skywalker.paxos.MessageSamples;
 import io.github.skywalker.paxos.core.Heartbeats;
 import io.github.skywalker.paxos.core.Hosting;
+import io.github.skywalker.paxos.core.LinkReport;
 import io.github.skywalker.paxos.core.Message;
 import io.github.skywalker.paxos.core.Participation;
 import io.github.skywalker.proto.Accept;
@@ -22,6 +23,7 @@ import io.github.skywalker.proto.Learned;
 import io.github.skywalker.proto.Member;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -86,7 +88,10 @@ class MessageCodecTest {
             List.of(
                 new Heartbeats.GroupProgress(1, 10, Participation.LEARNS),
                 new Heartbeats.GroupProgress(
-                    2, 20, Participation.VOTES, Set.of(1001, 1002), -7, Hosting.LEADING, true)));
+                    2, 20, Participation.VOTES, Set.of(1001, 1002), -7, Hosting.LEADING, true)),
+            -1,
+            true,
+            new LinkReport(Set.of(2, 3), Set.of(4), Map.of(3, 450), true));
     assertEquals(beat, HeartbeatCodec.read(HeartbeatCodec.write(beat, 7).getHeartbeat()));
     Heartbeats.Grant grant = new Heartbeats.Grant(5, 2, 100, MessageSamples.STAMP, 3);
     assertEquals(grant, HeartbeatCodec.read(HeartbeatCodec.write(grant).getGrant()));

@@ -35,7 +35,8 @@ final class WarningLogTest {
         pass(10);
       }
       assertEquals(
-          Collections.nCopies(2, "A replica is missing in group 7: not open."), log.texts());
+          Collections.nCopies(2, "A replica is missing or cut off in group 7: not open."),
+          log.texts());
     }
   }
 }

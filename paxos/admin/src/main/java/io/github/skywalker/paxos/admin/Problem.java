@@ -73,7 +73,7 @@ record Problem(Level level, String title, String reason, String advice) {
         problems.add(
             new Problem(
                 Level.WARNING,
-                name + " reports a missing replica.",
+                name + " reports a replica that is missing or cut off.",
                 capitalize(warning) + ".",
                 "Correct this before you stop a node."));
       }

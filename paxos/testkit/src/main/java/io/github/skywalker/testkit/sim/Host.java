@@ -104,7 +104,7 @@ final class Host {
             swarm.clockRate(clocks),
             origin(),
             swarm.setClockEveryNanos(),
-            swarm.experiment == null);
+            swarm.experiment == null && !swarm.seed.scenario().placesMasters());
     this.disk = newDisk(new CrashDisk(0));
     for (int group = 0; group < swarm.groups; group++) {
       groups.add(group);

@@ -52,6 +52,12 @@ enum Scenario {
   FOUNDERS,
   /** Acknowledged values are lost in a rollback, and their holders return; see {@link Fork}. */
   FORKS,
+  /** Some links stay cut, and all nodes must serve all groups; see {@link PartialPartition}. */
+  BRIDGES,
+
+  /** One master is much slower than the other nodes; see {@link SlowMaster}. */
+  STRAGGLERS,
+
   /** Connected nodes found different groups with the same id; see {@link Namesakes}. */
   NAMESAKES;
 
@@ -71,7 +77,14 @@ enum Scenario {
 
   /** Whether a {@link Script} drives the run, in place of random clients and faults. */
   boolean isScripted() {
-    return this == FOUNDERS || this == FORKS || this == NAMESAKES;
+    return placesMasters() || this == FOUNDERS || this == FORKS || this == NAMESAKES;
+  }
+
+  /**
+   * Whether the run checks which nodes lead. No clock is wrong in it, since that moves masters too.
+   */
+  boolean placesMasters() {
+    return this == BRIDGES || this == STRAGGLERS;
   }
 
   /** The random draws that differ from those of {@link #SWARM}. */
@@ -223,6 +236,8 @@ enum Scenario {
               .part("cluster", 1, 1)
               .part("odd", 0, 0)
               .part("spares", 0.4, 1);
+      case BRIDGES -> severalMasters();
+      case STRAGGLERS -> severalMasters().part("lease", 0.75, 0.8);
       case FORKS, NAMESAKES -> scripted().part("cluster", 0, 0.6);
     };
   }
@@ -242,6 +257,18 @@ enum Scenario {
         .part("retry", 0, 0.5)
         .part("election", 0, 0.4)
         .part("disk", 0, 0.5);
+  }
+
+  private static Bias severalMasters() {
+    return scripted()
+        .part("cluster", 0, 0.6)
+        .yes("many groups")
+        .part("groups", 0.3, 1)
+        .no("few pending")
+        .no("few contenders")
+        .part("fast failover", 0, 0.45)
+        .part("delay", 0, 0.4)
+        .part("timeout", 0.8, 1);
   }
 
   private static Bias scripted() {
@@ -274,6 +301,8 @@ enum Scenario {
       case MACHINES -> List.of("kills", "power cuts", "checkpoints loaded");
       case STATES -> List.of("machines restarted with their own state", "checkpoints loaded");
       case FOUNDERS -> List.of("proposals to a founder without its disk");
+      case BRIDGES -> List.of("masters behind cut links");
+      case STRAGGLERS -> List.of("groups of a slow master");
       case FORKS -> List.of("acknowledged values lost");
       case NAMESAKES -> List.of("values in groups with one id");
     };

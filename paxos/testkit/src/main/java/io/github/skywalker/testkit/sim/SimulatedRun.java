@@ -183,6 +183,8 @@ public final class SimulatedRun {
   private void play() {
     switch (swarm.seed.scenario()) {
       case FOUNDERS -> new LostFounder(script).play();
+      case BRIDGES -> new PartialPartition(script).play();
+      case STRAGGLERS -> new SlowMaster(script).play();
       case FORKS -> new Fork(script).play();
       case NAMESAKES -> new Namesakes(script).play();
       default -> playRandomly();
@@ -344,7 +346,12 @@ public final class SimulatedRun {
       options.follow(followedBy(process.host().id()));
     }
     if (swarm.seed.scenario().isScripted()) {
-      return options.machine(script.machine(process.host())).build();
+      return options
+          .machine(
+              group == 0
+                  ? script.machine(process.host())
+                  : new ListMachine(new ListMachine.Stored(), process.host().disk()))
+          .build();
     }
     for (int i = 0; i < swarm.machines; i++) {
       int id = swarm.machineId(i);

@@ -1,0 +1,23 @@
+package io.github.skywalker.paxos.core;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The state of a node's links, as its heartbeats tell it. Rules N1, N2. Versions up to 0.2.0 send
+ * {@link #NONE}.
+ *
+ * @param reached the peers that answer the node's heartbeats
+ * @param cut the peers that ran and did not answer, at present or a short time ago
+ * @param delayMillis for each peer that answers much later than the others, the time beyond its
+ *     usual round trip
+ * @param isSlow whether the node's peers have found it slow, at present or a short time ago
+ */
+public record LinkReport(
+    Set<Integer> reached, Set<Integer> cut, Map<Integer, Integer> delayMillis, boolean isSlow) {
+
+  /** A report without facts. */
+  public static final LinkReport NONE =
+      new LinkReport(Collections.emptySet(), Collections.emptySet(), Collections.emptyMap(), false);
+}

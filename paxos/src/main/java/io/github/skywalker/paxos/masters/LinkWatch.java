@@ -1,0 +1,156 @@
+package io.github.skywalker.paxos.masters;
+
+import io.github.skywalker.paxos.core.Heartbeats;
+import io.github.skywalker.paxos.core.LinkReport;
+import io.github.skywalker.util.Clock;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds cut links and slow nodes from the reports in heartbeats, and writes the report of this
+ * node. Rules N1, N2.
+ *
+ * <p>Thread: heartbeat loop, unless a method says otherwise.
+ */
+public final class LinkWatch {
+
+  private static final Logger log = LoggerFactory.getLogger(LinkWatch.class);
+
+  /** For how many leases a link that was cut, or a node that was slow, gets no masters. */
+  static final int HOLD_LEASES = 10;
+
+  /**
+   * A node may be slow only while it leads. So its hold doubles each time, up to this number of
+   * times.
+   */
+  private static final int MAX_DOUBLINGS = 5;
+
+  private final int self;
+  private final Heartbeats heartbeats;
+  private final Clock clock;
+  private final long leaseNanos;
+
+  /** Since when each peer that runs has not been reached. */
+  private final Map<Integer, Long> missedSince = new TreeMap<>();
+
+  /** Until when the link to each peer is reported as cut. */
+  private final Map<Integer, Long> cutUntil = new TreeMap<>();
+
+  /** When this node was last slow. */
+  private long slowAt;
+
+  /** For how long after that it gets no masters; 0 if it was not slow for a long time. */
+  private long holdNanos;
+
+  private volatile Links links = Links.WHOLE;
+
+  /** Creates the watch of a node. */
+  public LinkWatch(int self, Heartbeats heartbeats, Clock clock) {
+    this.self = self;
+    this.heartbeats = heartbeats;
+    this.clock = clock;
+    this.leaseNanos = heartbeats.leaseNanos();
+  }
+
+  /** Returns the result of the last check. Thread: any. */
+  public Links links() {
+    return links;
+  }
+
+  /** Examines the reports. Called after each heartbeat. */
+  public void check() {
+    long now = clock.nanos();
+    Map<Integer, LinkReport> reports = heartbeats.reports(now);
+    Set<Integer> reached = heartbeats.reached(now);
+    Set<Integer> running = new TreeSet<>(reports.keySet());
+    reports.values().forEach(report -> running.addAll(report.reached()));
+    running.remove(self);
+    noteCuts(running, reached, now);
+    boolean isSlow = noteSlowness(reports, now);
+    LinkReport own =
+        new LinkReport(
+            reached, new TreeSet<>(cutUntil.keySet()), heartbeats.slowPeers(), isHeld(now));
+    heartbeats.setLinks(own);
+    reports.put(self, own);
+    running.add(self);
+    links = combine(reports, running, isSlow);
+  }
+
+  /**
+   * A link is cut only after a lease, since nodes notice the start or the end of a peer at
+   * different times.
+   */
+  private void noteCuts(Set<Integer> running, Set<Integer> reached, long now) {
+    missedSince.keySet().removeIf(node -> reached.contains(node) || !running.contains(node));
+    for (int node : running) {
+      if (!reached.contains(node)
+          && now - missedSince.computeIfAbsent(node, id -> now) >= leaseNanos) {
+        cutUntil.put(node, now + HOLD_LEASES * leaseNanos);
+      }
+    }
+    cutUntil.values().removeIf(until -> until - now <= 0);
+  }
+
+  /** Returns whether most peers, and at least two, find this node slow. */
+  private boolean noteSlowness(Map<Integer, LinkReport> reports, long now) {
+    Map<Integer, Integer> delays = new TreeMap<>();
+    reports.forEach(
+        (node, report) -> {
+          Integer millis = report.delayMillis().get(self);
+          if (millis != null) {
+            delays.put(node, millis);
+          }
+        });
+    long shortestHold = HOLD_LEASES * leaseNanos;
+    long longestHold = shortestHold << MAX_DOUBLINGS;
+    if (delays.size() < 2 || 2 * delays.size() <= reports.size()) {
+      holdNanos = now - slowAt > 2 * longestHold ? 0 : holdNanos;
+      return false;
+    }
+    if (!isHeld(now)) {
+      holdNanos = Math.min(longestHold, Math.max(shortestHold, 2 * holdNanos));
+      log.warn(
+          "Node {} is much slower than the other nodes: nodes {} wait at least {} ms longer than"
+              + " usual for its answers. It hands over the groups that it leads, and gets none"
+              + " until it has been fast for {} s. Check its processors, the pauses of its JVM, and"
+              + " its network.",
+          self,
+          delays.keySet(),
+          Collections.min(delays.values()),
+          TimeUnit.NANOSECONDS.toSeconds(holdNanos));
+    }
+    slowAt = now;
+    return true;
+  }
+
+  private boolean isHeld(long now) {
+    return holdNanos > 0 && now - slowAt < holdNanos;
+  }
+
+  private static Links combine(
+      Map<Integer, LinkReport> reports, Set<Integer> running, boolean isSelfSlow) {
+    Set<Links.Link> cut = new LinkedHashSet<>();
+    Set<Links.Link> avoided = new LinkedHashSet<>();
+    Set<Integer> slow = new TreeSet<>();
+    reports.forEach(
+        (node, report) -> {
+          for (int other : report.cut()) {
+            avoided.add(Links.Link.of(node, other));
+            if (!report.reached().contains(other) && running.contains(other)) {
+              cut.add(Links.Link.of(node, other));
+            }
+          }
+          if (report.isSlow()) {
+            slow.add(node);
+          }
+        });
+    return new Links(cut, avoided, slow, isSelfSlow);
+  }
+}

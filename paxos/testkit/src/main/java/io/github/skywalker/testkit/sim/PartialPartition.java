@@ -1,0 +1,130 @@
+package io.github.skywalker.testkit.sim;
+
+import io.github.skywalker.api.Health;
+import io.github.skywalker.api.Master;
+import io.github.skywalker.api.StopCheck;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Links are cut for a long time, while at least one node reaches all others. The masters must move
+ * to such nodes and stay there, and all nodes must serve all groups. Rules N1, N3.
+ */
+@NullMarked
+final class PartialPartition {
+
+  private final Script script;
+  private final Masters masters;
+  private final long leaseNanos;
+
+  /** The warning of each cut link. */
+  private final List<String> warnings = new ArrayList<>();
+
+  /** The nodes that reach all others. */
+  private final Set<Integer> bridges = new TreeSet<>();
+
+  PartialPartition(Script script) {
+    this.script = script;
+    this.masters = new Masters(script);
+    this.leaseNanos = script.swarm.leaseNanos;
+  }
+
+  void play() {
+    script.fabric.conditions().calm();
+    script.hosts.forEach(Host::start);
+    masters.awaitBalance();
+    cutLinks();
+    // A master that has lost its majority is replaced by an election, whose winner may hand over.
+    script.pass(3 * leaseNanos + 2 * script.swarm.electionNanos + 4 * script.swarm.retryNanos);
+    for (Master master : masters.all()) {
+      expect(bridges.contains(master.member().nodeId()), master + " does not reach all nodes");
+    }
+    masters.expectNoChange("while the links were cut", this::expectService);
+    script.fabric.conditions().healAll();
+    masters.expectNoChange("right after the links were mended", () -> script.pass(8 * leaseNanos));
+    masters.awaitBalance();
+    script.hosts.forEach(
+        host -> expect(Script.node(host).health().warnings().isEmpty(), "a warning stays"));
+  }
+
+  private void cutLinks() {
+    script.hosts.forEach(host -> bridges.add(host.id()));
+    int spared = 1 + script.random.nextInt(script.hosts.size());
+    while (warnings.isEmpty()) {
+      for (int low = 1; low < script.hosts.size(); low++) {
+        for (int high = low + 1; high <= script.hosts.size(); high++) {
+          if (low != spared && high != spared && script.random.nextBoolean()) {
+            cut(low, high);
+          }
+        }
+      }
+    }
+    if (script.random.nextBoolean()) {
+      for (SimConnection connection : List.copyOf(script.fabric.connections())) {
+        if (script.fabric.conditions().isCut(connection.from().id(), connection.toNode())) {
+          connection.end();
+        }
+      }
+    }
+    script
+        .fabric
+        .figures()
+        .add(
+            "masters behind cut links",
+            masters.all().size() - bridges.stream().mapToLong(masters::ledBy).sum());
+  }
+
+  /** Cuts a link in one direction or in both. */
+  private void cut(int low, int high) {
+    int directions = script.random.nextInt(4);
+    if (directions != 0) {
+      script.fabric.conditions().cut(low, high);
+    }
+    if (directions != 1) {
+      script.fabric.conditions().cut(high, low);
+    }
+    bridges.removeAll(List.of(low, high));
+    warnings.add("the link between node " + low + " and node " + high + " is cut");
+  }
+
+  private void expectService() {
+    List<AtomicInteger> writes =
+        script.hosts.stream().map(host -> masters.propose(host, Payload.MIN_BYTES)).toList();
+    script.pass(20 * leaseNanos);
+    expect(
+        writes.stream().allMatch(count -> count.get() == script.swarm.groups),
+        "acknowledged: " + writes);
+    for (Host host : script.hosts) {
+      Health health = Script.node(host).health();
+      expect(health.isReady(), "node " + host.id() + " is not ready");
+      if (bridges.contains(host.id())) {
+        expect(
+            health.warnings().size() == warnings.size()
+                && warnings.stream().allMatch(health.toString()::contains),
+            "node " + host.id() + " lacks a warning");
+        CompletableFuture<StopCheck> stop = Script.node(host).control().checkStop(host.id());
+        script.await("the check of a stop", stop::isDone);
+        expect(script.hosts.size() > 3 || !stop.join().isSafe(), "the only bridge may be stopped");
+      }
+    }
+  }
+
+  private void expect(boolean holds, String otherwise) {
+    if (!holds) {
+      script
+          .fabric
+          .judge()
+          .fail(
+              "service in a partial partition",
+              "%s; %s; %s",
+              otherwise,
+              warnings,
+              script.healths());
+    }
+  }
+}
