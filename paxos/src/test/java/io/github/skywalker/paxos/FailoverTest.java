@@ -36,6 +36,8 @@ final class FailoverTest {
 
   @TempDir Path directory;
   private final List<ChildProcess> children = new ArrayList<>();
+  private long leaseMillis = LEASE_MILLIS;
+  private boolean isFast;
 
   @AfterEach
   void stop() throws IOException {
@@ -47,12 +49,16 @@ final class FailoverTest {
   private ChildProcess start(int id, List<String> members) throws IOException {
     List<String> arguments = new ArrayList<>();
     arguments.add(Integer.toString(id));
-    arguments.add(Long.toString(LEASE_MILLIS));
+    arguments.add(Long.toString(leaseMillis));
     arguments.add(directory.resolve("node-" + id).toString());
     arguments.addAll(members);
     return new ChildProcess(
         directory.resolve("node-" + id + ".log"),
-        List.of("-Xmx128m", "-XX:+UseSerialGC", "-DgroupLoops=" + TestCluster.GROUP_LOOPS),
+        List.of(
+            "-Xmx128m",
+            "-XX:+UseSerialGC",
+            "-DfastFailover=" + isFast,
+            "-DgroupLoops=" + TestCluster.GROUP_LOOPS),
         NodeProcess.class,
         arguments);
   }
@@ -67,8 +73,7 @@ final class FailoverTest {
     }
   }
 
-  @Test
-  void whenTheMasterIsKilledAnotherNodeTakesOverAndNothingIsLost() throws Exception {
+  private List<String> startAll() throws Exception {
     List<String> members = new ArrayList<>();
     try (TestCluster addresses = new TestCluster(directory, 3, 3)) {
       for (int id = 1; id <= 3; id++) {
@@ -78,6 +83,35 @@ final class FailoverTest {
     for (int id = 1; id <= 3; id++) {
       children.add(start(id, members));
     }
+    return members;
+  }
+
+  /** The lease is so long that the test ends before it does. */
+  @Test
+  void withFastFailoverProposalsContinueAtOnceAndTheNextMasterWaitsForTheFormerOne()
+      throws Exception {
+    leaseMillis = 60_000;
+    isFast = true;
+    List<String> members = startAll();
+    for (ChildProcess child : children) {
+      assertEquals("OK", child.ask("propose a"));
+    }
+    int master = master();
+    children.get(master).close();
+
+    for (int other : List.of((master + 1) % 3, (master + 2) % 3)) {
+      assertEquals("OK", children.get(other).ask("propose b"));
+      assertEquals("false", children.get(other).ask("master"));
+    }
+
+    children.set(master, start(master + 1, members));
+    assertEquals("OK", children.get(master).ask("propose c"));
+    assertEquals("a,a,a,b,b,c", children.get(master()).ask("executed"));
+  }
+
+  @Test
+  void whenTheMasterIsKilledAnotherNodeTakesOverAndNothingIsLost() throws Exception {
+    List<String> members = startAll();
     List<String> acknowledged = new ArrayList<>();
     List<Long> millis = new ArrayList<>();
     for (int kill = 0; kill < KILLS; kill++) {

@@ -42,7 +42,12 @@ final class NodeProcess {
             .diskReserveBytes(0)
             .groupLoops(TestCluster.GROUP_LOOPS)
             .segmentBytes(4 << 20)
-            .group(GroupOptions.builder(0).membership(founding).machine(machine).build())
+            .group(
+                GroupOptions.builder(0)
+                    .membership(founding)
+                    .fastFailover(Boolean.getBoolean("fastFailover"))
+                    .machine(machine)
+                    .build())
             .build();
     try (Node node = PaxosNode.start(options);
         BufferedReader commands =
