@@ -102,6 +102,11 @@ public interface Network extends AutoCloseable {
     return Optional.empty();
   }
 
+  /** Returns the progress of the messages to and from the peers. */
+  default Flow flow() {
+    return Flow.UNKNOWN;
+  }
+
   /** Returns the present connections, and counts of messages since the start. */
   default Traffic traffic() {
     return new Traffic(0, 0, 0, 0, 0);

@@ -2,14 +2,20 @@ package io.github.skywalker.paxos;
 
 import io.github.skywalker.paxos.checkpoint.CheckpointFetcher;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
+import io.github.skywalker.paxos.core.Participation;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.runtime.TransferRate;
+import io.github.skywalker.proto.CheckpointOffer;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.PieceWanted;
 import io.github.skywalker.util.RunLoop;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Passes the messages of checkpoint transfers to the sender or the fetcher of their group. It
@@ -20,7 +26,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class CheckpointTransfers {
 
   /** The number of messages that may wait. Others are dropped, and the receiver asks again. */
-  private static final int MAX_WAITING = 64;
+  private static final int MAX_WAITING = 1024;
+
+  /** The size of the pieces that may wait. */
+  private static final int MAX_WAITING_BYTES = 64 << 20;
 
   /** The number of checkpoints that are received at the same time. */
   private static final int MAX_FETCHING = 4;
@@ -29,11 +38,17 @@ final class CheckpointTransfers {
   private final TransferRate pace;
   private final Iterable<Group> groups;
   private final AtomicInteger waiting = new AtomicInteger();
+  private final AtomicLong waitingBytes = new AtomicLong();
 
   /** The requests that are not answered yet, so that a repeated request is answered only once. */
   private final Set<PieceRequest> requests = ConcurrentHashMap.newKeySet();
 
   private record PieceRequest(int group, int node, PieceWanted wanted) {}
+
+  private record Offer(int node, CheckpointOffer offer) {}
+
+  /** The newest offer of each group that waits for the end of another transfer, oldest first. */
+  private final Map<Group, Offer> postponed = new LinkedHashMap<>();
 
   /**
    * Creates the transfers of a node.
@@ -61,7 +76,7 @@ final class CheckpointTransfers {
     if (checkpointing == null) {
       return;
     }
-    if (waiting.incrementAndGet() > MAX_WAITING) {
+    if (waiting.incrementAndGet() > MAX_WAITING || waitingBytes.get() > MAX_WAITING_BYTES) {
       waiting.decrementAndGet();
       return;
     }
@@ -78,21 +93,42 @@ final class CheckpointTransfers {
             pace.sent(checkpointing.sending().wanted(from, message.getPieceWanted()));
           });
     } else {
+      int bytes = message.getPiece().getData().size();
+      waitingBytes.addAndGet(bytes);
       loop.execute(
           () -> {
             waiting.decrementAndGet();
-            pass(checkpointing.fetching(), from, message);
+            waitingBytes.addAndGet(-bytes);
+            pass(group, checkpointing.fetching(), from, message);
           });
     }
   }
 
-  private void pass(CheckpointFetcher fetching, int from, Envelope message) {
+  private void pass(Group group, CheckpointFetcher fetching, int from, Envelope message) {
+    boolean wasActive = fetching.isActive();
     if (message.hasPiece()) {
       fetching.arrived(from, message.getPiece());
     } else if (message.hasCheckpointGone()) {
       fetching.gone(from, message.getCheckpointGone().getName());
-    } else if (fetching.isActive() || hasRoom()) {
+    } else if (wasActive || hasRoom()) {
+      postponed.remove(group);
       fetching.offered(from, message.getCheckpointOffer());
+    } else {
+      postponed.put(group, new Offer(from, message.getCheckpointOffer()));
+    }
+    if (wasActive && !fetching.isActive()) {
+      beginPostponed();
+    }
+  }
+
+  /** Begins the next transfer now, so that the link is not idle until its group asks again. */
+  private void beginPostponed() {
+    while (!postponed.isEmpty() && hasRoom()) {
+      Group group = postponed.keySet().iterator().next();
+      Offer next = Objects.requireNonNull(postponed.remove(group));
+      if (group.view().participation() != Participation.ENDED) {
+        Objects.requireNonNull(group.checkpointing()).fetching().offered(next.node, next.offer);
+      }
     }
   }
 

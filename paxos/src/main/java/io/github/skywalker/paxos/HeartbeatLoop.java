@@ -136,6 +136,9 @@ final class HeartbeatLoop {
       timeTold = true;
       wakeLeaders();
     }
+    // The peers judge this node by the answers of two leases.
+    heartbeats.setTransferring(
+        network.flow().hasTransferredSince(clock.nanos() - 2 * heartbeats.leaseNanos()));
     onBeat.run();
     busy.removeIf(group -> !group.watch());
     peerDirectory.askForLost(groups.values(), clock.nanos());
@@ -196,7 +199,7 @@ final class HeartbeatLoop {
       return;
     }
     collectChanges();
-    Heartbeats.Heartbeat beat = heartbeats.beat(clock.nanos()).get(node);
+    Heartbeats.Heartbeat beat = heartbeats.beat(node, clock.nanos());
     if (beat == null) {
       return; // The node is no longer connected.
     }

@@ -5,6 +5,7 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.network.Admission;
 import io.github.skywalker.network.BoundAddress;
+import io.github.skywalker.network.FlowControl;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.group.Group;
@@ -147,7 +148,7 @@ public final class SimulatedNode {
 
       @Override
       public BoundAddress bind(RunLoop loop, NodeOptions options) {
-        return new PlayedAddress(under::network);
+        return FlowControl.over(new PlayedAddress(under::network), loop, clock(), options);
       }
 
       @Override

@@ -5,6 +5,7 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.network.Admission;
 import io.github.skywalker.network.BoundAddress;
+import io.github.skywalker.network.Flow;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.codec.MessageCodec;
 import io.github.skywalker.paxos.core.Message;
@@ -248,6 +249,11 @@ public final class HookedWorld implements World {
     public void send(int node, Lane lane, Envelope message) {
       sentInTurn.add(message.getMessageCase());
       send(message, altered -> network.send(node, lane, altered));
+    }
+
+    @Override
+    public Flow flow() {
+      return network.flow();
     }
 
     @Override

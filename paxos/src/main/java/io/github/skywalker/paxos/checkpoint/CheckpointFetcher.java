@@ -4,6 +4,7 @@ import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.GroupState;
+import io.github.skywalker.network.Flow;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.proto.CheckpointName;
 import io.github.skywalker.proto.CheckpointOffer;
@@ -35,9 +36,6 @@ public final class CheckpointFetcher {
 
   private static final Logger log = LoggerFactory.getLogger(CheckpointFetcher.class);
 
-  /** The number of pieces that may be requested and not received. */
-  private static final int WINDOW_PIECES = 4;
-
   /** After this many periods without a piece, the fetcher accepts an offer of another node. */
   private static final int MAX_SILENCE_OF_SENDER = 4;
 
@@ -51,7 +49,7 @@ public final class CheckpointFetcher {
   private final Clock clock;
   private final Network network;
   private final NodeObserver observer;
-  private final int pieceBytes;
+  private final PieceWindow window;
   private final long periodNanos;
   private final LongPredicate hasRoomFor;
 
@@ -63,8 +61,11 @@ public final class CheckpointFetcher {
   /** The node that sends the checkpoint. */
   private int from;
 
-  /** The number of periods since the last piece has arrived. */
+  /** The number of periods since the last piece in which no data of the sender was on its way. */
   private int silence;
+
+  /** When the last piece was requested or has arrived. */
+  private long activeAt;
 
   /** Whether the complete checkpoint is being verified. */
   private boolean isSealing;
@@ -74,6 +75,9 @@ public final class CheckpointFetcher {
 
   private long askedOffset;
   private volatile GroupReport.@Nullable Fetching progress;
+
+  /** Whether the sender has been silent for so long that another node may take its place. */
+  private volatile boolean isStalled;
 
   /**
    * Creates the fetcher of one group.
@@ -91,7 +95,7 @@ public final class CheckpointFetcher {
       Clock clock,
       Network network,
       NodeObserver observer,
-      int pieceBytes,
+      PieceBudget budget,
       long periodNanos,
       LongPredicate hasRoomFor) {
     this.group = group;
@@ -101,7 +105,7 @@ public final class CheckpointFetcher {
     this.clock = clock;
     this.network = network;
     this.observer = observer;
-    this.pieceBytes = pieceBytes;
+    this.window = new PieceWindow(budget);
     this.periodNanos = periodNanos;
     this.hasRoomFor = hasRoomFor;
   }
@@ -111,9 +115,16 @@ public final class CheckpointFetcher {
     return progress;
   }
 
-  /** Returns whether a checkpoint is being received. */
+  /**
+   * Returns whether a transfer makes progress, so that no other node need be asked. Thread: any.
+   */
+  public boolean isArriving() {
+    return progress != null && !isStalled;
+  }
+
+  /** Returns whether pieces of a checkpoint are being received. */
   public boolean isActive() {
-    return staged != null;
+    return staged != null && !isSealing;
   }
 
   /** Called when a node offers a checkpoint, because it has deleted the requested instances. */
@@ -124,7 +135,7 @@ public final class CheckpointFetcher {
     if (!group.offered(node)) {
       return;
     }
-    boolean busy = staged != null && (isSealing || node == from || silence < MAX_SILENCE_OF_SENDER);
+    boolean busy = staged != null && (isSealing || node == from || !isStalled);
     if (busy || offer.getName().getInstance() <= group.chosenUpTo()) {
       return;
     }
@@ -140,6 +151,7 @@ public final class CheckpointFetcher {
       name = offer.getName();
       from = node;
       silence = 0;
+      isStalled = false;
       log.info(
           "Group {}: fetching the checkpoint of instance {} from node {}, beginning at byte {}.",
           group.id(),
@@ -173,10 +185,15 @@ public final class CheckpointFetcher {
         return;
       }
       silence = 0;
+      isStalled = false;
+      activeAt = clock.nanos();
+      window.arrived(data.length, into.file(), into.offset(), activeAt);
       CheckpointManifest manifest = into.manifest();
       if (manifest != null && !hadManifest) {
         check(manifest);
         askAgainFrom(into);
+      } else if (window.isEmpty()) {
+        askAgainFrom(into); // The piece may answer an earlier, longer request.
       }
       proceed(into);
     } catch (DamagedException refused) {
@@ -227,6 +244,7 @@ public final class CheckpointFetcher {
   }
 
   private void askAgainFrom(StagedCheckpoint into) {
+    window.clear();
     askedFile = into.file();
     askedOffset = into.offset();
   }
@@ -234,11 +252,15 @@ public final class CheckpointFetcher {
   /** Requests pieces until the window is full. */
   private void ask(StagedCheckpoint into) {
     int files = into.manifest() == null ? 0 : into.manifest().files().size();
-    int onTheWay = onTheWay(into);
-    while (onTheWay < WINDOW_PIECES && askedFile <= files) {
+    long roundTrip = network.flow().roundTripNanos(from);
+    long now = clock.nanos();
+    while (askedFile <= files) {
       long size = into.sizeOf(askedFile);
       if (askedOffset < size) {
-        int length = (int) Math.min(pieceBytes, size - askedOffset);
+        int length = (int) Math.min(window.nextLength(roundTrip, now), size - askedOffset);
+        if (length == 0) {
+          return;
+        }
         network.send(
             from,
             Network.Lane.PROMPT,
@@ -251,8 +273,9 @@ public final class CheckpointFetcher {
                         .setOffset(askedOffset)
                         .setLength(length))
                 .build());
+        window.requested(askedFile, askedOffset, length);
+        activeAt = now;
         askedOffset += length;
-        onTheWay++;
       }
       if (askedOffset >= size) {
         askedFile++;
@@ -261,43 +284,38 @@ public final class CheckpointFetcher {
     }
   }
 
-  /** Returns the number of pieces that were requested and have not arrived. */
-  private int onTheWay(StagedCheckpoint into) {
-    int pieces = 0;
-    long offset = into.offset();
-    for (int file = into.file(); file <= askedFile && pieces < WINDOW_PIECES; file++) {
-      boolean last = file == askedFile;
-      boolean exists = !last || askedOffset > offset;
-      long end = last ? askedOffset : into.sizeOf(file);
-      if (exists) {
-        pieces += (int) Math.min(WINDOW_PIECES, (end - offset + pieceBytes - 1) / pieceBytes);
-      }
-      offset = 0;
-    }
-    return pieces;
-  }
-
-  /** Requests missing pieces again in each period, and ends the transfer after too many periods. */
+  /** Checks the transfer in each period, until it ends. */
   private void watch(StagedCheckpoint watched) {
     loop.at(
         clock.nanos() + periodNanos,
         () -> {
-          if (staged != watched || isSealing) {
-            return;
-          }
-          silence++;
-          if (silence > MAX_SILENCE) {
-            endTransfer();
-            return;
-          }
-          if (silence > 1) {
-            askAgainFrom(watched);
-            proceed(watched);
+          if (staged == watched && !isSealing && clock.nanos() - activeAt > periodNanos / 2) {
+            waited(watched);
           }
           if (staged == watched && !isSealing) {
             watch(watched);
           }
         });
+  }
+
+  /**
+   * Called after a period without a piece. Requests the pieces again if they are not queued any
+   * more (Rule A9), and ends the transfer after too many periods.
+   */
+  private void waited(StagedCheckpoint into) {
+    Flow flow = network.flow();
+    if (!flow.isAnswerComing(from, activeAt + 1) && ++silence > MAX_SILENCE) {
+      endTransfer();
+      return;
+    }
+    isStalled = silence >= MAX_SILENCE_OF_SENDER;
+    boolean isOverdue = clock.nanos() - activeAt > periodNanos + 2 * flow.roundTripNanos(from);
+    if (isOverdue && !flow.isQueued(from, Network.Lane.BULK, activeAt + 1)) {
+      askAgainFrom(into);
+      proceed(into);
+    } else {
+      flow.probe(from, periodNanos / 4);
+    }
   }
 
   private void seal(StagedCheckpoint complete) {
@@ -354,6 +372,7 @@ public final class CheckpointFetcher {
   /** Ends the transfer. The received files are kept for the next offer of the checkpoint. */
   private void endTransfer() {
     StagedCheckpoint left = staged;
+    window.clear();
     staged = null;
     progress = null;
     if (left != null) {
@@ -371,6 +390,7 @@ public final class CheckpointFetcher {
         "Group {}: the checkpoint of node {} is refused: {}.", group.id(), node, why.getMessage());
     observer.refused("node " + node, String.valueOf(why.getMessage()));
     StagedCheckpoint refused = staged;
+    window.clear();
     staged = null;
     progress = null;
     if (refused != null) {

@@ -17,12 +17,14 @@ public final class CheckpointTransport {
   private final World world;
   private final Loops loops;
   private final Network network;
+  private final PieceBudget budget;
 
   public CheckpointTransport(NodeOptions options, World world, Loops loops, Network network) {
     this.options = options;
     this.world = world;
     this.loops = loops;
     this.network = network;
+    this.budget = new PieceBudget(options.catchUpPieceBytes(), options.maxOutgoingBytes() / 2);
   }
 
   /** Makes the part of a group that sends its checkpoints to other nodes. */
@@ -45,7 +47,7 @@ public final class CheckpointTransport {
         world.clock(),
         network,
         options.observer(),
-        options.catchUpPieceBytes(),
+        budget,
         retryNanos * RETRY_PERIODS,
         this::hasRoomFor);
   }

@@ -369,6 +369,11 @@ public final class MessageCodec {
             UPGRADE_ANSWER,
             CONTROL_REQUEST,
             CONTROL_ANSWER,
+            LINK_PROBE,
+            LINK_ECHO,
+            BULK_MARK,
+            BULK_RECEIPT,
+            FRAGMENT,
             MESSAGE_NOT_SET ->
             null;
       };

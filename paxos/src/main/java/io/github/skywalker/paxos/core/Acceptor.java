@@ -38,6 +38,7 @@ final class Acceptor {
   private final GroupState state;
   private final Instances instances;
   private final StepOutput out;
+  private final LargeAnswers largePromises;
   private final Lease lease;
   private final FastFailover failover;
 
@@ -74,6 +75,7 @@ final class Acceptor {
     this.lease = lease;
     this.failover = failover;
     this.out = out;
+    this.largePromises = new LargeAnswers(out);
   }
 
   Ballot promised() {
@@ -259,8 +261,13 @@ final class Acceptor {
       return;
     }
     GrantStamp stamp = grants.stampFor(from);
-    for (Promise part : promise(asked.ballot(), asked.first(), asked.from(), stamp)) {
-      out.sendWhenDurable(from, part.withWait(failover.waitNanos(now)));
+    List<Promise> parts = promise(asked.ballot(), asked.first(), asked.from(), stamp);
+    long bytes =
+        parts.get(0).reports().stream().mapToLong(each -> each.value().bytes().length).sum();
+    if (largePromises.maySend(from, asked.ballot(), bytes, now)) {
+      for (Promise part : parts) {
+        out.sendWhenDurable(from, part.withWait(failover.waitNanos(now)));
+      }
     }
   }
 

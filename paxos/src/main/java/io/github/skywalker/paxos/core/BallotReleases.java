@@ -22,7 +22,9 @@ final class BallotReleases {
 
   BallotReleases(long retryNanos, StepOutput out) {
     this.out = out;
-    this.retry = new RetryTimer(retryNanos);
+    this.retry =
+        new RetryTimer(
+            retryNanos, out, () -> unacknowledged.keySet().stream().mapToInt(Integer::intValue));
   }
 
   /** Tells the other members of a ballot that this node has released it. */
@@ -71,8 +73,11 @@ final class BallotReleases {
   void due(long now) {
     if (retry.due(now)) {
       unacknowledged.forEach(
-          (node, ballots) ->
-              ballots.forEach(ballot -> out.send(node, new Message.Release(ballot))));
+          (node, ballots) -> {
+            if (retry.mayRepeat(node)) {
+              ballots.forEach(ballot -> out.send(node, new Message.Release(ballot)));
+            }
+          });
     }
   }
 

@@ -32,7 +32,11 @@ final class CanvassRound {
     this.voters = voters;
     this.instances = instances;
     this.out = out;
-    this.retry = new RetryTimer(retryNanos);
+    this.retry =
+        new RetryTimer(
+            retryNanos,
+            out,
+            () -> voters.stream().filter(node -> (favours & voters.bit(node)) == 0));
     this.favours = voters.bit(self);
   }
 
@@ -80,7 +84,7 @@ final class CanvassRound {
       return false;
     }
     for (int node : voters.nodes()) {
-      if ((favours & voters.bit(node)) == 0) {
+      if ((favours & voters.bit(node)) == 0 && retry.mayRepeat(node)) {
         out.send(node, new Canvass(ballot, instances.chosenUpTo() + 1));
       }
     }

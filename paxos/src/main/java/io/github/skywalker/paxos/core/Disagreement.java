@@ -99,7 +99,8 @@ final class Disagreement {
     this.state = state;
     this.instances = instances;
     this.out = out;
-    this.asking = new RetryTimer(retryNanos);
+    this.asking =
+        new RetryTimer(retryNanos, out, () -> silent().stream().mapToInt(Integer::intValue));
   }
 
   /** Whether a difference is open, so that the executed values may be wrong. Rule V2. */
@@ -357,7 +358,11 @@ final class Disagreement {
 
   void due(long now) {
     if (asking.due(now)) {
-      ask();
+      for (int node : silent()) {
+        if (asking.mayRepeat(node)) {
+          out.send(node, new Learn(instance));
+        }
+      }
     }
   }
 

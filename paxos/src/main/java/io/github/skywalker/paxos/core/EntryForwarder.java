@@ -4,6 +4,7 @@ import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Entry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Sends this node's entries to the leader, and repeats those that may be lost. A new leader does
@@ -42,10 +43,16 @@ final class EntryForwarder {
 
   private long allowance = ASKING_BYTES;
 
+  /**
+   * Whether a pause is over while entries are still queued. No more are sent then: each one would
+   * delay the repetition of a lost one further.
+   */
+  private boolean isOverdue;
+
   EntryForwarder(long retryNanos, OwnEntries ownEntries, StepOutput out) {
     this.ownEntries = ownEntries;
     this.out = out;
-    this.retry = new RetryTimer(retryNanos);
+    this.retry = new RetryTimer(retryNanos, out, () -> IntStream.of(followed.node()));
   }
 
   /**
@@ -112,11 +119,13 @@ final class EntryForwarder {
   private void restart(int bytes) {
     ownEntries.rewind();
     retry.stop();
+    isOverdue = false;
     allowance = bytes;
   }
 
   /** Entries of this node were executed, or a checkpoint covers them: doubles the allowance. */
   void progressed(long now) {
+    isOverdue = false;
     if (active) {
       allowance = Math.min(2 * allowance, MAX_ON_THE_WAY_BYTES);
     }
@@ -131,14 +140,16 @@ final class EntryForwarder {
   void pump(Ballot leading, int self, long now) {
     if (leading.isZero() || leading.node() == self) {
       retry.stop();
+      isOverdue = false;
       return;
     }
-    while (ownEntries.hasMore() && ownEntries.onTheWayBytes() < allowance) {
+    while (!isOverdue && ownEntries.hasMore() && ownEntries.onTheWayBytes() < allowance) {
       List<Entry> entries = new ArrayList<>();
+      long before = ownEntries.onTheWayBytes();
       ownEntries.handOut(
           entries, Math.min(allowance - ownEntries.onTheWayBytes(), MAX_FORWARD_BYTES));
       out.send(leading.node(), new Message.Forward(entries));
-      retry.ensure(now);
+      retry.sent(ownEntries.onTheWayBytes() - before, now);
     }
   }
 
@@ -147,7 +158,11 @@ final class EntryForwarder {
   }
 
   void due(long now) {
-    if (retry.due(now)) {
+    if (!retry.due(now)) {
+      return;
+    }
+    isOverdue = !retry.mayRepeat(followed.node());
+    if (!isOverdue) {
       ownEntries.rewind();
       allowance = active ? MAX_FORWARD_BYTES : ASKING_BYTES;
     }

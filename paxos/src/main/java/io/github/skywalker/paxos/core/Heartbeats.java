@@ -32,6 +32,12 @@ public final class Heartbeats {
    */
   static final int MAX_ENDED = 100_000;
 
+  /** With more groups than this, a heartbeat is not repeated while it may be queued: Rule A9. */
+  private static final int FEW_GROUPS = 64;
+
+  /** The change number of a heartbeat that omits all groups, because they are on their way. */
+  public static final long WITHHELD = -1;
+
   /** The priority of a node that closes. No group is handed over to it. */
   public static final int CLOSING = Integer.MIN_VALUE;
 
@@ -114,6 +120,12 @@ public final class Heartbeats {
 
   private static final class Peer {
     long acknowledged;
+
+    /**
+     * When the last heartbeat with many groups was sent; NEVER if it or a later one was answered.
+     */
+    long manyAt = Grants.NEVER;
+
     long refreshAt;
     int masterPriority;
     LinkReport links = LinkReport.NONE;
@@ -135,6 +147,7 @@ public final class Heartbeats {
   private final Map<Integer, Long> numberOf = new HashMap<>();
   private final Set<Integer> ended = new LinkedHashSet<>();
   private long changeNumber;
+  private boolean isTransferring;
   private volatile int masterPriority;
   private final AnswerDelays delays;
   private LinkReport links = LinkReport.NONE;
@@ -221,6 +234,16 @@ public final class Heartbeats {
     return delays.reached(now);
   }
 
+  /** Notes whether catching up has used the links of this node lately, which delays its answers. */
+  public void setTransferring(boolean transfers) {
+    isTransferring = transfers;
+  }
+
+  /** See {@link #setTransferring}. */
+  public boolean isTransferring() {
+    return isTransferring;
+  }
+
   /** Notes how late the timer of the heartbeats has fired. */
   public void timerFired(long lateNanos) {
     delays.beat(lateNanos);
@@ -284,7 +307,16 @@ public final class Heartbeats {
     return beats;
   }
 
+  /** Returns an extra heartbeat for one peer; null if it is not connected. */
+  public @Nullable Heartbeat beat(int node, long now) {
+    Peer peer = peers.get(node);
+    return peer == null ? null : beat(peer, now);
+  }
+
   private Heartbeat beat(Peer peer, long now) {
+    if (peer.manyAt != Grants.NEVER) {
+      return new Heartbeat(now, WITHHELD, List.of(), masterPriority, false, links);
+    }
     if (peer.refreshAt - now <= 0) {
       peer.acknowledged = 0;
       peer.refreshAt = nextRefresh(now);
@@ -298,6 +330,9 @@ public final class Heartbeats {
         break;
       }
       news.add(mark.getValue());
+    }
+    if (news.size() > FEW_GROUPS) {
+      peer.manyAt = now;
     }
     return new Heartbeat(now, upTo, news, masterPriority, true, links);
   }
@@ -338,6 +373,9 @@ public final class Heartbeats {
             && grant.sentNanos() - now <= 0;
     if (!sane) {
       return false;
+    }
+    if (peer != null && peer.manyAt != Grants.NEVER && grant.sentNanos() - peer.manyAt >= 0) {
+      peer.manyAt = Grants.NEVER;
     }
     if (peer != null && grant.changeNumber() <= changeNumber) {
       peer.acknowledged = Math.max(peer.acknowledged, grant.changeNumber());

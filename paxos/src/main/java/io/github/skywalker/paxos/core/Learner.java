@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * The learner: finds out which values are chosen (PMS 2.3), and has them executed. It learns them
@@ -55,6 +56,15 @@ final class Learner {
   /** The node that was asked last; 0 if there is none. */
   private int asked;
 
+  /** Whether an answer of {@link #asked} is being handled. */
+  private boolean isAnswering;
+
+  /**
+   * The {@code chosenUpTo} at which this node has begun to wait for the Accepts of the leader
+   * instead of asking; -1 if it does not wait.
+   */
+  private long waitsAt = -1;
+
   /** The highest instance that a read of this node has waited for; 0 if none has. */
   private long wanted;
 
@@ -80,7 +90,9 @@ final class Learner {
     this.disagreement = disagreement;
     this.out = out;
     this.execution = execution;
-    this.asking = new RetryTimer(retryNanos);
+    this.asking =
+        new RetryTimer(
+            retryNanos, out, () -> IntStream.of(waitsAt >= 0 ? announced.node() : asked));
     this.comparison = new LogComparison(retryNanos, instances, disagreement, out);
   }
 
@@ -240,8 +252,10 @@ final class Learner {
     comparison.learned(from, answer.first(), instance - 1);
     if (from == asked) {
       asking.stop();
+      isAnswering = true;
     }
     heard(from, answer.chosenUpTo(), now);
+    isAnswering = false;
   }
 
   /** A peer has reported the checksum of a chosen value, in place of the value. */
@@ -304,12 +318,33 @@ final class Learner {
   }
 
   private void askIfLacking(long now) {
+    boolean waits = waitsAt >= 0;
     if (!isLacking(now)) {
       asking.stop();
-    } else if (asking.at() == Grants.NEVER) {
-      ask(lack() > 0 ? nextToAsk() : wantedBy, now);
-      asking.start(now);
+      waitsAt = -1;
+    } else if (waits || asking.at() == Grants.NEVER) {
+      if (isAnswering || !mayComeFromLeader(now)) {
+        ask(lack() > 0 ? nextToAsk() : wantedBy, now);
+        asking.start(now);
+      } else if (waitsAt != instances.chosenUpTo() || asking.at() == Grants.NEVER) {
+        waitsAt = instances.chosenUpTo();
+        asking.start(now);
+      }
     }
+  }
+
+  /**
+   * Whether the missing values may still be on their way in Accepts, because a heartbeat has
+   * overtaken them. The leader's own messages arrive in order, and have shown no gap. Rule C1.
+   */
+  private boolean mayComeFromLeader(long now) {
+    int leader = announced.node();
+    return !announced.isZero()
+        && announcedUpTo <= instances.chosenUpTo()
+        && state.membership().contains(self)
+        && !isWanting(now)
+        && grants.hears(leader, announced.boot(), now)
+        && out.deliveries().isQueued(leader, now + 1);
   }
 
   private boolean isLacking(long now) {
@@ -321,6 +356,9 @@ final class Learner {
    * was heard from. 0 if there is none.
    */
   private int nextToAsk() {
+    if (isAnswering && chosenAt.getOrDefault(asked, 0L) > instances.chosenUpTo()) {
+      return asked; // The next values may be on their way from this node already: Rule C9.
+    }
     long atLeast = lack() > 0 ? instances.chosenUpTo() + 1 : 0;
     int first = 0;
     for (Map.Entry<Integer, Long> peer : chosenAt.entrySet()) {
@@ -336,6 +374,7 @@ final class Learner {
 
   private void ask(int node, long now) {
     asked = node;
+    waitsAt = -1;
     if (node != 0 && !comparison.precedesLearning(node, now)) {
       out.send(node, new Learn(instances.chosenUpTo() + 1));
     }
@@ -376,7 +415,9 @@ final class Learner {
   /** A connection was made. Messages over the former one may be lost. */
   void connected(int peer, long now) {
     comparison.connected(peer);
-    askAgain(now);
+    if (!asking.isAnswerComing(asked)) {
+      askAgain(now);
+    }
   }
 
   /** Repeats the request for missing instances now, because messages may have been lost. */
@@ -399,10 +440,16 @@ final class Learner {
   void due(long now) {
     comparison.due(now);
     if (asking.due(now)) {
-      if (isLacking(now)) {
-        ask(nextToAsk(), now);
-      } else {
+      int next = nextToAsk();
+      if (!isLacking(now)) {
         asking.stop(); // The read has given up, or a disagreement has to be settled first.
+      } else if (waitsAt >= 0) {
+        if (!asking.isQueued(announced.node()) || !mayComeFromLeader(now)) {
+          ask(next, now);
+          asking.start(now);
+        }
+      } else if (!asking.isAnswerComing(asked) && (asking.mayRepeat(next) || next != asked)) {
+        ask(next, now);
       }
     }
   }

@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.core;
 
 import io.github.skywalker.machine.Ballot;
+import java.util.Arrays;
 
 /**
  * Watches the lease of a prepared node. It asks for the confirmations that the lease lacks, and
@@ -13,6 +14,9 @@ final class LeaseMonitor {
   private final StepOutput out;
   private final RetryTimer asking;
 
+  /** The members whose confirmations were last checked. */
+  private int[] members = {};
+
   /** When the ballot ends if it has no live lease until then. */
   private long checkAt = Grants.NEVER;
 
@@ -23,7 +27,9 @@ final class LeaseMonitor {
     this.leaseNanos = leaseNanos;
     this.lease = lease;
     this.out = out;
-    this.asking = new RetryTimer(retryNanos);
+    this.asking =
+        new RetryTimer(
+            retryNanos, out, () -> Arrays.stream(members).filter(lease::lacksConfirmation));
   }
 
   /** The ballot has ended. */
@@ -43,8 +49,19 @@ final class LeaseMonitor {
     askAgainIfLacking(voters, now);
   }
 
+  /** Repeats the requests that are neither answered nor still queued. */
+  void askAgain(Ballot ballot, Voters voters, long now) {
+    for (int node : voters.nodes()) {
+      if (lease.lacksConfirmation(node) && asking.mayRepeat(node)) {
+        out.send(node, new Message.Confirm(ballot, 0));
+      }
+    }
+    askAgainIfLacking(voters, now);
+  }
+
   /** Repeats the requests as long as a confirmation is missing. */
   void askAgainIfLacking(Voters voters, long now) {
+    members = voters.nodes();
     for (int node : voters.nodes()) {
       if (lease.lacksConfirmation(node)) {
         asking.ensure(now);

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.core;
 import io.github.skywalker.paxos.core.Message.Learn;
 import java.util.Arrays;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * Asks peers for the last value that this node knew when it started or was connected to them. The
@@ -41,7 +42,7 @@ final class LogComparison {
     this.instances = instances;
     this.disagreement = disagreement;
     this.out = out;
-    this.retry = new RetryTimer(retryNanos);
+    this.retry = new RetryTimer(retryNanos, out, () -> IntStream.of(asked));
   }
 
   /** Keeps the last value for a comparison, unless one is open. Called before the first step. */
@@ -143,6 +144,9 @@ final class LogComparison {
    * @return whether this ends the open comparison
    */
   boolean learned(int peer, long first, long last) {
+    if (first == 1 && last == instances.chosenUpTo()) {
+      compared(peer); // The whole log is that of the peer.
+    }
     boolean ends = peer == asked && first <= instance && instance <= last;
     if (ends) {
       close();
@@ -162,7 +166,7 @@ final class LogComparison {
   }
 
   void due(long now) {
-    if (retry.due(now)) {
+    if (retry.due(now) && !retry.isAnswerComing(asked) && retry.mayRepeat(asked)) {
       request();
     }
   }

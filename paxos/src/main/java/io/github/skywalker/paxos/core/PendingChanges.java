@@ -71,7 +71,9 @@ final class PendingChanges {
     this.self = self;
     this.state = state;
     this.out = out;
-    this.retry = new RetryTimer(retryNanos);
+    this.retry =
+        new RetryTimer(
+            retryNanos, out, () -> own.values().stream().mapToInt(each -> each.asked.node()));
   }
 
   void change(Event.ChangeMembership asked) {
@@ -307,7 +309,10 @@ final class PendingChanges {
       }
     }
     if (retry.due(now)) {
-      own.values().forEach(each -> each.sent = false);
+      Map<Integer, Boolean> repeats = new HashMap<>();
+      own.values()
+          .forEach(
+              each -> each.sent &= !repeats.computeIfAbsent(each.asked.node(), retry::mayRepeat));
       if (own.isEmpty()) {
         retry.stop();
       }

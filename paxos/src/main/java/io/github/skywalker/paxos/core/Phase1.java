@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.core;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.paxos.core.Message.Prepare;
 import io.github.skywalker.paxos.core.Message.Promise;
+import java.util.stream.IntStream;
 
 /**
  * Phase 1 of one ballot: asks the members for promises, and collects the values that they report.
@@ -11,6 +12,9 @@ final class Phase1 {
 
   /** The ballot is given up when the pause has doubled this often without a majority. */
   private static final int MAX_DOUBLINGS = 4;
+
+  /** The most further pauses for a promise that may still be queued. */
+  private static final int MAX_EXTRA_PAUSES = 16;
 
   private final Ballot ballot;
   private final long first;
@@ -25,6 +29,8 @@ final class Phase1 {
 
   /** The members that have sent new parts of their promise since the last request, as bits. */
   private long answering;
+
+  private int extraPauses;
 
   /** Begins Phase 1, in the step in which this node's own acceptor promises the ballot. */
   Phase1(
@@ -43,7 +49,7 @@ final class Phase1 {
     this.acceptor = acceptor;
     this.out = out;
     this.reported = new ReportedValues(ballot, first, voters);
-    this.retry = new RetryTimer(retryNanos);
+    this.retry = new RetryTimer(retryNanos, out, this::silent);
     this.ownSerial = out.awaitDurable();
   }
 
@@ -134,16 +140,27 @@ final class Phase1 {
   boolean askAgain(long now) {
     if (answering != 0) {
       retry.start(now);
-    } else if (retry.doublings() >= MAX_DOUBLINGS) {
+      extraPauses = 0;
+    } else if (retry.doublings() >= MAX_DOUBLINGS
+        && !(isPromiseQueued() && ++extraPauses <= MAX_EXTRA_PAUSES)) {
       return false;
     }
     for (int node : voters.nodes()) {
       boolean answers = reported.has(node) || (answering & voters.bit(node)) != 0;
-      if (!answers && out.isDurable(ownSerial)) {
+      if (!answers && out.isDurable(ownSerial) && retry.mayRepeat(node)) {
         out.send(node, new Prepare(ballot, first, reported.missingFrom(node)));
       }
     }
     answering = 0;
     return true;
+  }
+
+  private boolean isPromiseQueued() {
+    return silent().anyMatch(retry::isQueued);
+  }
+
+  /** The members whose promise is incomplete. */
+  private IntStream silent() {
+    return voters.stream().filter(node -> !reported.has(node));
   }
 }

@@ -26,6 +26,9 @@ final class Phase2 {
   /** The most bytes of Accepts in the first repetition; doubled for each further one. Rule A6. */
   private static final long RESENT_BYTES = 256 << 10;
 
+  /** The largest value that is sent again in answer to each Canvass. Rule A7. */
+  private static final int MAX_LAST_VALUE_BYTES = 1 << 10;
+
   private final Ballot ballot;
   private final long first;
   private final Voters voters;
@@ -102,7 +105,7 @@ final class Phase2 {
     this.time = time;
     this.out = out;
     this.window = new Window(first, voters, phase1.self());
-    this.retry = new RetryTimer(retryNanos);
+    this.retry = new RetryTimer(retryNanos, out, () -> voters.stream().filter(this::lacksVote));
     this.ownFirst = reported.top() + 1;
     this.announcedUpTo = first - 1;
   }
@@ -206,7 +209,7 @@ final class Phase2 {
     acceptSent = true;
     valueRequired = false;
     out.sendAll(voters, new Accept(ballot, instance, value, announcedUpTo));
-    retry.ensure(now);
+    retry.sent(value.bytes().length, now);
   }
 
   /**
@@ -282,7 +285,9 @@ final class Phase2 {
     delaysChange &= changesFrom - now > 0;
     if (retry.due(now)) {
       for (int node : voters.nodes()) {
-        resend(node, RESENT_BYTES << (retry.doublings() - 1));
+        if (lacksVote(node) && retry.mayRepeat(node)) {
+          resend(node, RESENT_BYTES << (retry.doublings() - 1));
+        }
       }
     }
   }
@@ -306,12 +311,12 @@ final class Phase2 {
 
   /**
    * Sends a member the last value that was counted. Its vote raises its promise to this ballot, and
-   * it stops contending. If the value is no longer in memory, a new one is proposed.
+   * it stops contending. If the value is large or no longer in memory, a new one is proposed.
    */
   private void sendLastValue(int node) {
     long last = window.counted();
     Instances.Slot slot = last < first ? null : instances.get(last);
-    if (slot != null) {
+    if (slot != null && slot.value.bytes().length <= MAX_LAST_VALUE_BYTES) {
       out.send(node, new Accept(ballot, last, slot.value, last));
     } else {
       requireValue();
@@ -330,5 +335,9 @@ final class Phase2 {
         out.send(node, new Accept(ballot, open.instance, open.value, window.counted()));
       }
     }
+  }
+
+  private boolean lacksVote(int node) {
+    return !window.missing(node, 1, 0).isEmpty();
   }
 }

@@ -632,7 +632,7 @@ final class Proposer {
     }
     present.due(now);
     if (leaseMonitor.isRequestDue(now)) {
-      confirmLease(now);
+      leaseMonitor.askAgain(ballot, voters, now);
     }
   }
 }

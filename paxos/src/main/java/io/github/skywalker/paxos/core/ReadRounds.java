@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * Confirms reads at the prepared node: asks the members whether their promise still is this node's
@@ -61,7 +62,7 @@ final class ReadRounds {
       int self, long retryNanos, Voters voters, StepOutput out, Confirmations confirmations) {
     this.self = self;
     this.out = out;
-    this.retry = new RetryTimer(retryNanos);
+    this.retry = new RetryTimer(retryNanos, out, this::silent);
     this.voters = voters;
     this.confirmations = confirmations;
   }
@@ -202,10 +203,16 @@ final class ReadRounds {
     }
     int[] nodes = voters.nodes();
     for (int i = 0; i < nodes.length; i++) {
-      if (confirmed[i] < sent) {
+      if (confirmed[i] < sent && retry.mayRepeat(nodes[i])) {
         out.send(nodes[i], new Confirm(ballot, sent));
       }
     }
     return true;
+  }
+
+  /** The members that have not confirmed the last round. */
+  private IntStream silent() {
+    int[] nodes = voters.nodes();
+    return IntStream.range(0, nodes.length).filter(i -> confirmed[i] < sent).map(i -> nodes[i]);
   }
 }

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,12 +69,21 @@ final class Reads {
   private long lastId;
   private int tries;
 
+  /** Whether a pause is over, so that the open requests are sent again unless they are queued. */
+  private boolean isOverdue;
+
   Reads(int self, int boot, long retryNanos, Voters voters, StepOutput out) {
     this.self = self;
     this.members = voters;
     this.out = out;
     this.rounds = new ReadRounds(self, retryNanos, voters, out, this::confirmed);
-    this.retry = new RetryTimer(retryNanos);
+    this.retry =
+        new RetryTimer(
+            retryNanos,
+            out,
+            () ->
+                IntStream.concat(
+                    members.stream(), everConnected.stream().mapToInt(Integer::intValue)));
     // So that an answer to an earlier boot of this node does not fit a request of this one.
     this.lastId = (long) boot << 40;
   }
@@ -207,14 +217,18 @@ final class Reads {
     if (asked == 0) {
       return;
     }
+    boolean repeats = isOverdue && retry.mayRepeat(asked);
+    isOverdue = false;
     if (!waiting.isEmpty() && open.size() < MAX_OPEN) {
       var unused = request(new ArrayList<>(waiting));
       waiting.clear();
     }
     for (Request request : open.values()) {
+      if (!request.sent || repeats) {
+        out.send(asked, new Message.Read(request.id, request.majority));
+      }
       if (!request.sent) {
         request.sent = true;
-        out.send(asked, new Message.Read(request.id, request.majority));
         retry.ensure(now);
       }
     }
@@ -315,7 +329,7 @@ final class Reads {
       retry.stop(); // This node leads by now, and has answered its own requests.
     } else if (retry.due(now)) {
       tries = Math.floorMod(tries + 1, Integer.MAX_VALUE);
-      reroute();
+      isOverdue = true;
     }
     return rounds.due(now);
   }

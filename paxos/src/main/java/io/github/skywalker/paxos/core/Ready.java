@@ -11,11 +11,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Ready {
 
+  /** The retry period, divided by this number, is the time that a peer gets to answer a message. */
+  public static final int PROBE_SHARE = 4;
+
   /** A message to another node. */
   public record Send(int to, Message message) {}
 
   /** Messages to send without waiting for {@link #writes}. The caller may delay a Chosen. */
   public List<Send> sends = Collections.emptyList();
+
+  /** The nodes to send a probe, behind {@link #sends}. See {@link Deliveries}. */
+  public List<Integer> probes = Collections.emptyList();
 
   /** Records to append to the log, in this order, after those of all earlier steps. */
   public List<Write> writes = Collections.emptyList();
@@ -48,11 +54,19 @@ public final class Ready {
 
   /** Whether the step asks for nothing. */
   public boolean isEmpty() {
-    return sends.isEmpty() && writes.isEmpty() && released.isEmpty() && outcomes.isEmpty();
+    return sends.isEmpty()
+        && probes.isEmpty()
+        && writes.isEmpty()
+        && released.isEmpty()
+        && outcomes.isEmpty();
   }
 
   void send(int to, Message message) {
     sends = plus(sends, new Send(to, message));
+  }
+
+  void probe(int node) {
+    probes = plus(probes, node);
   }
 
   void write(Write write) {

@@ -231,6 +231,11 @@ public final class Replica {
 
   /* Before the first step. */
 
+  /** Sets the source of the measurements that repetitions depend on. */
+  public void setDeliveries(Deliveries deliveries) {
+    out.setDeliveries(deliveries);
+  }
+
   /**
    * Sets the task that steps this replica after it has waited for the {@link ElectionLimit}.
    *

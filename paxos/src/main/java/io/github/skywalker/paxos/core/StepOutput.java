@@ -12,6 +12,7 @@ final class StepOutput {
   private Ready ready = new Ready();
   private long serial;
   private long durable;
+  private Deliveries deliveries = Deliveries.UNKNOWN;
 
   StepOutput(int self) {
     this.self = self;
@@ -48,6 +49,22 @@ final class StepOutput {
     for (int node : voters.nodes()) {
       send(node, message);
     }
+  }
+
+  /** Has a node sent a probe, behind all messages so far. Rule A9. */
+  void probe(int node) {
+    if (node != self && node != 0 && !ready.probes.contains(node)) {
+      ready.probe(node);
+    }
+  }
+
+  /** The progress of the messages of earlier steps. */
+  Deliveries deliveries() {
+    return deliveries;
+  }
+
+  void setDeliveries(Deliveries measured) {
+    deliveries = measured;
   }
 
   void write(Write write) {

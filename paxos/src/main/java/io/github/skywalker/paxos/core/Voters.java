@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.core;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import java.util.Arrays;
+import java.util.stream.IntStream;
 
 /**
  * The members of one membership, and the test for a majority of them. A set of members is a bit set
@@ -46,5 +47,10 @@ final class Voters {
   /** The node ids in ascending order; not to be changed. */
   int[] nodes() {
     return nodes;
+  }
+
+  /** The ids of the members. */
+  IntStream stream() {
+    return Arrays.stream(nodes());
   }
 }

@@ -1,109 +1,199 @@
 package io.github.skywalker.paxos.group;
 
+import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.network.Flow;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.codec.MessageCodec;
-import io.github.skywalker.paxos.core.Message;
+import io.github.skywalker.paxos.core.Message.Learned;
 import io.github.skywalker.paxos.runtime.TransferRate;
 import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.LogStore;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends chosen values from the log to nodes that lack them, if the group no longer holds the values
- * in memory. If the log no longer holds them either, it offers the newest checkpoint.
+ * Sends chosen values to nodes that lack them: those that a replica holds in memory, and older ones
+ * from the log. If the log no longer holds them either, it offers the newest checkpoint.
  *
- * <p>Each request is answered with one message. The receiver asks again when it has processed that
- * message, so it is never sent more than it can process. The log is read in the background, and the
- * messages use the bulk lane.
+ * <p>A {@link ValueStream} for each group and node decides how much is sent. The log is read in the
+ * background, and the messages use the bulk lane.
  *
- * <p>Thread: any.
+ * <p>Thread: any. The streams are guarded by this object.
  */
 public final class CatchUpServer {
-
   private static final Logger log = LoggerFactory.getLogger(CatchUpServer.class);
-
-  /** The limit for the values in one message. A single larger value is sent alone. */
-  static final int MAX_PIECE_BYTES = 1 << 20;
 
   /** The most that a value adds to a message in addition to its bytes. */
   private static final int VALUE_OVERHEAD_BYTES = 8;
 
-  private record Request(int group, int node) {}
+  /** Streams that have ended are removed when there are more than this many. */
+  private static final int KEPT_STREAMS = 1024;
+
+  private record Receiver(int group, int node) {}
 
   private final LogStore store;
   private final TransferRate pace;
   private final Network network;
+  private final Flow flow;
+  private final Map<Receiver, ValueStream> streams = new HashMap<>();
 
-  /** The requests that are not answered yet. Guarded by itself. */
-  private final Set<Request> waiting = new HashSet<>();
+  /** The streams for which the log is about to be read, with the last instance to send. */
+  private final Map<ValueStream, Long> reading = new IdentityHashMap<>();
+
+  private int sweepAt = KEPT_STREAMS;
 
   public CatchUpServer(LogStore store, TransferRate pace, Network network) {
     this.store = store;
     this.pace = pace;
     this.network = network;
+    this.flow = network.flow();
+    flow.setBulkAnswerer(pace::execute);
   }
 
-  /** Answers a request, unless the node already waits for an answer in the same group. */
-  void serve(Group group, int node, long from, long upTo) {
-    Request request = new Request(group.id(), node);
-    synchronized (waiting) {
-      if (!waiting.add(request)) {
+  /** Answers a request with the values of a replica, except those that are on their way. */
+  synchronized void serve(int group, int node, Learned answer) {
+    Receiver to = new Receiver(group, node);
+    ValueStream stream = asked(to, answer.first());
+    List<Value> values = answer.values();
+    for (int room = stream.room(flow.bulk(node));
+        room > 0 && stream.next() - answer.first() < values.size();
+        room = stream.room(flow.bulk(node))) {
+      Piece piece = new Piece(room);
+      int at = (int) (stream.next() - answer.first());
+      while (at < values.size() && piece.add(values.get(at))) {
+        at++;
+      }
+      send(to, stream, piece, answer.chosenUpTo(), answer.founding());
+    }
+  }
+
+  /** Answers a request from the log. */
+  synchronized void serve(Group group, int node, long from, long upTo) {
+    Receiver to = new Receiver(group.id(), node);
+    readLater(group, to, asked(to, from), upTo);
+  }
+
+  /** Returns the stream that answers a request. */
+  private ValueStream asked(Receiver to, long from) {
+    if (streams.size() > sweepAt) {
+      streams
+          .entrySet()
+          .removeIf(
+              each ->
+                  !reading.containsKey(each.getValue())
+                      && each.getValue().isSettled(flow.bulk(each.getKey().node)));
+      sweepAt = Math.max(KEPT_STREAMS, 2 * streams.size());
+    }
+    ValueStream stream = streams.computeIfAbsent(to, none -> new ValueStream());
+    while (!stream.asked(from, flow.bulk(to.node))) {
+      stream = new ValueStream(); // Only for this request.
+    }
+    return stream;
+  }
+
+  private void readLater(Group group, Receiver to, ValueStream stream, long upTo) {
+    boolean isWanted = stream.next() <= upTo && stream.room(flow.bulk(to.node)) > 0;
+    if (isWanted && reading.put(stream, upTo) == null) {
+      pace.execute(() -> readAndSend(group, to, stream));
+    }
+  }
+
+  private void readAndSend(Group group, Receiver to, ValueStream stream) {
+    long from;
+    long upTo;
+    int room;
+    synchronized (this) {
+      upTo = Objects.requireNonNull(reading.remove(stream));
+      from = stream.next();
+      room = from <= upTo ? stream.room(flow.bulk(to.node)) : 0;
+    }
+    if (room == 0) {
+      return;
+    }
+    Piece piece = new Piece(room);
+    try {
+      read(group, from, upTo, piece);
+    } catch (IOException failed) {
+      log.warn(
+          "Group {}: the instances from {} on, which node {} needs, cannot be read from the log.",
+          group.id(),
+          from,
+          to.node,
+          failed);
+      return;
+    }
+    pace.sent(piece.bytes);
+    synchronized (this) {
+      if (stream.next() != from) {
+        return; // A later request was answered meanwhile, or has its own task.
+      }
+      if (!piece.values.isEmpty()) {
+        send(to, stream, piece, upTo, group.founding());
+        readLater(group, to, stream, upTo);
+      }
+      if (!stream.isEmpty()) {
         return;
       }
     }
-    pace.execute(
-        () -> {
-          synchronized (waiting) {
-            waiting.remove(request);
-          }
-          try {
-            send(group, node, from, upTo);
-          } catch (IOException failed) {
-            log.warn(
-                "Group {}: the instances from {} on, which node {} needs, cannot be read from the"
-                    + " log.",
-                group.id(),
-                from,
-                node,
-                failed);
-          }
-        });
+    GroupCheckpointing checkpointing = group.checkpointing();
+    if (checkpointing != null) {
+      checkpointing.sending().offer(to.node, from);
+    }
   }
 
-  private void send(Group group, int node, long from, long upTo) throws IOException {
-    List<Value> values = new ArrayList<>();
-    long bytes = 0;
-    for (long instance = from; instance <= upTo; instance++) {
+  private void read(Group group, long from, long upTo, Piece into) throws IOException {
+    for (long instance = from; instance <= upTo && into.bytes < into.maxBytes; instance++) {
       LogRecord record = store.read(group.id(), instance);
-      if (record == null || instance <= group.coveredUpTo()) {
-        break;
+      if (record == null
+          || instance <= group.coveredUpTo()
+          || !into.add(LogRecordCodec.readHeld(record).value())) {
+        return;
       }
-      Value value = LogRecordCodec.readHeld(record).value();
+    }
+  }
+
+  private void send(
+      Receiver to,
+      ValueStream stream,
+      Piece piece,
+      long chosenUpTo,
+      @Nullable Membership founding) {
+    long first = stream.next();
+    Learned message = new Learned(first, piece.values, chosenUpTo, first == 1 ? founding : null);
+    network.send(to.node, Network.Lane.BULK, MessageCodec.write(to.group, message));
+    stream.sent(piece.values.size(), piece.bytes, flow.bulk(to.node));
+  }
+
+  /** The values of one message. */
+  private static final class Piece {
+    final List<Value> values = new ArrayList<>();
+    final int maxBytes;
+    long bytes;
+
+    Piece(int maxBytes) {
+      this.maxBytes = maxBytes;
+    }
+
+    /** Adds a value, if it is the first one or fits. */
+    boolean add(Value value) {
       long more = (long) value.bytes().length + VALUE_OVERHEAD_BYTES;
-      if (!values.isEmpty() && bytes + more > MAX_PIECE_BYTES) {
-        break;
+      if (!values.isEmpty() && bytes + more > maxBytes) {
+        return false;
       }
       values.add(value);
       bytes += more;
-    }
-    pace.sent(bytes);
-    GroupCheckpointing checkpointing = group.checkpointing();
-    if (values.isEmpty() && checkpointing != null) {
-      checkpointing.sending().offer(node, from);
-    }
-    if (!values.isEmpty()) {
-      Message.Learned piece =
-          new Message.Learned(from, values, upTo, from == 1 ? group.founding() : null);
-      network.send(node, Network.Lane.BULK, MessageCodec.write(group.id(), piece));
+      return true;
     }
   }
 }

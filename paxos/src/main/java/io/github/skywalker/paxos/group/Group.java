@@ -157,6 +157,7 @@ public final class Group
     if (checkpointing != null) {
       outcomeHandler.setCheckpoints(checkpointing.checkpoints());
     }
+    replica.setDeliveries(new GroupDeliveries(services, checkpointing));
     this.groupLoop =
         new GroupLoop(
             node,

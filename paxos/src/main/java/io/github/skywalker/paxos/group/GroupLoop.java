@@ -96,7 +96,8 @@ public final class GroupLoop {
     this.checkpoints = checkpoints;
     this.announce = announce;
     this.trace = MessageTrace.ifEnabled(options.id(), node);
-    this.sender = new GroupSender(options.id(), services.network(), loop, clock, trace);
+    this.sender =
+        new GroupSender(options.id(), services.network(), services.catchUp(), loop, clock, trace);
     this.view = GroupView.of(replica);
   }
 
@@ -331,6 +332,14 @@ public final class GroupLoop {
       services.observer().preparing(options.id(), view.promised().round());
     }
     sender.send(ready);
+    if (!ready.probes
+        .isEmpty()) { // The answer to a forwarded entry or a read also takes a round trip between
+      // the other nodes.
+      long wait = options.retryPeriod().toNanos() / Ready.PROBE_SHARE;
+      for (int peer : ready.probes) {
+        services.network().flow().probe(peer, wait + services.roundTrips().toMajority());
+      }
+    }
     if (writeAhead != null) {
       writeAhead.writing(ready, replica.stall() != null);
     }

@@ -34,6 +34,7 @@ final class GroupSender {
 
   private final int group;
   private final Network network;
+  private final CatchUpServer catchUp;
   private final RunLoop loop;
   private final Clock clock;
   private final @Nullable MessageTrace trace;
@@ -43,9 +44,16 @@ final class GroupSender {
 
   private boolean hasTimer;
 
-  GroupSender(int group, Network network, RunLoop loop, Clock clock, @Nullable MessageTrace trace) {
+  GroupSender(
+      int group,
+      Network network,
+      CatchUpServer catchUp,
+      RunLoop loop,
+      Clock clock,
+      @Nullable MessageTrace trace) {
     this.group = group;
     this.network = network;
+    this.catchUp = catchUp;
     this.loop = loop;
     this.clock = clock;
     this.trace = trace;
@@ -131,6 +139,10 @@ final class GroupSender {
     Envelope envelope = Envelope.getDefaultInstance();
     for (Ready.Send send : sends) {
       Message message = send.message();
+      if (message instanceof Message.Learned answer && !answer.outvotes()) {
+        catchUp.serve(group, send.to(), answer);
+        continue;
+      }
       if (message != written) {
         encoded = Phase2Codec.write(group, message);
         if (encoded == null) {

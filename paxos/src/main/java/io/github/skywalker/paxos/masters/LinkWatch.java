@@ -101,10 +101,13 @@ public final class LinkWatch {
   /** Returns whether most peers, and at least two, find this node slow. */
   private boolean noteSlowness(Map<Integer, LinkReport> reports, long now) {
     Map<Integer, Integer> delays = new TreeMap<>();
+    // Rule C8 lets the data for a node that lags cause a short queue.
+    long excusedMillis =
+        heartbeats.isTransferring() ? TimeUnit.NANOSECONDS.toMillis(leaseNanos / 3) : 0;
     reports.forEach(
         (node, report) -> {
           Integer millis = report.delayMillis().get(self);
-          if (millis != null) {
+          if (millis != null && millis >= excusedMillis) {
             delays.put(node, millis);
           }
         });

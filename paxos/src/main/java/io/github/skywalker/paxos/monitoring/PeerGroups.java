@@ -100,7 +100,8 @@ public final class PeerGroups {
     for (Heartbeats.GroupProgress mark : heartbeat.progress()) {
       take(peer, mark);
     }
-    if (heartbeat.progress().size() < Heartbeats.MAX_GROUPS) {
+    if (heartbeat.progress().size() < Heartbeats.MAX_GROUPS
+        && heartbeat.changeNumber() != Heartbeats.WITHHELD) {
       peer.isComplete = heartbeat.namesAllGroups();
       peer.isCurrent = true;
     }

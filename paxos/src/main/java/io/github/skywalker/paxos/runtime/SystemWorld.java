@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.runtime;
 
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.BoundAddress;
+import io.github.skywalker.network.FlowControl;
 import io.github.skywalker.network.NettyAddress;
 import io.github.skywalker.network.SocketLoop;
 import io.github.skywalker.storage.disk.Disk;
@@ -77,7 +78,7 @@ public final class SystemWorld implements World {
 
   @Override
   public BoundAddress bind(RunLoop loop, NodeOptions options) throws IOException {
-    return NettyAddress.bind((SocketLoop) loop, options);
+    return FlowControl.over(NettyAddress.bind((SocketLoop) loop, options), loop, clock(), options);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.runtime;
 
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
+import java.util.ArrayDeque;
 
 /**
  * Limits the bytes per second that are sent to nodes that lag, so that enough disk and network
@@ -18,6 +19,11 @@ public final class TransferRate {
   /** The time at which the next task may run. Guarded by this object. */
   private long freeAt;
 
+  /**
+   * The tasks that have not ended. The first one is running or scheduled. Guarded by this object.
+   */
+  private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+
   public TransferRate(RunLoop loop, Clock clock, long bytesPerSecond) {
     this.loop = loop;
     this.clock = clock;
@@ -26,15 +32,33 @@ public final class TransferRate {
   }
 
   /** Runs a task when the rate allows it. */
-  public void execute(Runnable task) {
-    long at;
-    synchronized (this) {
-      at = freeAt;
+  public synchronized void execute(Runnable task) {
+    tasks.add(task);
+    if (tasks.size() == 1) {
+      schedule(task);
     }
-    if (at - clock.nanos() <= 0) {
-      loop.execute(task);
+  }
+
+  private void schedule(Runnable task) {
+    Runnable run =
+        () -> {
+          try {
+            task.run();
+          } finally {
+            ended();
+          }
+        };
+    if (freeAt - clock.nanos() <= 0) {
+      loop.execute(run);
     } else {
-      loop.at(at, task);
+      loop.at(freeAt, run);
+    }
+  }
+
+  private synchronized void ended() {
+    tasks.remove();
+    if (!tasks.isEmpty()) {
+      schedule(tasks.element());
     }
   }
 

@@ -143,4 +143,23 @@ class HeartbeatsTest {
     heartbeats.disconnected(PEER, 2);
     assertEquals(Map.of(), heartbeats.successors(2));
   }
+
+  @Test
+  void manyGroupsAreNotRepeatedUntilALaterHeartbeatShowsThatTheyWereLost() {
+    for (int group = 0; group < 100; group++) {
+      heartbeats.changed(new Heartbeats.GroupProgress(group, 1, Participation.VOTES));
+    }
+    heartbeats.connected(PEER, 0);
+    assertEquals(100, beat(1).progress().size());
+
+    Heartbeats.Heartbeat later = beat(2);
+    assertEquals(List.of(), later.progress());
+
+    acknowledge(later);
+    Heartbeats.Heartbeat repeated = beat(3);
+    assertEquals(100, repeated.progress().size());
+
+    acknowledge(repeated);
+    assertEquals(new Heartbeats.Heartbeat(4, 100, List.of()), beat(4));
+  }
 }

@@ -27,7 +27,7 @@ class GroupSenderTest {
   private final List<String> sent = new ArrayList<>();
   private final ArrayDeque<Runnable> timers = new ArrayDeque<>();
   private final GroupSender sender =
-      new GroupSender(0, new Recorder(), new Timers(), () -> NOW, null);
+      new GroupSender(0, new Recorder(), null, new Timers(), () -> NOW, null);
 
   private static List<Ready.Send> toAll(Message message) {
     return List.of(new Ready.Send(2, message), new Ready.Send(3, message));

@@ -208,7 +208,8 @@ final class Fabric {
       figures.count("messages lost");
       return;
     }
-    if (connection.inFlight() >= conditions.queueMessages()) {
+    if (connection.inFlight() >= conditions.queueMessages()
+        || conditions.overflows(from, to, scheduler.now())) {
       figures.count("messages dropped by full queues");
       return;
     }
@@ -219,7 +220,9 @@ final class Fabric {
     if (stalled > scheduler.now()) {
       figures.count("messages held back");
     }
-    long arrival = Math.max(scheduler.now(), stalled) + conditions.delay(from, to);
+    long departure = Math.max(scheduler.now(), stalled);
+    long arrival =
+        conditions.transmit(from, to, bytes.length, departure) + conditions.delay(from, to);
     if (conditions.keepsOrder()) {
       arrival = connection.inOrder(arrival);
     } else {

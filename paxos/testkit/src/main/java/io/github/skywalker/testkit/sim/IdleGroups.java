@@ -3,6 +3,9 @@ package io.github.skywalker.testkit.sim;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.Ready;
 import io.github.skywalker.proto.Envelope;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.BiPredicate;
 
 /**
@@ -13,6 +16,10 @@ final class IdleGroups {
 
   private final Scheduler scheduler;
   private final NetworkConditions conditions;
+
+  /** The group that has last asked for a probe, by the nodes at both ends. */
+  private final Map<List<Integer>, Integer> probing = new HashMap<>();
+
   private BiPredicate<Integer, Integer> idle = (node, group) -> false;
   private long lastActivityNanos;
   private String lastActivity = "";
@@ -36,12 +43,16 @@ final class IdleGroups {
   void sent(int from, int to, Envelope message) {
     if (isOfGroup(message)) {
       active(from, message.getGroup(), message.getMessageCase() + " to " + to);
+    } else if (message.hasLinkProbe() && probing.containsKey(List.of(from, to))) {
+      active(from, probing.get(List.of(from, to)), "a probe to " + to);
     }
   }
 
   private static boolean isOfGroup(Envelope message) {
     return switch (message.getMessageCase()) {
       case HEARTBEAT, GRANT, CLUSTER_WANTED, CLUSTER_NEWS, UPGRADE, UPGRADE_ANSWER -> false;
+      case LINK_PROBE, LINK_ECHO, BULK_MARK, BULK_RECEIPT -> false;
+
       default -> true;
     };
   }
@@ -52,6 +63,7 @@ final class IdleGroups {
    * run out and be renewed.
    */
   void stepped(int node, int group, Event event, Ready ready) {
+    ready.probes.forEach(to -> probing.put(List.of(node, to), group));
     boolean hears = event instanceof Event.Received;
     boolean mayLapse = event instanceof Event.GrantsChanged && conditions.letsGrantsLapse();
     if (ready.isEmpty() && !hears && !mayLapse) {

@@ -1,11 +1,14 @@
 package io.github.skywalker.testkit.sim;
 
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
- * The conditions of the simulated network: the delays, cuts and stalls of each direction between
- * two nodes, and the random loss, repetition, reordering and corruption of messages.
+ * The conditions of the simulated network: the delays, bandwidths, cuts and stalls of each
+ * direction between two nodes, and the random loss, repetition, reordering and corruption of
+ * messages.
  */
 final class NetworkConditions {
 
@@ -18,6 +21,13 @@ final class NetworkConditions {
   private final long[] extraDelays;
   private final int[] cuts;
   private final long[] stalls;
+
+  /** The bottleneck of each direction that has one. Several directions may share it. */
+  private final Map<Integer, Bottleneck> bottlenecks = new HashMap<>();
+
+  /** The delay of each direction that {@link #narrow} has set. */
+  private final long[] distances;
+
   private final SplittableRandom delays;
   private final SplittableRandom losses;
   private final SplittableRandom repetitions;
@@ -35,6 +45,7 @@ final class NetworkConditions {
     extraDelays = new long[nodes * nodes];
     cuts = new int[nodes * nodes];
     stalls = new long[nodes * nodes];
+    distances = new long[nodes * nodes];
     for (int from = 0; from < nodes; from++) {
       for (int to = 0; to < nodes; to++) {
         double exponent = draws.of("slowness from " + from, to).nextDouble() * 2 - 1;
@@ -53,6 +64,9 @@ final class NetworkConditions {
     orders = draws.of("orders");
     corruptions = draws.of("corruptions");
     pauses = draws.of("pauses before dialling");
+    for (int node = 1; node < nodes && swarm.linkBytesPerSecond > 0; node++) {
+      narrow(node, swarm.linkBytesPerSecond, 0);
+    }
   }
 
   /** Gives some pairs of nodes an additional delay in one direction. */
@@ -66,6 +80,46 @@ final class NetworkConditions {
 
   private int direction(int from, int to) {
     return from * nodes + to;
+  }
+
+  /**
+   * Puts a node behind a link with limited bandwidth. All its messages to other nodes share one
+   * queue, and so do all messages to it, except those of nodes that are behind such a link
+   * themselves.
+   *
+   * @param delayNanos the delay of the link in each direction
+   */
+  void narrow(int node, long bytesPerSecond, long delayNanos) {
+    Bottleneck out = new Bottleneck(bytesPerSecond);
+    Bottleneck in = new Bottleneck(bytesPerSecond);
+    for (int other = 1; other < nodes; other++) {
+      bottlenecks.put(direction(node, other), out);
+      bottlenecks.putIfAbsent(direction(other, node), in);
+      distances[direction(node, other)] = delayNanos;
+      distances[direction(other, node)] = delayNanos;
+    }
+  }
+
+  /**
+   * Returns the time at which a message has passed the bottleneck of its direction, if there is
+   * one.
+   */
+  long transmit(int from, int to, int bytes, long now) {
+    Bottleneck bottleneck = bottlenecks.get(direction(from, to));
+    return bottleneck == null ? now : bottleneck.pass(bytes, now);
+  }
+
+  /** Whether the queue of a bottleneck is full. Only those of a random run have a limit. */
+  boolean overflows(int from, int to, long now) {
+    Bottleneck bottleneck = bottlenecks.get(direction(from, to));
+    return swarm.linkBytesPerSecond > 0
+        && bottleneck != null
+        && bottleneck.waitNanos(now) > swarm.leaseNanos;
+  }
+
+  /** The bytes of all messages that were sent into bottlenecks. */
+  long narrowBytes() {
+    return bottlenecks.values().stream().distinct().mapToLong(Bottleneck::bytes).sum();
   }
 
   /** Cuts a direction. Several cuts of the same direction add up. */
@@ -103,8 +157,9 @@ final class NetworkConditions {
     return calm;
   }
 
-  /** Ends loss, repetition, reordering and corruption. Cuts remain. */
+  /** Ends loss, repetition, reordering, corruption and limits of bandwidth. Cuts remain. */
   void calm() {
+    bottlenecks.clear();
     calm = true;
   }
 
@@ -116,12 +171,17 @@ final class NetworkConditions {
     double tail = -Math.log(1 - delays.nextDouble()) * TAIL;
     double mean = swarm.meanDelayNanos * slowness[direction(from, to)];
     long extraDelay = calm ? 0 : extraDelays[direction(from, to)];
-    return extraDelay + (long) (mean * (1 - TAIL + Math.min(tail, LONGEST_TAIL)));
+    return distances[direction(from, to)]
+        + extraDelay
+        + (long) (mean * (1 - TAIL + Math.min(tail, LONGEST_TAIL)));
   }
 
   /** The longest delay of a message that is not held back. */
   long longestDelay() {
-    return (calm ? 0 : Arrays.stream(extraDelays).max().orElse(0))
+    long queued = bottlenecks.isEmpty() ? 0 : swarm.leaseNanos;
+    return queued
+        + Arrays.stream(distances).max().orElse(0)
+        + (calm ? 0 : Arrays.stream(extraDelays).max().orElse(0))
         + (long)
             (swarm.meanDelayNanos
                 * Arrays.stream(slowness).max().orElse(1)

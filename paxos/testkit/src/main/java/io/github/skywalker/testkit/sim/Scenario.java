@@ -59,7 +59,10 @@ enum Scenario {
   STRAGGLERS,
 
   /** Connected nodes found different groups with the same id; see {@link Namesakes}. */
-  NAMESAKES;
+  NAMESAKES,
+
+  /** A member catches up over a slow link, with the default options; see {@link SlowLink}. */
+  LINKS;
 
   /** Finds a scenario by its name in lower case. */
   static Scenario named(String name) {
@@ -84,7 +87,7 @@ enum Scenario {
    * Whether the run checks which nodes lead. No clock is wrong in it, since that moves masters too.
    */
   boolean placesMasters() {
-    return this == BRIDGES || this == STRAGGLERS;
+    return this == BRIDGES || this == STRAGGLERS || this == LINKS;
   }
 
   /** The random draws that differ from those of {@link #SWARM}. */
@@ -239,6 +242,23 @@ enum Scenario {
       case BRIDGES -> severalMasters();
       case STRAGGLERS -> severalMasters().part("lease", 0.75, 0.8);
       case FORKS, NAMESAKES -> scripted().part("cluster", 0, 0.6);
+      case LINKS ->
+          small()
+              .part("cluster", 0, 0)
+              .part("window", 0.75, 0.75)
+              .no("few pending")
+              .no("few pending bytes")
+              .no("no forwarding")
+              .no("long ways")
+              .no("slewed clocks")
+              .no("slow catch-up")
+              .yes("no checkpoints")
+              .no("kept instances")
+              .part("kept checkpoints", 0, 0)
+              .no("little unapplied")
+              .part("segments", 1, 1)
+              .part("timeout", 1, 1)
+              .part("delay", 0, 0.2);
     };
   }
 
@@ -305,6 +325,7 @@ enum Scenario {
       case STRAGGLERS -> List.of("groups of a slow master");
       case FORKS -> List.of("acknowledged values lost");
       case NAMESAKES -> List.of("values in groups with one id");
+      case LINKS -> List.of("kilobytes caught up over slow links");
     };
   }
 }

@@ -13,8 +13,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Runs a cluster with one group step by step, for scenarios in which Paxos loses votes. The {@link
- * Oracle} assumes a single history of chosen values, so these scenarios have their own checks.
+ * Runs a cluster step by step, for scenarios that measure, or in which Paxos loses votes. The
+ * {@link Oracle} assumes a single history of chosen values, so these scenarios have their own
+ * checks.
  */
 @NullMarked
 final class Script {
@@ -110,14 +111,19 @@ final class Script {
 
   /** Proposes a new value, and does not wait. */
   void propose(Host host, ProposeCallback callback) {
+    propose(host, 0, Payload.MIN_BYTES, callback);
+  }
+
+  /** Proposes a new value of a given size in a group, and does not wait. */
+  void propose(Host host, int group, int bytes, ProposeCallback callback) {
     Bounds bounds = host.process().bounds();
-    bounds.proposing(0, Payload.MIN_BYTES);
+    bounds.proposing(group, bytes);
     node(host)
         .propose(
-            0,
-            Payload.of(++proposals, Payload.MIN_BYTES),
+            group,
+            Payload.of(++proposals, bytes),
             result -> {
-              bounds.proposalAnswered(0, Payload.MIN_BYTES);
+              bounds.proposalAnswered(group, bytes);
               callback.done(result);
             });
   }

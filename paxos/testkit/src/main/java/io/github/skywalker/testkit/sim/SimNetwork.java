@@ -1,9 +1,11 @@
 package io.github.skywalker.testkit.sim;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.network.Admission;
 import io.github.skywalker.network.Network;
+import io.github.skywalker.network.Reassembly;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Hello;
 import io.github.skywalker.proto.RefusalKind;
@@ -12,6 +14,7 @@ import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -62,6 +65,7 @@ final class SimNetwork implements Network {
   private final Admission admission;
   private final Receiver receiver;
   private final Map<Integer, Peer> peers = new TreeMap<>();
+  private final Map<Integer, Reassembly> sentFragments = new TreeMap<>();
   private final PieceRequests requests;
   private final EarlyVotes earlyVotes;
   private final UpgradeAttempts upgradeAttempts;
@@ -111,6 +115,11 @@ final class SimNetwork implements Network {
     return !closed && process.isAlive();
   }
 
+  /** Whether a peer is connected. */
+  boolean isConnectedWithAny() {
+    return peers.values().stream().anyMatch(peer -> peer.connected);
+  }
+
   /** Whether all known peers are connected. */
   boolean isConnectedWithAll() {
     return peers.values().stream().allMatch(peer -> peer.connected);
@@ -118,7 +127,7 @@ final class SimNetwork implements Network {
 
   @Override
   public void send(int node, Lane lane, Envelope message) {
-    requests.sent(node, message);
+    requests.sent(node, message.hasFragment() ? join(node, message) : message);
     process.sentAccepts().sent(node, message);
     earlyVotes.sends(message);
     upgradeAttempts.sends(message);
@@ -132,6 +141,17 @@ final class SimNetwork implements Network {
     }
     if (connection != null) {
       connection.send(fabric.instead(this, node, message));
+    }
+  }
+
+  /** Returns the message that a fragment completes, or else the fragment. */
+  private Envelope join(int node, Envelope fragment) {
+    Reassembly reassembly =
+        sentFragments.computeIfAbsent(node, none -> new Reassembly(Integer.MAX_VALUE));
+    try {
+      return Objects.requireNonNullElse(reassembly.add(boot, fragment.getFragment()), fragment);
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("The fragments of a message cannot be joined", e);
     }
   }
 

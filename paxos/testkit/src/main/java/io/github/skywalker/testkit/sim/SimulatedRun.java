@@ -187,6 +187,7 @@ public final class SimulatedRun {
       case STRAGGLERS -> new SlowMaster(script).play();
       case FORKS -> new Fork(script).play();
       case NAMESAKES -> new Namesakes(script).play();
+      case LINKS -> new SlowLink(script).play();
       default -> playRandomly();
     }
     figures.count("seeds");
@@ -344,6 +345,9 @@ public final class SimulatedRun {
       options.membership(Membership.founding(founders()));
     } else if (swarm.isFollower(process.host().id())) {
       options.follow(followedBy(process.host().id()));
+    }
+    if (swarm.seed.scenario() == Scenario.LINKS) {
+      return options.balanceMaster(false).machine(new BulkyMachine(process.host().disk())).build();
     }
     if (swarm.seed.scenario().isScripted()) {
       return options

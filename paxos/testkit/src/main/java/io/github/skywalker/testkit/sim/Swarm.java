@@ -86,6 +86,9 @@ final class Swarm {
   /** The largest additional delay of messages in one direction between two nodes. */
   final long longestWayNanos;
 
+  /** The bandwidth of the link of each node until the network is calm; 0 if it has no limit. */
+  final long linkBytesPerSecond;
+
   final double loss;
   final double repetition;
   final double lateRepetition;
@@ -126,7 +129,9 @@ final class Swarm {
     int dice = below("cluster", 10);
     int drawnFounders = dice < 4 ? 3 : dice < 7 ? 5 : new int[] {1, 2, 4, 7}[below("odd", 4)];
     founders = experiment == null ? drawnFounders : experiment.nodes();
-    int drawnGroups = 1 + (chance("many groups", 3) ? below("groups", 8) : below("few", 2));
+    boolean hasDefaults = seed.scenario() == Scenario.LINKS;
+    int drawnGroups =
+        1 + (hasDefaults || chance("many groups", 3) ? below("groups", 8) : below("few", 2));
     groups = experiment == null ? drawnGroups : experiment.groups();
     comingGroups = chance("groups come", 3) ? 1 + below("coming groups", 3) : 0;
     int drawnMachines = chance("machines", 4) ? 2 : 1;
@@ -154,9 +159,18 @@ final class Swarm {
     boolean mayFollow = seed.scenario().isSwarm() && chance("followers", 4);
     followers = mayFollow ? 1 + below("how many followers", 2) : 0;
 
-    leaseNanos = (long) (200 * MILLIS * Math.pow(150, Math.pow(share("lease"), 3)));
-    retryNanos = between("retry", leaseNanos / 40, leaseNanos / 4, 10 * MILLIS, 500 * MILLIS);
-    electionNanos = between("election", leaseNanos / 20, leaseNanos, 10 * MILLIS, SECONDS);
+    leaseNanos =
+        hasDefaults
+            ? 2 * SECONDS
+            : (long) (200 * MILLIS * Math.pow(150, Math.pow(share("lease"), 3)));
+    retryNanos =
+        hasDefaults
+            ? 100 * MILLIS
+            : between("retry", leaseNanos / 40, leaseNanos / 4, 10 * MILLIS, 500 * MILLIS);
+    electionNanos =
+        hasDefaults
+            ? 300 * MILLIS
+            : between("election", leaseNanos / 20, leaseNanos, 10 * MILLIS, SECONDS);
     long drawnRun =
         seed.scenario().isSwarm()
             ? Math.min(60 * SECONDS, 5 * SECONDS + (1 + below("run", 3)) * leaseNanos * 3)
@@ -166,7 +180,8 @@ final class Swarm {
         has(Fault.HOSTILE_CLOCKS) ? 500_000 : chance("slewed clocks", 2) ? SLEWED_PPM : CLOCK_PPM;
 
     window = 1 << below("window", 7);
-    maxValueBytes = 1 << (10 + (chance("small values", 3) ? 0 : below("values", 8)));
+    maxValueBytes =
+        hasDefaults ? 256 << 10 : 1 << (10 + (chance("small values", 3) ? 0 : below("values", 8)));
     maxPending = chance("few pending", 4) ? 4 + below("pending", 30) : 10_000;
     segmentBytes = 1 << (14 + below("segments", 7));
     maxUnapplied = chance("little unapplied", 3) ? 1 << (8 + below("unapplied", 7)) : 1 << 20;
@@ -186,6 +201,8 @@ final class Swarm {
     meanDelayNanos = between("delay", 50 * MICROS, 50 * MILLIS, 50 * MICROS, retryNanos / 4);
     asymmetry = chance("asymmetric", 3) ? 1 + share("asymmetry") * 4 : 1;
     longestWayNanos = chance("long ways", 3) ? Math.min(leaseNanos * 2 / 3, SECONDS) : 0;
+    boolean isNarrow = seed.scenario().isSwarm() && !faults.isEmpty() && chance("narrow links", 5);
+    linkBytesPerSecond = isNarrow ? 8L << (10 + below("bandwidth", 6)) : 0;
     loss = has(Fault.LOSS) ? 0.3 * Math.pow(share("loss"), 2) : 0;
     repetition = has(Fault.REPETITION) ? 0.5 * Math.pow(share("repetition"), 2) : 0;
     lateRepetition = has(Fault.LATE_REPETITION) ? 0.2 * Math.pow(share("late repetition"), 3) : 0;
@@ -224,7 +241,7 @@ final class Swarm {
     checkpointInstances = chance("no checkpoints", 4) ? 1 << 20 : 4L << below("distance", 6);
     keptCheckpoints = 1 + below("kept checkpoints", 3);
     keptInstances = chance("kept instances", 3) ? below("kept instances, how many", 200) : 0;
-    pieceBytes = 1 << (10 + below("pieces", 5));
+    pieceBytes = hasDefaults ? 1 << 20 : 1 << (10 + below("pieces", 5));
     // The rate must be high enough to transfer all proposals of a run during the liveness phase.
     long slow = Math.max(64 << 10, 128L * maxPayloadBytes);
     catchUpBytesPerSecond = chance("slow catch-up", 3) ? slow : 64 << 20;
@@ -352,7 +369,7 @@ final class Swarm {
             + "  window %d, values %d B, pending %d of %d B, reads %d, unapplied %d B,"
             + " segments %d KiB, loops %d, forwards %s, fast failover %s%n"
             + "  hop %d µs, disk %d µs, machines up to %d ms, delay %d µs (asymmetry %.1f)%n"
-            + "  ways up to %d ms%n"
+            + "  ways up to %d ms, links of %d B/s%n"
             + "  loss %.3f, repetition %.3f, late %.3f (%d ms), reordering %.2f, corruption %.4f%n"
             + "  queues %d, incoming %d B, %d groups contend%n"
             + "  checkpoints every %d instances of %d B, %d kept, and %d instances%n"
@@ -388,6 +405,7 @@ final class Swarm {
         meanDelayNanos / MICROS,
         asymmetry,
         longestWayNanos / MILLIS,
+        linkBytesPerSecond,
         loss,
         repetition,
         lateRepetition,

@@ -1,0 +1,225 @@
+package io.github.skywalker.network;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.github.skywalker.api.NodeObserver;
+import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.network.Network.Lane;
+import io.github.skywalker.proto.BulkMark;
+import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.proto.Fragment;
+import io.github.skywalker.proto.LinkEcho;
+import io.github.skywalker.proto.LinkProbe;
+import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.RunLoop;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The flow control for one peer: its probes, its bulk queue and its fragments. It is active while a
+ * process is connected that has said that it knows flow control.
+ *
+ * <p>Thread: any. All methods are synchronized, and call only the network below.
+ */
+final class PeerFlow {
+  private final int node;
+  private final Network network;
+  private final RunLoop loop;
+  private final Clock clock;
+  private final NodeObserver observer;
+  private final long leaseNanos;
+  private final BulkWindow window;
+  private final BulkQueue queue;
+  private final Reassembly reassembly;
+
+  /** The questions of {@link #ask} that may still be queued, with the time of sending. */
+  private final Map<Envelope, Long> questions = new HashMap<>();
+
+  /** The boot count of the connected process; 0 if none is connected. */
+  private int connectedBoot;
+
+  /** The highest boot count with which the peer has said that it knows flow control. */
+  private int capableBoot;
+
+  /** For each lane, the time of the newest probe with an echo, or else of the connection. */
+  private final long[] echoed = new long[Lane.values().length];
+
+  private long probedAt;
+  private long bulkArrivedAt;
+
+  /** When the last fragment was sent or received; empty if none was. */
+  private OptionalLong transferredAt = OptionalLong.empty();
+
+  private boolean hasTimer;
+
+  PeerFlow(int node, int boot, Network network, RunLoop loop, Clock clock, NodeOptions options) {
+    this.node = node;
+    this.network = network;
+    this.loop = loop;
+    this.clock = clock;
+    this.observer = options.observer();
+    this.leaseNanos = options.lease().toNanos();
+    this.window = new BulkWindow(leaseNanos, options.maxOutgoingBytes() / 2);
+    this.queue = new BulkQueue(boot, window, options, this::transmit);
+    this.reassembly = new Reassembly(options.maxFrameBytes());
+  }
+
+  synchronized void connected(int boot) {
+    long now = clock.nanos();
+    connectedBoot = boot;
+    Arrays.fill(echoed, now);
+    probedAt = now;
+    bulkArrivedAt = now;
+  }
+
+  synchronized void disconnected() {
+    connectedBoot = 0;
+    queue.clear();
+    reassembly.clear();
+    questions.clear();
+  }
+
+  synchronized void knowsFlowControl(int boot) {
+    capableBoot = Math.max(capableBoot, boot);
+  }
+
+  private boolean isActive() {
+    return connectedBoot != 0 && connectedBoot == capableBoot;
+  }
+
+  /** Called when the answer to a message of this process has arrived. */
+  synchronized void answered(long sentNanos) {
+    long now = clock.nanos();
+    if (now - sentNanos >= 0) {
+      window.measured(now - sentNanos, now);
+    }
+  }
+
+  synchronized long roundTripNanos() {
+    return window.shortestNanos();
+  }
+
+  /* Probes. */
+
+  synchronized void probe(long waitNanos) {
+    long now = clock.nanos();
+    if (isActive() && now - probedAt >= waitNanos) {
+      probedAt = now;
+      network.send(
+          node,
+          Lane.PROMPT,
+          Envelope.newBuilder()
+              .setLinkProbe(LinkProbe.newBuilder().setSentNanos(now).setWaitNanos(waitNanos))
+              .build());
+    }
+  }
+
+  /**
+   * Sends a question that the node repeats by a timer of its own, unless a copy is still queued.
+   */
+  synchronized void ask(Envelope question) {
+    if (!isActive() || questions.putIfAbsent(question, clock.nanos()) == null) {
+      network.send(node, Lane.PROMPT, question);
+    }
+    probe(0);
+  }
+
+  /** Answers a probe on the prompt lane. */
+  void echoPrompt(LinkProbe probe) {
+    network.send(node, Lane.PROMPT, echo(probe, io.github.skywalker.proto.Lane.PROMPT));
+  }
+
+  /** Answers a probe for the bulk lane. An idle lane is not used, so it needs no connection. */
+  synchronized void echoBulk(LinkProbe probe) {
+    Envelope echo = echo(probe, io.github.skywalker.proto.Lane.BULK);
+    if (queue.isIdle()) {
+      network.send(node, Lane.PROMPT, echo);
+    } else {
+      sendBulk(echo);
+    }
+  }
+
+  private static Envelope echo(LinkProbe probe, io.github.skywalker.proto.Lane lane) {
+    return Envelope.newBuilder()
+        .setLinkEcho(LinkEcho.newBuilder().setSentNanos(probe.getSentNanos()).setLane(lane))
+        .build();
+  }
+
+  synchronized void echoed(LinkEcho echo) {
+    int lane =
+        (echo.getLane() == io.github.skywalker.proto.Lane.BULK ? Lane.BULK : Lane.PROMPT).ordinal();
+    if (echo.getSentNanos() - echoed[lane] > 0 && probedAt - echo.getSentNanos() >= 0) {
+      echoed[lane] = echo.getSentNanos();
+      questions.values().removeIf(sentNanos -> !isQueued(Lane.PROMPT, sentNanos));
+    }
+  }
+
+  synchronized boolean isQueued(Lane answers, long sentNanos) {
+    return isActive() && sentNanos - echoed[answers.ordinal()] > 0;
+  }
+
+  synchronized boolean isAnswerComing(long sentNanos) {
+    long now = clock.nanos();
+    long silence = Math.min(now - sentNanos, now - bulkArrivedAt);
+    // The first answer waits for the connection of the lane and its handshake.
+    return isQueued(Lane.BULK, sentNanos) && silence < leaseNanos / 2 + 4 * window.shortestNanos();
+  }
+
+  /* The bulk lane. */
+
+  synchronized void sendBulk(Envelope message) {
+    if (!isActive()) {
+      network.send(node, Lane.BULK, message);
+    } else if (queue.offer(message, clock.nanos())) {
+      setTimer();
+    } else {
+      observer.dropped(node, Outbox.FULL);
+    }
+  }
+
+  private void transmit(Envelope message) {
+    if (message.hasFragment()) {
+      transferredAt = OptionalLong.of(clock.nanos());
+    }
+    network.send(node, Lane.BULK, message);
+  }
+
+  synchronized boolean hasTransferredSince(long nanos) {
+    return transferredAt.isPresent() && transferredAt.getAsLong() - nanos > 0;
+  }
+
+  private void setTimer() {
+    if (!hasTimer && !queue.isIdle()) {
+      hasTimer = true;
+      loop.at(clock.nanos() + leaseNanos / 10, this::timerFired);
+    }
+  }
+
+  private synchronized void timerFired() {
+    hasTimer = false;
+    queue.markIfSilent(leaseNanos / 10, clock.nanos());
+    setTimer();
+  }
+
+  synchronized void marked(BulkMark mark) {
+    bulkArrivedAt = clock.nanos();
+    network.sendFirst(node, Envelope.newBuilder().setBulkReceipt(mark).build());
+  }
+
+  synchronized void confirmed(BulkMark receipt) {
+    queue.confirmed(receipt, clock.nanos());
+  }
+
+  synchronized Flow.@Nullable Bulk bulk() {
+    return isActive() ? queue.state() : null;
+  }
+
+  /** See {@link Reassembly#add}. */
+  synchronized @Nullable Envelope join(int boot, Fragment fragment)
+      throws InvalidProtocolBufferException {
+    transferredAt = OptionalLong.of(clock.nanos());
+    return reassembly.add(boot, fragment);
+  }
+}

@@ -1,0 +1,32 @@
+package io.github.skywalker.paxos.core;
+
+/**
+ * Tells a replica whether its messages are still on their way, so that it does not repeat them:
+ * Rule A9. The answers change when the probes of {@link Ready#probes} return. With the default
+ * methods, each message counts as lost when its pause is over.
+ */
+public interface Deliveries {
+  /** For a replica without a network that measures. */
+  Deliveries UNKNOWN = new Deliveries() {};
+
+  /** The time in which a majority of the nodes answers; 0 if it is not known. */
+  default long roundTripNanos() {
+    return 0;
+  }
+
+  /**
+   * Whether a message that was sent before a time, or its answer, may still be on a live
+   * connection.
+   */
+  default boolean isQueued(int node, long sentNanos) {
+    return false;
+  }
+
+  /**
+   * Whether the answer to a {@link Message.Learn} that was sent before a time waits behind data
+   * that keeps arriving, or a checkpoint is arriving in its place.
+   */
+  default boolean isAnswerComing(int node, long sentNanos) {
+    return false;
+  }
+}

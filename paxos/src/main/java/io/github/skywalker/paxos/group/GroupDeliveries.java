@@ -1,0 +1,39 @@
+package io.github.skywalker.paxos.group;
+
+import io.github.skywalker.network.Flow;
+import io.github.skywalker.network.Network;
+import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
+import io.github.skywalker.paxos.core.Deliveries;
+import io.github.skywalker.paxos.core.RoundTrips;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The progress of the messages of one group, from the measurements of its node. Thread: group loop.
+ */
+final class GroupDeliveries implements Deliveries {
+  private final Flow flow;
+  private final RoundTrips roundTrips;
+  private final @Nullable GroupCheckpointing checkpointing;
+
+  GroupDeliveries(NodeServices services, @Nullable GroupCheckpointing checkpointing) {
+    this.flow = services.network().flow();
+    this.roundTrips = services.roundTrips();
+    this.checkpointing = checkpointing;
+  }
+
+  @Override
+  public long roundTripNanos() {
+    return roundTrips.toMajority();
+  }
+
+  @Override
+  public boolean isQueued(int node, long sentNanos) {
+    return flow.isQueued(node, Network.Lane.PROMPT, sentNanos);
+  }
+
+  @Override
+  public boolean isAnswerComing(int node, long sentNanos) {
+    return flow.isAnswerComing(node, sentNanos)
+        || (checkpointing != null && checkpointing.fetching().isArriving());
+  }
+}
