@@ -15,14 +15,15 @@ import java.util.stream.Stream;
  * @param warnings replicas that are missing: a group that is on the disk of this node but not open,
  *     a connected member that has not opened a group of this node, and a connected node whose group
  *     with the same id has other founding members. Also a link between two running members that is
- *     cut. They do not keep the node from being ready.
+ *     cut, a clock that has jumped, groups whose time is ahead of the clocks, and a certificate
+ *     that expires soon. They do not keep the node from being ready.
  */
 public record Health(List<Problem> problems, List<Problem> warnings) {
 
   /**
    * A reason why the node cannot serve some of its groups.
    *
-   * @param groups the ids of the groups
+   * @param groups the ids of the groups; empty for a warning about the node itself
    * @param reason for example "no majority of the members is available: node 2=db2:7001 is
    *     unreachable (Connection refused: db2/10.0.0.2:7001)"
    */
@@ -36,12 +37,20 @@ public record Health(List<Problem> problems, List<Problem> warnings) {
       groups = Collections.unmodifiableSortedSet(new TreeSet<>(groups));
     }
 
+    /** Returns a problem that concerns no particular group. */
+    public static Problem ofNode(String reason) {
+      return new Problem(new TreeSet<>(), reason);
+    }
+
     /**
      * Returns the groups and the reason, for example "groups 0-9, 12: halted: ...". Names the first
      * groups only, if there are many separate ones.
      */
     @Override
     public String toString() {
+      if (groups.isEmpty()) {
+        return reason;
+      }
       return (groups.size() == 1 ? "group " : "groups ") + ranges(groups) + ": " + reason;
     }
 

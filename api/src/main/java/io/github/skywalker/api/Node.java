@@ -397,8 +397,8 @@ public interface Node extends AutoCloseable {
 
   /**
    * Switches the whole cluster to the newest format of data directories and messages. Call it after
-   * all nodes have been upgraded. A new cluster does this by itself when all its founding members
-   * have answered.
+   * all nodes have been upgraded. A new cluster does this by itself when a majority of its founders
+   * runs.
    *
    * <p>Afterwards, no node can be started with an earlier version of the library. Before the call,
    * this is possible, and features that need the newest format are refused.
@@ -411,6 +411,26 @@ public interface Node extends AutoCloseable {
   default CompletableFuture<Formats> finalizeUpgrade() {
     return CompletableFuture.failedFuture(
         new UnsupportedOperationException("This node has a single format"));
+  }
+
+  /**
+   * Sets the time of a group to the clock of this node. Call it when {@link #health} reports that
+   * the time is ahead, or that the clocks have jumped, and the clocks are right. It has no effect
+   * otherwise, so it can be repeated.
+   *
+   * <p>This is the only way in which {@link Execution#time} decreases. Times that the machines have
+   * stored stay as they are. Requests with an id that the group remembers are not executed again.
+   * The nodes also follow the jump of their clocks in all other groups, but only this group is set
+   * back.
+   *
+   * @param group the id of the group
+   * @return {@link Status#OK}, with the old and the new time in its detail. {@link
+   *     Status#UNAVAILABLE} if the clock of this node does not agree with a majority of the
+   *     members, or {@link Formats#enabled} is below 3. Otherwise a status of {@link #propose}.
+   */
+  default CompletableFuture<ProposeResult> resetTime(int group) {
+    return CompletableFuture.failedFuture(
+        new UnsupportedOperationException("This node cannot reset the time"));
   }
 
   /**

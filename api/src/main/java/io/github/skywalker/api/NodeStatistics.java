@@ -1,10 +1,12 @@
 package io.github.skywalker.api;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -20,6 +22,8 @@ import java.util.TreeMap;
  * @param checkpoints the checkpoints of these groups
  * @param queues the queues whose size is limited; always the same ones in the same order
  * @param connections the connections with other nodes
+ * @param certificateExpiry the {@link TlsFiles#expiry} of the node; empty without TLS, and in a
+ *     {@link NodeReport} from another node
  */
 public record NodeStatistics(
     Proposals proposals,
@@ -27,7 +31,19 @@ public record NodeStatistics(
     Groups groups,
     Checkpoints checkpoints,
     List<Queue> queues,
-    Connections connections) {
+    Connections connections,
+    Optional<Instant> certificateExpiry) {
+
+  /** Creates the totals of a node without TLS. */
+  public NodeStatistics(
+      Proposals proposals,
+      Log log,
+      Groups groups,
+      Checkpoints checkpoints,
+      List<Queue> queues,
+      Connections connections) {
+    this(proposals, log, groups, checkpoints, queues, connections, Optional.empty());
+  }
 
   /** Copies the list. */
   public NodeStatistics {

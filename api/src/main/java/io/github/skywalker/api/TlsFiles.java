@@ -8,8 +8,12 @@ import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.KeyManagerFactory;
@@ -35,6 +39,9 @@ public final class TlsFiles {
   /** The password of key stores that exist only in memory. */
   private static final char[] NO_PASSWORD = {};
 
+  /** The earliest warning before a certificate expires. */
+  private static final Duration WARNING_PERIOD = Duration.ofDays(30);
+
   private final TlsOptions options;
   private volatile Material material;
 
@@ -43,7 +50,8 @@ public final class TlsFiles {
    *
    * @param bytes the contents of the three files, to detect changes
    */
-  private record Material(List<byte[]> bytes, X509Certificate own, SSLContext context) {}
+  private record Material(
+      List<byte[]> bytes, X509Certificate own, X509Certificate firstToExpire, SSLContext context) {}
 
   private TlsFiles(TlsOptions options) throws IOException {
     this.options = options;
@@ -82,6 +90,57 @@ public final class TlsFiles {
   /** The program's own certificate. */
   public X509Certificate certificate() {
     return material.own;
+  }
+
+  /** The time at which the own certificate expires, or one of its issuers if that is earlier. */
+  public Instant expiry() {
+    return material.firstToExpire.getNotAfter().toInstant();
+  }
+
+  /**
+   * Returns a warning from 30 days before the {@link #expiry} on. For a certificate that is valid
+   * for less than 120 days, it begins with the last quarter of that time.
+   */
+  public Optional<String> expiryWarning(Instant now) {
+    Material present = material;
+    X509Certificate first = present.firstToExpire;
+    Instant end = first.getNotAfter().toInstant();
+    Duration quarter = Duration.between(first.getNotBefore().toInstant(), end).dividedBy(4);
+    if (now.isBefore(end.minus(quarter.compareTo(WARNING_PERIOD) < 0 ? quarter : WARNING_PERIOD))) {
+      return Optional.empty();
+    }
+    String issuer =
+        first.equals(present.own)
+            ? ""
+            : "the issuer \"" + first.getSubjectX500Principal() + "\" of ";
+    return Optional.of(
+        issuer
+            + "the certificate "
+            + options.certificate()
+            + (now.isAfter(end) ? " has expired at " : " expires at ")
+            + end
+            + ". From that time on, new connections fail. Renew it; changed files are used without"
+            + " a restart");
+  }
+
+  /**
+   * Returns the certificate that limits the validity of a chain. An authority may be listed several
+   * times, as when it is renewed; its last certificate counts.
+   */
+  private static X509Certificate firstToExpire(
+      List<X509Certificate> chain, List<X509Certificate> authorities) {
+    Comparator<X509Certificate> byEnd = Comparator.comparing(X509Certificate::getNotAfter);
+    List<X509Certificate> path = new ArrayList<>();
+    for (X509Certificate each : chain) {
+      path.add(each);
+      Optional<X509Certificate> authority =
+          authorities.stream().filter(issuer -> isIssuedBy(each, issuer)).max(byEnd);
+      if (authority.isPresent()) {
+        path.add(authority.get());
+        break;
+      }
+    }
+    return Collections.min(path, byEnd);
   }
 
   /**
@@ -168,7 +227,7 @@ public final class TlsFiles {
       trust.init(trusted);
       SSLContext context = SSLContext.getInstance(PROTOCOL);
       context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
-      return new Material(bytes, own, context);
+      return new Material(bytes, own, firstToExpire(chain, authorities), context);
     } catch (GeneralSecurityException failure) {
       throw new IOException(
           "The files " + options + " cannot be used for TLS: " + failure.getMessage(), failure);

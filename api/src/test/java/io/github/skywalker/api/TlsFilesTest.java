@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.Test;
@@ -125,5 +126,42 @@ class TlsFilesTest {
   void aCertificateMayHaveNoUri() throws IOException {
     TlsOptions options = authority.issue(directory, List.of());
     assertEquals(List.of(), TlsFiles.uris(TlsFiles.read(options).certificate()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"365, 30", "40, 10"})
+  void aWarningBeginsWellBeforeTheExpiry(int validDays, int warnedDays) throws IOException {
+    Instant from = Instant.parse("2030-01-01T00:00:00Z");
+    Instant end = from.plus(Duration.ofDays(validDays));
+    TlsFiles files = TlsFiles.read(authority.issue(directory, List.of(), from, end));
+    Instant warned = end.minus(Duration.ofDays(warnedDays));
+
+    assertEquals(end, files.expiry());
+    assertEquals(Optional.empty(), files.expiryWarning(warned.minusSeconds(1)));
+    assertTrue(files.expiryWarning(warned).orElseThrow().contains("cert.pem expires at " + end));
+    assertTrue(files.expiryWarning(end.plusSeconds(1)).orElseThrow().contains("has expired"));
+  }
+
+  @Test
+  void anAuthorityThatExpiresFirstCountsUntilItIsRenewed() throws IOException {
+    Instant from = Instant.parse("2030-01-01T00:00:00Z");
+    Instant end = from.plus(Duration.ofDays(365));
+    TlsOptions options = authority.issue(directory, List.of(), from, end);
+    String renewed = Files.readString(options.authority());
+    String old =
+        Files.readString(
+            authority.issue(directory.resolve("old"), List.of(), from, from).authority());
+    Files.writeString(options.authority(), old);
+    TlsFiles files = TlsFiles.read(options);
+    assertEquals(from.plus(Duration.ofDays(9)), files.expiry());
+    assertTrue(
+        files
+            .expiryWarning(files.expiry())
+            .orElseThrow()
+            .startsWith("the issuer \"CN=authority\" of"));
+
+    Files.writeString(options.authority(), old + renewed);
+    assertTrue(files.refresh());
+    assertEquals(end, files.expiry());
   }
 }

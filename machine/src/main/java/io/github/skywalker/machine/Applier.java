@@ -362,7 +362,7 @@ public final class Applier {
   private void tellWakeUp(long instance, long time) {
     long next = machines.wakeUpAt();
     // A later time is told when the former one is over. The group then finds no machine due.
-    if (next < toldWakeUp || (time != 0 && toldWakeUp <= time)) {
+    if (next < toldWakeUp || (time != 0 && toldWakeUp <= Timestamp.millis(time))) {
       toldWakeUp = next;
       listener.wakeUpAt(instance, next);
     }

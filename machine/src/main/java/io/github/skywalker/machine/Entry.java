@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param boot the boot count of the origin
  * @param sequence the sequence number. The entries of one origin and boot count have the numbers 1,
  *     2, 3, … without a gap.
- * @param machine the id of the state machine, or {@link #TOMBSTONE}
+ * @param machine the id of the state machine, {@link #TOMBSTONE} or {@link #TIME_RESET}
  * @param fence the version of the mastership that must still hold when the entry is executed; 0 for
  *     none
  * @param bytes the array with the payload; may be shared, and is never changed
@@ -49,6 +49,12 @@ public record Entry(
    * number, so that the next entry of the origin can be executed.
    */
   public static final int TOMBSTONE = 0;
+
+  /**
+   * The id of the built-in machine that resets the time of the group. The payload is the new {@link
+   * Timestamp}. Rule T1.
+   */
+  public static final int TIME_RESET = 1;
 
   private static final byte[] NOTHING = new byte[0];
 

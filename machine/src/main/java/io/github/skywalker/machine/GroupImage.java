@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param master the last executed mastership; null if there was none
  * @param masterBallot the ballot of that mastership; {@link Ballot#ZERO} if there was none
  * @param origins the last executed entry of every origin, by node id
- * @param time the time of the group in milliseconds since 1970; 0 if it has none
+ * @param time the {@link Timestamp} of the group; 0 if it has none
  */
 public record GroupImage(
     long instance,

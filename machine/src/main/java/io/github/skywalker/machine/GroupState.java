@@ -195,6 +195,9 @@ public final class GroupState {
       return Verdict.CANCEL;
     }
     boolean fenced = entry.fence() != 0 && (master == null || master.version() != entry.fence());
+    if (!fenced && entry.machine() == Entry.TIME_RESET) {
+      time = Math.max(time, Timestamp.decode(entry.payload())); // Rule T1.
+    }
     return fenced ? Verdict.FENCED : Verdict.EXECUTE;
   }
 
@@ -248,8 +251,8 @@ public final class GroupState {
   }
 
   /**
-   * Returns the time of the group after the last executed instance, in milliseconds since 1970; 0
-   * if it has none yet. It never decreases: Rule T1.
+   * Returns the {@link Timestamp} of the group after the last executed instance; 0 if it has none
+   * yet. It never decreases: Rule T1.
    */
   public long time() {
     return time;

@@ -42,6 +42,9 @@ final class RequestTable {
 
   private static final byte FORMAT = 1;
 
+  /** The format of a table that has requests from before a reset of the time. */
+  private static final byte FORMAT_AFTER_RESET = 2;
+
   /**
    * A request that was executed.
    *
@@ -59,6 +62,16 @@ final class RequestTable {
   /** The time of the newest request that was forgotten, in milliseconds since 1970. */
   private long forgottenUpTo;
 
+  /**
+   * The first instance of each request whose time was in the future after a reset of the group's
+   * time. They are kept apart, because they would push all new requests out of a full table. Rule
+   * E9.
+   */
+  private final TreeMap<RequestId, Long> ahead = new TreeMap<>();
+
+  /** The time of the newest request that was forgotten, and was in the future after a reset. */
+  private long forgottenAheadUpTo;
+
   private long outputBytes;
 
   /** The outputs up to this request were dropped, because they used too much memory. */
@@ -75,11 +88,41 @@ final class RequestTable {
       byte[] output = row.output == null ? null : row.output.clone();
       return new FirstResult(row.instance, output, row.isOutputKnown);
     }
+    Long instance = ahead.get(request);
+    if (instance != null) {
+      return new FirstResult(instance, null, false);
+    }
     if (request.millis() <= forgottenUpTo || request.millis() < time - RETENTION_MILLIS) {
       return FirstResult.TOO_OLD;
     }
     boolean isAhead = time != 0 && request.millis() > time + MAX_AHEAD_MILLIS;
-    return isAhead ? FirstResult.AHEAD : null;
+    if (!isAhead) {
+      return null;
+    }
+    return request.millis() <= forgottenAheadUpTo ? FirstResult.TOO_OLD : FirstResult.AHEAD;
+  }
+
+  /**
+   * Makes room for the requests of a new era, and keeps those that were executed. Rule E9.
+   *
+   * @param time the new time of the group
+   */
+  void timeWasReset(long time) {
+    long latest = time + MAX_AHEAD_MILLIS;
+    while (!rows.isEmpty() && rows.lastKey().millis() > latest) {
+      Map.Entry<RequestId, Row> last = rows.pollLastEntry();
+      outputBytes -= last.getValue().bytes();
+      ahead.put(last.getKey(), last.getValue().instance);
+    }
+    droppedUpTo = null;
+    while (ahead.size() > MAX_REQUESTS) {
+      forgottenAheadUpTo = Math.max(forgottenAheadUpTo, ahead.pollLastEntry().getKey().millis());
+    }
+    // New requests cannot be told from forgotten ones. They wait for one retention period at most.
+    if (forgottenUpTo > time + RETENTION_MILLIS) {
+      forgottenAheadUpTo = Math.max(forgottenAheadUpTo, forgottenUpTo);
+      forgottenUpTo = latest;
+    }
   }
 
   /**
@@ -99,6 +142,9 @@ final class RequestTable {
       Map.Entry<RequestId, Row> first = rows.pollFirstEntry();
       forgottenUpTo = Math.max(forgottenUpTo, first.getKey().millis());
       outputBytes -= first.getValue().bytes();
+    }
+    while (!ahead.isEmpty() && ahead.firstKey().millis() < time - RETENTION_MILLIS) {
+      forgottenUpTo = Math.max(forgottenUpTo, ahead.pollFirstEntry().getKey().millis());
     }
     dropOutputs();
   }
@@ -121,7 +167,7 @@ final class RequestTable {
   }
 
   boolean isEmpty() {
-    return rows.isEmpty() && forgottenUpTo == 0;
+    return rows.isEmpty() && ahead.isEmpty() && forgottenUpTo == 0;
   }
 
   /* Checkpoints. */
@@ -130,24 +176,33 @@ final class RequestTable {
   Copy copy() {
     List<Map.Entry<RequestId, Row>> all = new ArrayList<>(rows.size());
     rows.forEach((request, row) -> all.add(Map.entry(request, row)));
-    return new Copy(forgottenUpTo, all);
+    return new Copy(forgottenUpTo, all, forgottenAheadUpTo, new TreeMap<>(ahead));
   }
 
   /** The content of a table at one instance. Never changed. Thread: any. */
   static final class Copy {
     private final long forgottenUpTo;
     private final List<Map.Entry<RequestId, Row>> rows;
+    private final long forgottenAheadUpTo;
+    private final Map<RequestId, Long> ahead;
 
-    private Copy(long forgottenUpTo, List<Map.Entry<RequestId, Row>> rows) {
+    private Copy(
+        long forgottenUpTo,
+        List<Map.Entry<RequestId, Row>> rows,
+        long forgottenAheadUpTo,
+        Map<RequestId, Long> ahead) {
       this.forgottenUpTo = forgottenUpTo;
       this.rows = rows;
+      this.forgottenAheadUpTo = forgottenAheadUpTo;
+      this.ahead = ahead;
     }
 
     /** Encodes the table for {@link RequestTable#restore}. */
     byte[] encode() throws IOException {
       ByteArrayOutputStream bytes = new ByteArrayOutputStream();
       DataOutputStream out = new DataOutputStream(bytes);
-      out.writeByte(FORMAT);
+      boolean isAfterReset = forgottenAheadUpTo != 0 || !ahead.isEmpty();
+      out.writeByte(isAfterReset ? FORMAT_AFTER_RESET : FORMAT);
       out.writeLong(forgottenUpTo);
       out.writeInt(rows.size());
       for (Map.Entry<RequestId, Row> each : rows) {
@@ -159,6 +214,15 @@ final class RequestTable {
         out.writeShort(row.output == null ? -1 : row.output.length);
         if (row.output != null) {
           out.write(row.output);
+        }
+      }
+      if (isAfterReset) {
+        out.writeLong(forgottenAheadUpTo);
+        out.writeInt(ahead.size());
+        for (Map.Entry<RequestId, Long> each : ahead.entrySet()) {
+          out.writeLong(each.getKey().millis());
+          out.writeLong(each.getKey().random());
+          out.writeLong(each.getValue());
         }
       }
       return bytes.toByteArray();
@@ -173,6 +237,8 @@ final class RequestTable {
    */
   void restore(byte @Nullable [] encoded) throws IOException {
     rows.clear();
+    ahead.clear();
+    forgottenAheadUpTo = 0;
     forgottenUpTo = 0;
     outputBytes = 0;
     droppedUpTo = null;
@@ -181,7 +247,7 @@ final class RequestTable {
     }
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(encoded));
     byte format = in.readByte();
-    if (format != FORMAT) {
+    if (format != FORMAT && format != FORMAT_AFTER_RESET) {
       throw new IOException("the table of requests has the unknown format " + format);
     }
     forgottenUpTo = in.readLong();
@@ -194,6 +260,12 @@ final class RequestTable {
       Row row = new Row(instance, output, isOutputKnown);
       rows.put(request, row);
       outputBytes += row.bytes();
+    }
+    if (format == FORMAT_AFTER_RESET) {
+      forgottenAheadUpTo = in.readLong();
+      for (int left = in.readInt(); left > 0; left--) {
+        ahead.put(new RequestId(in.readLong(), in.readLong()), in.readLong());
+      }
     }
   }
 }

@@ -69,6 +69,10 @@ final class StateMachines {
   private @Nullable StateMachine last;
 
   private int lastId;
+
+  /** The era of the last value or checkpoint; see {@link Timestamp}. */
+  private int era;
+
   private volatile long heldUpTo;
 
   /**
@@ -127,13 +131,19 @@ final class StateMachines {
   /**
    * Wakes the machines that are due, and executes the entries of one value.
    *
-   * @param time the time of the group, in milliseconds since 1970; 0 if it has none
+   * @param timestamp the {@link Timestamp} of the group; 0 if it has none
    * @param verdicts the verdict for each entry
    * @return the output for each entry; null if no machine has executed it, and a {@link
    *     FirstResult} if it belongs to a request that is not executed again
    */
-  @Nullable Object[] execute(long instance, long time, List<Entry> entries, List<Verdict> verdicts)
+  @Nullable Object[] execute(
+      long instance, long timestamp, List<Entry> entries, List<Verdict> verdicts)
       throws ExecutionFailedException {
+    long time = Timestamp.millis(timestamp);
+    if (Timestamp.era(timestamp) != era) {
+      era = Timestamp.era(timestamp);
+      requests.timeWasReset(time);
+    }
     Instant now = Instant.ofEpochMilli(time);
     if (time >= wakeUpAt && time != 0) {
       wakeUp(instance, now);
@@ -187,7 +197,8 @@ final class StateMachines {
     @Nullable Object[] outputs = new @Nullable Object[entries.size()];
     BitSet due = new BitSet();
     for (int i = 0; i < entries.size(); i++) {
-      due.set(i, verdicts.get(i) == Verdict.EXECUTE);
+      boolean isBuiltIn = entries.get(i).machine() == Entry.TIME_RESET;
+      due.set(i, verdicts.get(i) == Verdict.EXECUTE && !isBuiltIn);
     }
     while (!due.isEmpty() && !stopped.getAsBoolean()) {
       executeNextMachine(instance, now, entries, due, outputs);
@@ -392,12 +403,14 @@ final class StateMachines {
    * Loads a checkpoint into the machines. If {@code trusted}, skips those that have already
    * executed its instance.
    *
-   * @param time the time of the group at that instance, as for {@link #execute}
+   * @param timestamp the time of the group at that instance, as for {@link #execute}
    * @param trusted see {@link Applier#restore}
    * @return false if no machine may be called any more, and a machine has not loaded the checkpoint
    */
-  boolean restore(long instance, long time, CheckpointSource checkpoint, boolean trusted)
+  boolean restore(long instance, long timestamp, CheckpointSource checkpoint, boolean trusted)
       throws IOException, ExecutionFailedException {
+    long time = Timestamp.millis(timestamp);
+    era = Timestamp.era(timestamp);
     requests.restore(checkpoint.requests());
     List<StateMachine> behind = new ArrayList<>();
     for (StateMachine machine : machines.values()) {

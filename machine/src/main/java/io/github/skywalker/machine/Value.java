@@ -82,8 +82,8 @@ public final class Value {
    * Returns a value with these entries. Copies their payloads.
    *
    * @param entries may be empty if there is a time
-   * @param time the time of the group in milliseconds since 1970, or 0 for none. A value with a
-   *     time has format 2.
+   * @param time the {@link Timestamp} of the group, or 0 for none. A value with a time has format
+   *     2.
    */
   public static Value batch(List<Entry> entries, long time) {
     return ValueCodec.batch(entries, time);
@@ -124,7 +124,7 @@ public final class Value {
     return (int) crc.getValue();
   }
 
-  /** Returns the time in milliseconds since 1970; 0 if the value has none. Rule T1. */
+  /** Returns the {@link Timestamp}; 0 if the value has none. Rule T1. */
   public long time() {
     return time;
   }

@@ -102,4 +102,58 @@ final class RequestTableTest {
       assertThrows(IllegalArgumentException.class, () -> RequestId.parse(text), text);
     }
   }
+
+  private static final long YEAR = 365 * 86_400_000L;
+
+  private static RequestTable throughCheckpoint(RequestTable from) throws IOException {
+    RequestTable to = new RequestTable();
+    to.restore(from.copy().encode());
+    return to;
+  }
+
+  @Test
+  void aFullTableFromTheFutureLeavesRoomAfterAResetAndIsRemembered() throws IOException {
+    for (int i = 0; i < RequestTable.MAX_REQUESTS; i++) {
+      table.add(new RequestId(NOW + YEAR, i), NOW + YEAR, 5, null, true);
+    }
+    table.timeWasReset(NOW);
+    execute(new RequestId(NOW, 1), null);
+    execute(new RequestId(NOW, 2), null);
+    RequestTable loaded = throughCheckpoint(table);
+    assertEquals(7, loaded.find(new RequestId(NOW, 1), NOW).instance());
+    assertEquals(5, loaded.find(new RequestId(NOW + YEAR, 3), NOW).instance());
+    assertEquals(5, loaded.find(new RequestId(NOW + YEAR, 3), NOW + YEAR).instance());
+
+    long later = NOW + YEAR + 2 * RequestTable.RETENTION_MILLIS;
+    loaded.add(new RequestId(later, 1), later, 9, null, true);
+    assertEquals(FirstResult.TOO_OLD, loaded.find(new RequestId(NOW + YEAR, 3), NOW + YEAR));
+  }
+
+  @Test
+  void requestsThatWereForgottenBeforeAResetAreNotExecutedAgain() throws IOException {
+    for (long time : new long[] {NOW, NOW + YEAR, NOW + 2 * YEAR}) {
+      table.add(new RequestId(time, 1), time, 5, null, true);
+    }
+    table.timeWasReset(NOW + 1);
+    RequestTable loaded = throughCheckpoint(table);
+    assertEquals(FirstResult.TOO_OLD, loaded.find(new RequestId(NOW, 1), NOW + 1));
+    assertEquals(FirstResult.TOO_OLD, loaded.find(new RequestId(NOW + YEAR, 1), NOW + 1));
+    assertNull(loaded.find(new RequestId(NOW + 3_000, 2), NOW + 3_000));
+  }
+
+  @Test
+  void afterASmallResetNewRequestsWaitUntilTheForgottenOnesAreOver() {
+    long forgotten = NOW + RequestTable.RETENTION_MILLIS;
+    table.add(new RequestId(forgotten, 1), forgotten, 5, null, true);
+    table.add(new RequestId(NOW + YEAR, 1), NOW + YEAR, 6, null, true);
+    table.timeWasReset(NOW);
+    assertEquals(FirstResult.TOO_OLD, table.find(new RequestId(forgotten, 1), forgotten));
+    assertNull(table.find(new RequestId(forgotten + 1, 1), forgotten));
+  }
+
+  @Test
+  void withoutAResetCheckpointsKeepTheFormatThatEarlierVersionsRead() throws IOException {
+    execute(new RequestId(NOW, 1), null);
+    assertEquals(1, table.copy().encode()[0]);
+  }
 }

@@ -1,7 +1,9 @@
 package io.github.skywalker.network;
 
+import io.github.skywalker.api.TlsFiles;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.Optional;
 
 /**
  * The address of a node, bound before the node serves connections. No other process can listen on
@@ -20,6 +22,11 @@ public interface BoundAddress extends Closeable {
    */
   Network open(byte[] dataId, int boot, Admission admission, Network.Receiver receiver)
       throws IOException;
+
+  /** Returns the certificates of the node; empty if it does not use TLS. Thread: any. */
+  default Optional<TlsFiles> tlsFiles() {
+    return Optional.empty();
+  }
 
   /** Frees the address, unless a network uses it. Repeated calls have no effect. */
   @Override

@@ -2,6 +2,7 @@ package io.github.skywalker.network;
 
 import com.google.protobuf.ByteString;
 import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.util.Descriptors;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -11,6 +12,7 @@ import io.netty.channel.ChannelOption;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -39,11 +41,11 @@ public final class NettyAddress implements BoundAddress {
     this.timeouts = timeouts;
     this.reporter = reporter;
     this.tls = tls;
-    this.socket = bind(options.listen());
+    this.socket = bind(OwnName.await(options.listen()));
   }
 
   /**
-   * Binds the address that a node listens on.
+   * Binds the address that a node listens on. Waits until its host name resolves.
    *
    * @param loop the loop that serves the connections and calls the receiver. The caller must close
    *     it, after the network.
@@ -112,6 +114,11 @@ public final class NettyAddress implements BoundAddress {
     incomingConnections = network.incomingConnections();
     socket.config().setAutoRead(true);
     return network;
+  }
+
+  @Override
+  public Optional<TlsFiles> tlsFiles() {
+    return Optional.ofNullable(tls).map(Tls::files);
   }
 
   @Override

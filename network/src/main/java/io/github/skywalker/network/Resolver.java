@@ -1,7 +1,9 @@
 package io.github.skywalker.network;
 
+import io.github.skywalker.util.Clock;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -19,6 +21,12 @@ final class Resolver implements AutoCloseable {
   private static final int MAX_THREADS = 4;
 
   private static final int IDLE_SECONDS = 10;
+
+  /** For how long the cached address of a name is used. */
+  private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  /** The number of letters whose case varies: 32 spellings, which last for 64 seconds. */
+  private static final int VARIED_LETTERS = 5;
 
   private final ThreadPoolExecutor threads;
 
@@ -56,7 +64,7 @@ final class Resolver implements AutoCloseable {
     try {
       threads.execute(
           () -> {
-            InetSocketAddress address = new InetSocketAddress(host, port);
+            InetSocketAddress address = lookUp(host, port);
             try {
               loop.execute(() -> found.accept(address));
             } catch (RejectedExecutionException closed) {
@@ -66,6 +74,48 @@ final class Resolver implements AutoCloseable {
     } catch (RejectedExecutionException closed) {
       // The network is closed.
     }
+  }
+
+  /**
+   * Resolves a host name on the calling thread; the result is unresolved if the name does not
+   * exist.
+   *
+   * <p>The JVM caches addresses for 30 seconds and failures for 10, and only JVM-wide settings
+   * change that. Its cache distinguishes upper and lower case, but DNS and hosts files do not. So
+   * this method uses another spelling every two seconds, and the given one only if that fails.
+   */
+  static InetSocketAddress lookUp(String host, int port) {
+    boolean isNumeric = NetUtil.createByteArrayFromIpAddressString(host) != null;
+    String spelled =
+        isNumeric ? host : spelling(host, Math.floorDiv(Clock.SYSTEM.nanos(), FRESH_NANOS));
+    try {
+      return new InetSocketAddress(named(host, InetAddress.getByName(spelled)), port);
+    } catch (UnknownHostException unknown) {
+      return new InetSocketAddress(host, port);
+    }
+  }
+
+  /** Returns a name in which the bits of a number select the case of the first letters. */
+  static String spelling(String host, long number) {
+    char[] name = host.toCharArray();
+    int letters = 0;
+    for (int i = 0; i < name.length && letters < VARIED_LETTERS; i++) {
+      if (name[i] < 128 && Character.isLetter(name[i])) {
+        boolean isUpper = (number >> letters++ & 1) == 1;
+        name[i] = isUpper ? Character.toUpperCase(name[i]) : Character.toLowerCase(name[i]);
+      }
+    }
+    return new String(name);
+  }
+
+  /** Returns an address with the given spelling of its name, for messages. */
+  private static InetAddress named(String host, InetAddress address) throws UnknownHostException {
+    if (NetUtil.createByteArrayFromIpAddressString(host) != null) {
+      return address;
+    }
+    return address instanceof Inet6Address scoped && scoped.getScopeId() != 0
+        ? Inet6Address.getByAddress(host, address.getAddress(), scoped.getScopeId())
+        : InetAddress.getByAddress(host, address.getAddress());
   }
 
   @Override

@@ -101,6 +101,10 @@ final class Tls implements AutoCloseable {
     return tls;
   }
 
+  TlsFiles files() {
+    return files;
+  }
+
   private boolean isOwnCertificate() {
     return TlsFiles.uris(files.certificate()).contains(ownUri);
   }

@@ -22,7 +22,7 @@ final class AddressWarnings {
     try {
       address = InetAddress.getByName(self.host());
     } catch (UnknownHostException unknown) {
-      return Optional.empty(); // Binding the address fails too, and reports the error.
+      return Optional.empty(); // The node waits for the name, and logs that.
     }
     if (address.isAnyLocalAddress()) {
       return Optional.of(

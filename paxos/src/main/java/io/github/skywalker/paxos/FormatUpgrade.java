@@ -2,6 +2,7 @@ package io.github.skywalker.paxos;
 
 import io.github.skywalker.api.Formats;
 import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.Network;
@@ -17,15 +18,17 @@ import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +44,9 @@ import org.slf4j.LoggerFactory;
  *   <li>FINISH allows the features that only the new format has.
  * </ol>
  *
+ * <p>A new cluster takes the same steps by itself, among the nodes that are connected. The others
+ * learn the format when they connect. Rule S4.
+ *
  * <p>Thread: background loop, unless a method says otherwise.
  */
 final class FormatUpgrade {
@@ -53,6 +59,11 @@ final class FormatUpgrade {
 
   /** The pause after the first failure to finalize a new cluster. Each further pause is doubled. */
   private static final long FIRST_PAUSE_NANOS = 5_000_000_000L;
+
+  /**
+   * For how long a majority of the founders waits for the others, which may run an earlier version.
+   */
+  private static final long LATE_FOUNDERS_NANOS = 2_000_000_000L;
 
   private static final long MAX_PAUSE_NANOS = 3_600_000_000_000L;
 
@@ -68,6 +79,9 @@ final class FormatUpgrade {
   /** Returns the members and followers of all open groups, including this node. */
   private final Supplier<SortedSet<Member>> known;
 
+  /** Returns the present memberships of the open groups that this node has founded. */
+  private final Supplier<Stream<Membership>> founded;
+
   private volatile @Nullable Network network;
 
   /** The call that this node is carrying out; null if there is none. */
@@ -77,11 +91,15 @@ final class FormatUpgrade {
   private long pauseNanos = FIRST_PAUSE_NANOS;
   private long pausedUntil = Long.MIN_VALUE;
 
+  /** Since when a majority of the founders of a new cluster is connected. */
+  private long majoritySince = Long.MIN_VALUE;
+
   /**
    * Creates the upgrade of a node.
    *
    * @param loop the background loop, which may wait for the disk
    * @param known returns the members and followers of all groups that are open on this node
+   * @param founded returns the present memberships of those that this node has founded
    */
   FormatUpgrade(
       Member self,
@@ -90,7 +108,8 @@ final class FormatUpgrade {
       RunLoop loop,
       Clock clock,
       Executor callbacks,
-      Supplier<SortedSet<Member>> known) {
+      Supplier<SortedSet<Member>> known,
+      Supplier<Stream<Membership>> founded) {
     this.self = self;
     this.directory = directory;
     this.peerAdmission = peerAdmission;
@@ -98,6 +117,7 @@ final class FormatUpgrade {
     this.clock = clock;
     this.callbacks = callbacks;
     this.known = known;
+    this.founded = founded;
   }
 
   /** Sets the network. Must be called before any message is sent. */
@@ -107,9 +127,16 @@ final class FormatUpgrade {
 
   /** Returns the formats that this node uses and can read. Thread: any. */
   Formats formats() {
+    boolean isFounding =
+        isFounding(); // First, so that the end of the founding shows the new format.
     int finalized = directory.finalizedFormat();
     int newest = NodeDirectory.NEWEST_FORMAT;
-    return new Formats(directory.format(), newest, finalized == newest, finalized);
+    return new Formats(directory.format(), newest, finalized == newest, finalized, isFounding);
+  }
+
+  /** See {@link Formats#isFounding}. Thread: any. */
+  boolean isFounding() {
+    return directory.awaitsFormat() && founded.get().findAny().isPresent();
   }
 
   /** Finalizes the upgrade, or joins the finalization that is in progress. Thread: any. */
@@ -122,7 +149,7 @@ final class FormatUpgrade {
   private void begin(int format, CompletableFuture<Formats> answer) {
     Call running = present;
     if (running == null) {
-      Call call = new Call(format);
+      Call call = new Call(format, false);
       present = call;
       call.futures.add(answer);
       call.begin(UpgradeStep.ASK);
@@ -215,48 +242,74 @@ final class FormatUpgrade {
   /* A new cluster. */
 
   /**
-   * Finalizes a new cluster without a call of the user. It does so when all founding members are
-   * connected, and chooses the newest format that all builds that created their directories know.
-   * Only the founding member with the lowest id does it.
-   *
-   * @param founders the founding members of all groups that are open on this node
+   * Finalizes a new cluster without a call of the user, in the newest format that all connected
+   * nodes allow. Each founder that is connected to a majority of the founders tries it. Rule S4.
    */
-  void finalizeIfNew(Collection<Member> founders) {
-    boolean pauses = pausedUntil != Long.MIN_VALUE && pausedUntil - clock.nanos() > 0;
-    if (present != null || pauses || !hasLowestIdOf(founders)) {
+  void finalizeIfNew() {
+    if (!isFounding()) {
       return;
     }
-    int format = NodeDirectory.NEWEST_FORMAT;
-    for (Member founder : founders) {
-      StartRecord start =
-          founder.nodeId() == self.nodeId() ? own() : peerAdmission.startOf(founder.nodeId());
-      if (start == null) {
-        return;
-      }
-      format = Math.min(format, PeerFormats.madeFor(start));
-    }
-    if (format <= directory.finalizedFormat()) {
+    Set<Integer> founders = new TreeSet<>();
+    founded
+        .get()
+        .forEach(members -> members.members().forEach(each -> founders.add(each.nodeId())));
+    try {
+      limitFormat(founders);
+    } catch (IOException failed) {
+      log.warn("The data directory cannot be written: {}", failed.getMessage());
       return;
     }
-    pausedUntil = clock.nanos() + STEP_NANOS + pauseNanos;
+    long now = clock.nanos();
+    if (!hasMajority(this::isConnected)) {
+      majoritySince = Long.MIN_VALUE;
+      return;
+    }
+    majoritySince = majoritySince == Long.MIN_VALUE ? now : majoritySince;
+    boolean waits =
+        now - majoritySince < LATE_FOUNDERS_NANOS && !founders.stream().allMatch(this::isConnected);
+    boolean pauses = pausedUntil != Long.MIN_VALUE && pausedUntil - now > 0;
+    if (present != null || waits || pauses || !directory.awaitsFormat()) {
+      return;
+    }
+    pausedUntil = now + STEP_NANOS + pauseNanos;
     pauseNanos = Math.min(2 * pauseNanos, MAX_PAUSE_NANOS);
-    CompletableFuture<Formats> answer = new CompletableFuture<>();
-    var unused =
-        answer.whenComplete(
-            (formats, failed) -> {
-              if (failed != null) {
-                log.info("The new cluster is not finalized yet: {}", failed.getMessage());
-              }
-            });
-    begin(format, answer);
+    Call call = new Call(directory.creatorsFormat(), true);
+    present = call;
+    call.begin(UpgradeStep.ASK);
   }
 
-  private StartRecord own() {
-    return peerAdmission.introduce(self.nodeId());
+  /**
+   * Remembers the connected nodes that cannot use the newest format, also for the time when they
+   * are down.
+   */
+  private void limitFormat(Set<Integer> founders) throws IOException {
+    int before = directory.creatorsFormat();
+    for (Member member : known.get()) {
+      StartRecord start = peerAdmission.startOf(member.nodeId());
+      if (start != null) {
+        directory.limitMadeFor(
+            founders.contains(member.nodeId())
+                ? PeerFormats.madeFor(start)
+                : PeerFormats.newest(start));
+      }
+    }
+    if (directory.creatorsFormat() < before) {
+      pausedUntil = Long.MIN_VALUE;
+    }
   }
 
-  private boolean hasLowestIdOf(Collection<Member> founders) {
-    return founders.stream().mapToInt(Member::nodeId).min().orElse(0) == self.nodeId();
+  private boolean isConnected(int node) {
+    return node == self.nodeId() || peerAdmission.startOf(node) != null;
+  }
+
+  /** Whether some nodes are a majority of the founders of a group. */
+  private boolean hasMajority(IntPredicate counts) {
+    return founded
+        .get()
+        .anyMatch(
+            members ->
+                members.members().stream().mapToInt(Member::nodeId).filter(counts).count()
+                    >= members.majority());
   }
 
   /** One run of the three steps. Calls that begin meanwhile join it. */
@@ -265,6 +318,10 @@ final class FormatUpgrade {
     private final long id = directory.start() + ++calls;
 
     private final int format;
+
+    /** Whether the call founds a cluster. It then leaves out the nodes that are not connected. */
+    private final boolean founds;
+
     private final List<CompletableFuture<Formats>> futures = new ArrayList<>();
     private final Map<Integer, Member> nodes = new TreeMap<>();
     private final Map<Integer, Long> prepared = new TreeMap<>();
@@ -274,8 +331,9 @@ final class FormatUpgrade {
     private boolean ended;
     private @Nullable String refusal;
 
-    Call(int format) {
+    Call(int format, boolean founds) {
       this.format = format;
+      this.founds = founds;
     }
 
     void begin(UpgradeStep next) {
@@ -299,6 +357,13 @@ final class FormatUpgrade {
     private void ask() {
       if (ended) {
         return;
+      }
+      if (founds && directory.creatorsFormat() < format) {
+        end("a node runs an earlier version");
+        return;
+      }
+      if (founds && futures.isEmpty()) {
+        leaveOutAbsent();
       }
       if (pending.isEmpty()) {
         advance();
@@ -336,6 +401,22 @@ final class FormatUpgrade {
           });
     }
 
+    /**
+     * Waits for connected nodes without a time limit, and for others only if a majority needs them.
+     */
+    private void leaveOutAbsent() {
+      if (step != UpgradeStep.FINISH) {
+        until = clock.nanos() + STEP_NANOS;
+      }
+      List<Integer> absent = pending.stream().filter(node -> !isConnected(node)).toList();
+      if (hasMajority(
+              node -> node == self.nodeId() || (nodes.containsKey(node) && !absent.contains(node)))
+          || !directory.awaitsFormat()) {
+        absent.forEach(pending::remove);
+        absent.forEach(nodes::remove);
+      }
+    }
+
     private Upgrade question() {
       Upgrade.Builder question = Upgrade.newBuilder().setCall(id).setStep(step).setFormat(format);
       if (step == UpgradeStep.FINISH) {
@@ -365,6 +446,9 @@ final class FormatUpgrade {
         prepared.put(from, answer.getStart());
       }
       named.forEach(this::addNamed);
+      if (founds && futures.isEmpty()) {
+        leaveOutAbsent();
+      }
       if (pending.isEmpty()) {
         advance();
       }
@@ -400,6 +484,9 @@ final class FormatUpgrade {
       // A node that has missed the last step learns of it at its next connection.
       refusal = step == UpgradeStep.FINISH ? null : why;
       present = null;
+      if (founds && refusal != null) {
+        log.warn("The new cluster has not chosen its format yet: {}", refusal);
+      }
       answer();
     }
 

@@ -3,11 +3,13 @@ package io.github.skywalker.paxos;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.network.Network;
+import io.github.skywalker.paxos.codec.ClockJumpField;
 import io.github.skywalker.paxos.codec.HeartbeatCodec;
 import io.github.skywalker.paxos.codec.MessageCodec;
 import io.github.skywalker.paxos.codec.Phase2Codec;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.Message;
+import io.github.skywalker.paxos.core.WallClocks;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.runtime.Mailbox;
 import io.github.skywalker.proto.Envelope;
@@ -50,6 +52,7 @@ final class MessageRouter implements Network.Receiver {
   private @Nullable PeerAdmission peerAdmission;
   private @Nullable StartCheck startCheck;
   private @Nullable FormatUpgrade formatUpgrade;
+  private volatile @Nullable WallClocks clocks;
   private volatile @Nullable RemoteControl control;
   private volatile boolean open;
 
@@ -86,7 +89,9 @@ final class MessageRouter implements Network.Receiver {
    * Sets the parts that receive messages even before {@link #open}. Called before the network
    * opens.
    */
-  void setStartParts(PeerAdmission admission, StartCheck check, FormatUpgrade upgrade) {
+  void setStartParts(
+      PeerAdmission admission, StartCheck check, FormatUpgrade upgrade, WallClocks wallClocks) {
+    clocks = wallClocks;
     peerAdmission = admission;
     startCheck = check;
     formatUpgrade = upgrade;
@@ -122,8 +127,10 @@ final class MessageRouter implements Network.Receiver {
   @Override
   public void received(int node, int boot, Envelope message) {
     switch (message.getMessageCase()) {
-      case HEARTBEAT ->
-          Objects.requireNonNull(peerAdmission).reported(node, message.getHeartbeat());
+      case HEARTBEAT -> {
+        Objects.requireNonNull(peerAdmission).reported(node, message.getHeartbeat());
+        Objects.requireNonNull(clocks).heardJump(node, ClockJumpField.read(message.getHeartbeat()));
+      }
       case GRANT ->
           Objects.requireNonNull(peerAdmission).heard(node, message.getGrant().getSentNanos());
       case UPGRADE, UPGRADE_ANSWER -> {

@@ -1,12 +1,14 @@
 package io.github.skywalker.paxos;
 
 import io.github.skywalker.api.Cluster;
+import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.BoundAddress;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.checkpoint.CheckpointTransport;
+import io.github.skywalker.paxos.codec.ClockJumpField;
 import io.github.skywalker.paxos.codec.HeartbeatCodec;
 import io.github.skywalker.paxos.core.ElectionLimit;
 import io.github.skywalker.paxos.core.Grants;
@@ -24,6 +26,7 @@ import io.github.skywalker.paxos.group.ResultCounter;
 import io.github.skywalker.paxos.masters.ClockWatch;
 import io.github.skywalker.paxos.masters.LinkWatch;
 import io.github.skywalker.paxos.masters.MasterBalancer;
+import io.github.skywalker.paxos.monitoring.CertificateCheck;
 import io.github.skywalker.paxos.monitoring.CountingObserver;
 import io.github.skywalker.paxos.monitoring.HealthCheck;
 import io.github.skywalker.paxos.monitoring.LogObserver;
@@ -38,16 +41,21 @@ import io.github.skywalker.paxos.runtime.NodeStorage;
 import io.github.skywalker.paxos.runtime.Quota;
 import io.github.skywalker.paxos.runtime.TransferRate;
 import io.github.skywalker.paxos.runtime.World;
+import io.github.skywalker.paxos.time.SteadyClock;
+import io.github.skywalker.paxos.time.TimeCheck;
+import io.github.skywalker.paxos.time.TimeReset;
 import io.github.skywalker.proto.RefusalKind;
 import io.github.skywalker.storage.LogWriter;
 import io.github.skywalker.util.Clock;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,6 +87,9 @@ final class NodeParts {
   private final WarningLog warningLog;
   private final ClockWatch clockWatch;
   private final LinkWatch linkWatch;
+  private final TimeCheck timeCheck;
+  private final CertificateCheck certificateCheck;
+  final TimeReset timeReset;
   final PeerAdmission peerAdmission;
   final StartCheck startCheck;
   final OwnExclusion exclusion;
@@ -147,8 +158,15 @@ final class NodeParts {
               loops.background(),
               world.clock(),
               loops.callbacks(),
-              this::knownNodes);
-      router.setStartParts(peerAdmission, startCheck, formatUpgrade);
+              this::knownNodes,
+              () ->
+                  groups.values().stream()
+                      .filter(group -> group.founding().contains(options.self().nodeId()))
+                      .map(Group::membership));
+      BooleanSupplier hasTime = () -> storage.directory().finalizedFormat() >= 2;
+      SteadyClock steadyClock = new SteadyClock(world.clock());
+      WallClocks clocks = new WallClocks(steadyClock, hasTime);
+      router.setStartParts(peerAdmission, startCheck, formatUpgrade, clocks);
       this.storedLease = new StoredLease(options, storage, world.clock());
       this.grants = storedLease.grants();
       listening = address.open(storage.dataId(), storage.boot(), peerAdmission, router);
@@ -165,9 +183,6 @@ final class NodeParts {
               options.heartbeatPeriod().toNanos(),
               options.learnPeriod().toNanos());
       router.setPeerDirectory(peerDirectory);
-      boolean isNew = storage.directory().format() == 1 && storage.directory().madeForFormat() > 1;
-      BooleanSupplier hasTime = () -> storage.directory().finalizedFormat() >= 2;
-      WallClocks clocks = new WallClocks(world.clock()::wallMillis, hasTime);
       Heartbeats heartbeats =
           new Heartbeats(
               storage.boot(),
@@ -179,6 +194,16 @@ final class NodeParts {
               clocks);
       heartbeats.setMasterPriority(options.masterPriority());
       this.linkWatch = new LinkWatch(options.self().nodeId(), heartbeats, world.clock());
+
+      this.certificateCheck =
+          new CertificateCheck(
+              options.self().nodeId(), address.tlsFiles().orElse(null), world.clock());
+      this.timeCheck =
+          new TimeCheck(
+              options.self().nodeId(), groups.values(), steadyClock, clocks, world.clock());
+      this.timeReset =
+          new TimeReset(
+              options.self().nodeId(), clocks, world.clock(), storage.directory()::finalizedFormat);
       PeerGroups peerGroups = new PeerGroups();
       this.replicaCheck =
           new ReplicaCheck(
@@ -191,9 +216,11 @@ final class NodeParts {
               grants,
               peerGroups,
               replicaCheck,
+              this::warnings,
               network,
               world.clock(),
-              () -> isNew || hasTime.getAsBoolean());
+              storage.directory()::awaitsFormat,
+              hasTime);
       this.readySignal =
           new ReadySignal(healthCheck, loops.ofHeartbeats(), world.clock(), loops.callbacks());
       this.serviceMonitor = new ServiceMonitor(healthCheck::findings, world.clock());
@@ -224,7 +251,9 @@ final class NodeParts {
               peerGroups,
               beat ->
                   peerAdmission.addRefusals(
-                      HeartbeatCodec.write(beat, storage.log().syncedBatch())),
+                      ClockJumpField.add(
+                          HeartbeatCodec.write(beat, storage.log().syncedBatch()),
+                          steadyClock.jumpMillis())),
               this::afterBeat);
       this.shutdown =
           new NodeShutdown(
@@ -269,7 +298,14 @@ final class NodeParts {
               events);
       this.statistics =
           new StatisticsReader(
-              options, groups.values(), services, storage.log(), written, events, healthCheck);
+              options,
+              groups.values(),
+              services,
+              storage.log(),
+              written,
+              events,
+              healthCheck,
+              certificateCheck);
       exclusion.onExclusion(
           () -> {
             heartbeatLoop.stop();
@@ -360,11 +396,18 @@ final class NodeParts {
     return nodes;
   }
 
+  private List<Health.Problem> warnings() {
+    return Stream.concat(timeCheck.warnings().stream(), certificateCheck.warnings().stream())
+        .toList();
+  }
+
   private void afterBeat() {
     finalizeNewCluster();
     linkWatch.check();
     serviceMonitor.check();
     warningLog.check();
+    timeCheck.check();
+    certificateCheck.check();
     if (!shutdown.hasBegun()) {
       clockWatch.check();
       masterBalancer.beat();
@@ -372,15 +415,8 @@ final class NodeParts {
   }
 
   private void finalizeNewCluster() {
-    if (storage.directory().madeForFormat() > storage.directory().finalizedFormat()) {
-      loops
-          .background()
-          .execute(
-              () -> {
-                SortedSet<Member> founders = new TreeSet<>();
-                groups.values().forEach(group -> founders.addAll(group.founding().members()));
-                formatUpgrade.finalizeIfNew(founders);
-              });
+    if (storage.directory().awaitsFormat()) {
+      loops.background().execute(formatUpgrade::finalizeIfNew);
     }
   }
 

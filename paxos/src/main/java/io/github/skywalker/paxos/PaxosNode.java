@@ -82,7 +82,8 @@ public final class PaxosNode implements Node {
   }
 
   /**
-   * Starts a node. Blocks while it reads the log, and logs its progress.
+   * Starts a node. Blocks until the host name on which it listens resolves, and while it reads the
+   * log. It logs its progress.
    *
    * @param options the node's identity, its data directory and its groups
    * @return the node, which the caller must close
@@ -150,6 +151,12 @@ public final class PaxosNode implements Node {
   @Override
   public CompletableFuture<Formats> finalizeUpgrade() {
     return !parts.shutdown.hasBegun() ? parts.formatUpgrade.begin() : failed("the node was closed");
+  }
+
+  @Override
+  public CompletableFuture<ProposeResult> resetTime(int group) {
+    Group found = groups.getUnlessClosed(group);
+    return found == null ? refused(group) : parts.timeReset.reset(found);
   }
 
   /* Access for the tests of this package. */

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -68,14 +69,30 @@ final class FormatUpgradeTest {
   }
 
   @Test
-  void aNewClusterUsesTheNewestFormatOnceAllFoundersHaveAnswered() throws Exception {
+  void aNewClusterIsReadyWithTheNewestFormatWhenAMajorityRuns() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, 3)) {
-      cluster.start(1);
-      cluster.start(2);
-      assertEquals(Status.OK, cluster.propose(1, "with two of three").status());
-      assertTrue(allUse(cluster, OLD, 1, 2));
-      cluster.start(3);
+      assertTrue(cluster.start(2).formats().isFounding());
+      cluster.start(3).ready().get(30, TimeUnit.SECONDS);
+      assertEquals(NEW, cluster.node(3).formats());
+      cluster.start(1).ready().get(30, TimeUnit.SECONDS);
       await(() -> allUse(cluster, NEW, 1, 2, 3));
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void aNewClusterRemembersAFounderOfAnEarlierVersionWhileItIsDown() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3, 3)) {
+      cluster.start(3);
+      cluster.stop(3);
+      Files.delete(cluster.dataDirectory(3).resolve("made-for-format"));
+      cluster.start(3);
+      cluster.start(1).ready().get(30, TimeUnit.SECONDS);
+      cluster.stop(3);
+      cluster.stop(1);
+      cluster.start(1);
+      cluster.start(2).ready().get(30, TimeUnit.SECONDS);
+      assertTrue(allUse(cluster, OLD, 1, 2));
     }
   }
 
@@ -149,6 +166,7 @@ final class FormatUpgradeTest {
           ProposeOptions.DEFAULT.withMachine(1002).withRequestId(RequestId.create());
       await(() -> cluster.node(1).propose(0, new byte[1], timed).join().status() == Status.OK);
       assertTrue(allUse(cluster, SECOND, 1, 2, 3));
+      assertEquals(Status.UNAVAILABLE, cluster.node(1).resetTime(0).join().status());
 
       assertEquals(NEW, finalizeAt(cluster, 2));
 

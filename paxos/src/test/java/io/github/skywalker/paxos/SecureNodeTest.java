@@ -4,17 +4,29 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeObserver;
+import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.api.TestAuthority;
 import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.api.TlsOptions;
+import io.github.skywalker.paxos.monitoring.CertificateCheck;
+import io.github.skywalker.util.FreePorts;
+import io.github.skywalker.util.LogLines;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -91,6 +103,34 @@ final class SecureNodeTest {
         assertEquals("", refusal);
       }
       assertEquals(Status.OK, cluster.propose(2, "after").status());
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void aCertificateThatExpiresSoonIsReportedUntilItIsRenewed() throws Exception {
+    Member self = new Member(1, "127.0.0.1", FreePorts.find());
+    List<String> names = List.of(TlsOptions.nodeUri(CLUSTER, 1));
+    Instant from = Instant.now().minus(Duration.ofDays(300)).truncatedTo(ChronoUnit.SECONDS);
+    Instant end = from.plus(Duration.ofDays(320));
+    NodeOptions options =
+        NodeOptions.builder()
+            .self(self)
+            .dataDirectory(directory.resolve("data"))
+            .segmentBytes(4 << 20)
+            .diskReserveBytes(1 << 20)
+            .tls(AUTHORITY.issue(directory.resolve("tls"), names, from, end))
+            .build();
+    try (LogLines lines = new LogLines(CertificateCheck.class);
+        Node node = PaxosNode.start(options)) {
+      TestCluster.await(() -> lines.count("WARN", "expires at " + end) == 1);
+      assertEquals(Optional.of(end), node.statistics().certificateExpiry());
+      List<String> shown =
+          node.control().report(1, ClusterControl.GroupSelection.NONE).join().warnings();
+      assertTrue(shown.get(0).contains("expires at " + end), shown::toString);
+
+      AUTHORITY.issue(directory.resolve("tls"), names, from, end.plus(Duration.ofDays(300)));
+      TestCluster.await(() -> node.health().warnings().isEmpty());
     }
   }
 }

@@ -10,8 +10,9 @@ public interface Clock {
   /** The monotonic clock of this computer. It detects suspensions of the computer. */
   Clock SYSTEM =
       new Clock() {
+        private final SuspensionClocks clocks = new SuspensionClocks();
         private final SuspensionDetector detector =
-            new SuspensionDetector(System::nanoTime, new SuspensionClocks());
+            new SuspensionDetector(System::nanoTime, clocks);
 
         @Override
         public long nanos() {
@@ -26,6 +27,11 @@ public interface Clock {
         @Override
         public long wallMillis() {
           return SuspensionClocks.timeOfDay().toEpochMilli();
+        }
+
+        @Override
+        public long suspendedNanos() {
+          return clocks.suspendedNanos();
         }
       };
 
@@ -56,5 +62,13 @@ public interface Clock {
    */
   default long wallMillis() {
     return Math.max(1, nanos() / 1_000_000);
+  }
+
+  /**
+   * The total length of all suspensions of the computer, as far as the operating system tells it.
+   * Only differences between two values are meaningful. May read a file. Thread: any.
+   */
+  default long suspendedNanos() {
+    return 0;
   }
 }

@@ -61,6 +61,12 @@ public final class SuspensionClocks implements SuspensionDetector.Clocks {
     return timeOfDayNanos();
   }
 
+  /** See {@link Clock#suspendedNanos}. */
+  long suspendedNanos() {
+    long uptime = uptimeNanos();
+    return hasUptime ? uptime - System.nanoTime() : 0;
+  }
+
   /** Parses a number such as {@code 2703.52}, followed by a space. */
   static long parse(byte[] text) {
     long units = 0;

@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.core;
 
 import io.github.skywalker.machine.GroupState;
+import io.github.skywalker.machine.Timestamp;
 
 /**
  * The time of one group. The proposer gives each new batch a time, and the replicated state keeps
@@ -22,7 +23,13 @@ final class GroupTime {
   private final WallClocks clocks;
   private final GroupState state;
 
-  /** The highest time that this node has executed or given to a value; 0 if there was none. */
+  /** The era of the executed state; see {@link Timestamp}. */
+  private int era;
+
+  /**
+   * The highest time of this era that this node has executed or given to a value; 0 if there was
+   * none.
+   */
   private long last;
 
   /** When {@link #last} was the time of the group; {@link Grants#NEVER} if that is unknown. */
@@ -53,8 +60,14 @@ final class GroupTime {
    * @param now the time of the step; 0 before the first step
    */
   void executed(long now) {
-    if (state.time() > last) {
-      last = state.time();
+    long time = Timestamp.millis(state.time());
+    boolean isReset = Timestamp.era(state.time()) != era;
+    if (isReset) {
+      era = Timestamp.era(state.time());
+      clocks.timeWasReset(time); // Rule T1.
+    }
+    if (isReset || time > last) {
+      last = time;
       lastAt = now == 0 ? Grants.NEVER : now;
     }
   }
@@ -68,7 +81,7 @@ final class GroupTime {
   void wakeUp(Event.WakeUp asked) {
     askedAfter = asked.instance();
     wakeUpAt = asked.time();
-    boolean isOver = wakeUpAt <= state.time();
+    boolean isOver = wakeUpAt <= Timestamp.millis(state.time());
     pauseNanos = isOver ? Math.min(2 * pauseNanos, MAX_PAUSE_NANOS) : MIN_PAUSE_NANOS;
   }
 
@@ -90,17 +103,21 @@ final class GroupTime {
       return 0;
     }
     long own = clocks.millis();
-    if (clocks.agree(self, voters, own, now)) {
-      return Math.max(last, own);
+    boolean agrees = clocks.agree(self, voters, own, now);
+    if (agrees && own >= last) {
+      return own;
     }
     if (last == 0) {
       return clocks.earliest(self, voters, own, now);
     }
     lastAt = lastAt == Grants.NEVER ? now : lastAt; // The log was replayed at an unknown time.
-    return last + Math.max(0, now - lastAt) / NANOS_PER_MILLI;
+    long passed = Math.max(0, now - lastAt) / NANOS_PER_MILLI;
+    // Rule T2. At half the speed, the clocks catch up with a group that is a little ahead.
+    boolean isNear = agrees && last - own <= WallClocks.MAX_STEP_MILLIS;
+    return last + (isNear ? passed / 2 : passed);
   }
 
-  /** Returns the time for a new value; 0 if it gets none. */
+  /** Returns the {@link Timestamp} for a new value; 0 if it gets none. */
   long give(long instance, Voters voters, long now) {
     long time = present(voters, now);
     if (time == 0) {
@@ -114,7 +131,7 @@ final class GroupTime {
     }
     lastInstance = instance;
     lastGivenAt = now;
-    return time;
+    return Timestamp.of(era, time);
   }
 
   /** Whether a value is needed now, because a machine wants to be called. */

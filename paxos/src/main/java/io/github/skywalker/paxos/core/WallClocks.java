@@ -1,10 +1,11 @@
 package io.github.skywalker.paxos.core;
 
+import io.github.skywalker.api.Membership;
+import io.github.skywalker.machine.Timestamp;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 
 /**
  * The time of day on this node and, as far as heartbeats have told it, on the other nodes. {@link
@@ -18,7 +19,10 @@ public final class WallClocks {
    * Two clocks agree if they differ by at most this. A group's time can jump by as much when the
    * master changes.
    */
-  static final long MAX_DIFFERENCE_MILLIS = 1_000;
+  public static final long MAX_DIFFERENCE_MILLIS = 1_000;
+
+  /** The largest step of a clock that groups follow at once. A larger one is a jump: Rule T2. */
+  public static final long MAX_STEP_MILLIS = 60_000;
 
   /** A reading of another clock is used for this long. */
   private static final long MAX_AGE_NANOS = 60_000_000_000L;
@@ -35,18 +39,40 @@ public final class WallClocks {
    */
   private record Reading(long millis, long atNanos, long errorMillis) {}
 
-  private final LongSupplier millis;
+  /** The clock of this node. Thread: any. */
+  @FunctionalInterface
+  public interface OwnClock {
+
+    /**
+     * Returns the time of day without the jumps that groups do not follow yet, in milliseconds
+     * since 1970.
+     */
+    long millis();
+
+    /** Returns how far the time of day is ahead of {@link #millis}; 0 unless it has jumped. */
+    default long jumpMillis() {
+      return 0;
+    }
+
+    /** Called when an operator has reset the time of a group to this time. */
+    default void timeWasReset(long millis) {}
+  }
+
+  private final OwnClock clock;
   private final BooleanSupplier isUsed;
   private final Map<Integer, Reading> others = new ConcurrentHashMap<>();
+
+  /** The {@link OwnClock#jumpMillis} of the other nodes. Their readings do not contain it. */
+  private final Map<Integer, Long> jumps = new ConcurrentHashMap<>();
 
   /**
    * Creates the clocks of a node, which knows no other clock yet.
    *
-   * @param millis returns the time of day on this node, in milliseconds since 1970
+   * @param clock the time of day on this node
    * @param isUsed returns whether all nodes can read values with a time
    */
-  public WallClocks(LongSupplier millis, BooleanSupplier isUsed) {
-    this.millis = millis;
+  public WallClocks(OwnClock clock, BooleanSupplier isUsed) {
+    this.clock = clock;
     this.isUsed = isUsed;
   }
 
@@ -60,9 +86,54 @@ public final class WallClocks {
     return isUsed.getAsBoolean();
   }
 
-  /** Returns the time of day on this node, in milliseconds since 1970. */
+  /** See {@link OwnClock#millis}. */
   long millis() {
-    return millis.getAsLong();
+    return clock.millis();
+  }
+
+  /** See {@link OwnClock#timeWasReset}. */
+  void timeWasReset(long millis) {
+    clock.timeWasReset(millis);
+  }
+
+  /** Notes the {@link OwnClock#jumpMillis} of another node. */
+  public void heardJump(int node, long millis) {
+    jumps.put(node, Math.max(-Timestamp.MAX_MILLIS, Math.min(millis, Timestamp.MAX_MILLIS)));
+  }
+
+  /** Returns whether a clock with its jump agrees with a time. */
+  private boolean shows(int node, long millis, long now) {
+    Reading reading = others.get(node);
+    return reading != null
+        && Math.abs(aheadWithJump(node, reading, millis, now)) <= MAX_DIFFERENCE_MILLIS;
+  }
+
+  private long aheadWithJump(int node, Reading reading, long ownMillis, long now) {
+    return ahead(reading, ownMillis - jumps.getOrDefault(node, 0L), now);
+  }
+
+  /**
+   * Returns whether the clocks of a majority of the members, with their jumps, show the time of day
+   * that this node reads.
+   */
+  public boolean isShownByMajority(int self, Membership members, long millis, long now) {
+    long agreeing =
+        members.members().stream()
+            .filter(member -> member.nodeId() == self || shows(member.nodeId(), millis, now))
+            .count();
+    return agreeing >= members.majority();
+  }
+
+  /** Returns whether a majority of the known clocks, without their jumps, shows a time of day. */
+  public boolean isFollowedByMajority(long millis, long now) {
+    int known = 1;
+    int agreeing = Math.abs(millis() - millis) <= MAX_DIFFERENCE_MILLIS ? 1 : 0;
+    for (Reading reading : others.values()) {
+      long ahead = ahead(reading, millis, now);
+      known += ahead == Long.MAX_VALUE ? 0 : 1;
+      agreeing += Math.abs(ahead) <= MAX_DIFFERENCE_MILLIS ? 1 : 0;
+    }
+    return agreeing > known / 2;
   }
 
   /**
@@ -143,10 +214,10 @@ public final class WallClocks {
    *     difference.
    */
   public long deviationMillis(long now, boolean wasWrong) {
-    long own = millis();
+    long own = millis() + clock.jumpMillis();
     long[] ahead =
-        others.values().stream()
-            .mapToLong(reading -> ahead(reading, own, now))
+        others.entrySet().stream()
+            .mapToLong(each -> aheadWithJump(each.getKey(), each.getValue(), own, now))
             .filter(each -> each != Long.MAX_VALUE)
             .toArray();
     int clocks = ahead.length + 1;

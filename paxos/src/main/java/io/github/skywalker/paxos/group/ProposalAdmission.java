@@ -45,7 +45,7 @@ public final class ProposalAdmission {
   /** The reason for which proposals that need the time are refused. */
   public static final String NO_TIME =
       "the proposal or its machine needs the time of the group, which has none yet. In a new"
-          + " cluster, the group gets a time when all founding nodes have been started. After an"
+          + " cluster, the group gets a time when a majority of its founders runs. After an"
           + " upgrade, call Node.finalizeUpgrade() when all nodes run the new version";
 
   private final int node;

@@ -5,6 +5,8 @@ import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.machine.Entry;
+import io.github.skywalker.machine.Timestamp;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.runtime.Interrupts;
 import io.github.skywalker.paxos.runtime.StuckThreads;
@@ -120,19 +122,50 @@ public final class Proposals {
    */
   void propose(byte[] value, ProposeOptions how, ProposeCallback callback) {
     long now = clock.nanos();
+    if (admit(value, how, callback, now)) {
+      enqueue(
+          how.machineId().orElse(options.machines().get(0).machineId()),
+          value,
+          value.length,
+          how,
+          callback,
+          now);
+    }
+  }
+
+  /** Queues a reset of the group's time. It is admitted like an empty proposal. Rule T1. */
+  public void resetTime(long timestamp, ProposeCallback callback) {
+    long now = clock.nanos();
+    ProposeOptions how = ProposeOptions.DEFAULT.withMachine(options.machines().get(0).machineId());
+    if (admit(new byte[0], how, callback, now)) {
+      enqueue(Entry.TIME_RESET, Timestamp.encode(timestamp), 0, how, callback, now);
+    }
+  }
+
+  /** Returns whether a proposal is admitted. If not, calls its callback. */
+  private boolean admit(byte[] value, ProposeOptions how, ProposeCallback callback, long now) {
     ProposeResult refused = admission.admit(value, how, now);
     if (refused != null) {
       results.refused(refused);
       Interrupts interrupts = new Interrupts();
       call(callback, now, refused, interrupts);
       interrupts.restore();
-      return;
     }
+    return refused == null;
+  }
+
+  private void enqueue(
+      int machine,
+      byte[] value,
+      int admittedBytes,
+      ProposeOptions how,
+      ProposeCallback callback,
+      long now) {
     long timeout = how.timeout().orElse(options.proposeTimeout()).toNanos();
     queue.add(
         new Event.Proposal(
-            new Ticket(callback, now, value.length, how.requestId().isPresent()),
-            how.machineId().orElse(options.machines().get(0).machineId()),
+            new Ticket(callback, now, admittedBytes, how.requestId().isPresent()),
+            machine,
             how.masterVersion().orElse(0),
             value,
             how.requestId().orElse(null),

@@ -24,6 +24,8 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,14 +56,18 @@ public final class HealthCheck {
   private final Grants grants;
   private final PeerGroups peers;
   private final ReplicaCheck replicas;
+  private final Supplier<List<Health.Problem>> otherWarnings;
   private final Network network;
   private final Clock clock;
+  private final BooleanSupplier awaitsFormat;
   private final BooleanSupplier timeComes;
 
   /**
    * Creates the check of a node.
    *
    * @param groups a view of the groups that are open on the node
+   * @param otherWarnings returns the warnings that are not about replicas
+   * @param awaitsFormat returns whether the data directory is new, and has no finalized format
    * @param timeComes returns whether groups will get a time (Rule T1) without a call of {@code
    *     finalizeUpgrade}
    */
@@ -71,16 +77,20 @@ public final class HealthCheck {
       Grants grants,
       PeerGroups peers,
       ReplicaCheck replicas,
+      Supplier<List<Health.Problem>> otherWarnings,
       Network network,
       Clock clock,
+      BooleanSupplier awaitsFormat,
       BooleanSupplier timeComes) {
     this.self = self;
     this.groups = groups;
     this.grants = grants;
     this.peers = peers;
     this.replicas = replicas;
+    this.otherWarnings = otherWarnings;
     this.network = network;
     this.clock = clock;
+    this.awaitsFormat = awaitsFormat;
     this.timeComes = timeComes;
   }
 
@@ -93,7 +103,7 @@ public final class HealthCheck {
 
   /** See {@link Health#warnings}. */
   List<Health.Problem> warnings() {
-    return replicas.warnings();
+    return Stream.concat(replicas.warnings().stream(), otherWarnings.get().stream()).toList();
   }
 
   /** Returns the ids of the groups that have each problem. */
@@ -137,6 +147,9 @@ public final class HealthCheck {
     }
     if (view.haltReason() != null) {
       return new Finding(Kind.REFUSES, "this node refuses proposals: " + view.haltReason());
+    }
+    if (awaitsFormat.getAsBoolean() && view.founding().contains(self)) { // Rule S4.
+      return new Finding(Kind.REFUSES, "the new cluster is choosing its format");
     }
     if (timeComes.getAsBoolean() && group.awaitsTime()) {
       return new Finding(Kind.REFUSES, "this node refuses proposals: " + ProposalAdmission.NO_TIME);

@@ -32,6 +32,7 @@ public final class StatisticsReader {
   private final ResultCounter results;
   private final CountingObserver events;
   private final HealthCheck healthCheck;
+  private final CertificateCheck certificate;
 
   /**
    * Creates the reader of a node.
@@ -45,7 +46,8 @@ public final class StatisticsReader {
       LogStore log,
       LogObserver written,
       CountingObserver events,
-      HealthCheck healthCheck) {
+      HealthCheck healthCheck,
+      CertificateCheck certificate) {
     this.options = options;
     this.groups = groups;
     this.services = services;
@@ -54,6 +56,7 @@ public final class StatisticsReader {
     this.results = services.results();
     this.events = events;
     this.healthCheck = healthCheck;
+    this.certificate = certificate;
   }
 
   public NodeStatistics read() {
@@ -70,7 +73,8 @@ public final class StatisticsReader {
             traffic.incoming(),
             options.maxConnections(),
             traffic.dropped(),
-            traffic.refused() + events.refusals.sum() + services.loops().droppedMessages()));
+            traffic.refused() + events.refusals.sum() + services.loops().droppedMessages()),
+        certificate.expiry());
   }
 
   private Groups groups() {

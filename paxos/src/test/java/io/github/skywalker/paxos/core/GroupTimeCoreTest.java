@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
+import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.GroupState;
+import io.github.skywalker.machine.Timestamp;
 import io.github.skywalker.machine.Value;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -164,5 +166,41 @@ final class GroupTimeCoreTest {
     assertTrue(Math.abs(found - 5_000) <= 2, "" + found);
     pass(61_000);
     assertEquals(0, clocks.deviationMillis(now, false), "the readings are old");
+  }
+
+  @Test
+  void aTimeThatIsFarAheadAdvancesByTheMonotonicClock() {
+    state.execute(1, Value.batch(List.of(), START + 3_600_000));
+    time.executed(now);
+    hear(2, 0);
+    pass(500);
+    assertEquals(START + 3_600_500, give());
+  }
+
+  @Test
+  void aTimeThatIsALittleAheadAdvancesUntilTheClocksReachIt() {
+    state.execute(1, Value.batch(List.of(), START + 10_005));
+    time.executed(now);
+    hear(2, 0);
+    pass(8_000);
+    assertEquals(START + 14_005, give());
+    pass(14_000);
+    assertEquals(START + 22_005, give());
+  }
+
+  @Test
+  void afterAResetValuesOfTheEarlierEraDoNotMoveTheTime() {
+    hear(2, 0);
+    long wrong = START + 3_600_000;
+    byte[] payload = Timestamp.encode(Timestamp.of(1, START));
+    state.execute(
+        1,
+        Value.batch(
+            List.of(new Entry(2, 1, 1, Entry.TIME_RESET, 0, payload, 0, payload.length)), wrong));
+    state.execute(2, Value.batch(List.of(), wrong + 1));
+    time.executed(now);
+    time.wakeUp(new Event.WakeUp(2, START + 105));
+    assertEquals(now + 100 * MILLI, time.wakeUpDeadline(voters, now));
+    assertEquals(Timestamp.of(1, START + 5), give());
   }
 }

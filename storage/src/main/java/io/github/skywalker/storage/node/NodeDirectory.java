@@ -49,7 +49,7 @@ public final class NodeDirectory implements Closeable {
 
   /**
    * A file with the newest format that was known to the build that created the directory. Builds of
-   * format 1 neither create nor read it. It is deleted when the directory leaves format 1.
+   * format 1 neither create nor read it. It is deleted when a format is finalized.
    */
   static final String MADE_FOR = "made-for-format";
 
@@ -66,7 +66,7 @@ public final class NodeDirectory implements Closeable {
   private final long start;
 
   /** The format in the file {@link #MADE_FOR}; 1 without that file. */
-  private final int creatorsFormat;
+  private volatile int creatorsFormat;
 
   /**
    * Identifies the version of {@code node.meta} that this process has written last; see {@link
@@ -321,6 +321,30 @@ public final class NodeDirectory implements Closeable {
     return format() > 1 ? format() : creatorsFormat;
   }
 
+  /** Returns whether no format is finalized yet, and a new cluster may choose one by itself. */
+  public boolean awaitsFormat() {
+    return finalizedFormat() == 1 && creatorsFormat > 1;
+  }
+
+  /**
+   * Returns the newest format of the build that created the directory, or the limit that was set
+   * since.
+   */
+  public int creatorsFormat() {
+    return creatorsFormat;
+  }
+
+  /** Stores that a new cluster must not choose a newer format, because it has an older node. */
+  public void limitMadeFor(int format) throws IOException {
+    if (format < creatorsFormat) {
+      if (disk != null) {
+        DurableFiles.write(
+            disk, directory.resolve(MADE_FOR), Integer.toString(format).getBytes(US_ASCII));
+      }
+      creatorsFormat = format;
+    }
+  }
+
   /** Converts the directory, unless it has this format or a newer one. Older builds refuse it. */
   public void useFormat(int format) throws IOException {
     raiseFormats(format, 1);
@@ -339,7 +363,7 @@ public final class NodeDirectory implements Closeable {
     if (used > format() || finalized > finalizedFormat()) {
       write(meta.inFormat(Math.max(used, format()), Math.max(finalized, finalizedFormat()), start));
     }
-    if (disk != null && disk.exists(directory.resolve(MADE_FOR))) {
+    if (finalized > 1 && disk != null && disk.exists(directory.resolve(MADE_FOR))) {
       disk.delete(directory.resolve(MADE_FOR));
     }
   }

@@ -173,6 +173,12 @@ final class NodeMeters {
         null,
         "Limit of these connections",
         now -> now.connections().maxIncoming());
+    gauge(
+        "skywalker.certificate.expiry.timestamp",
+        "seconds",
+        "Time since 1970 at which the certificate of this node expires; NaN without TLS",
+        now ->
+            now.certificateExpiry().map(end -> (double) end.getEpochSecond()).orElse(Double.NaN));
     counter(
         "skywalker.messages.dropped",
         null,

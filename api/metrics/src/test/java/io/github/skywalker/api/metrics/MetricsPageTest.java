@@ -111,7 +111,9 @@ final class MetricsPageTest {
               assertFalse(name.matches(".*_(count|sum|bucket|gauge|counter|histogram)"), name);
               assertFalse(name.matches(".*_(ms|millis|milliseconds|kb|kib|mb|mib|percent)"), name);
               assertEquals(
-                  name.contains("_duration"), name.endsWith("_seconds"), "unit of " + name);
+                  name.contains("_duration") || name.contains("_timestamp"),
+                  name.endsWith("_seconds"),
+                  "unit of " + name);
               assertEquals(type.equals("histogram"), name.contains("_duration"), name);
               assertFalse(metrics.help().getOrDefault(name, "").isBlank(), "help of " + name);
             });

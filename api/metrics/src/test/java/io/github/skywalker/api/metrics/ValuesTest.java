@@ -20,9 +20,11 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -46,7 +48,8 @@ final class ValuesTest {
               new Queue("proposals", Unit.REQUESTS, 41, 42),
               new Queue("proposals", Unit.BYTES, 43, 44),
               new Queue("outgoing", Unit.BYTES, 45, 46)),
-          new Connections(51, 52, 53, 54, 55));
+          new Connections(51, 52, 53, 54, 55),
+          Optional.of(Instant.ofEpochSecond(61)));
 
   private static Node node() {
     return (Node)
@@ -98,6 +101,7 @@ final class ValuesTest {
 
   private static Map<String, Double> expected() {
     Map<String, Double> values = new LinkedHashMap<>();
+    values.put("certificate_expiry_timestamp_seconds", 61.0);
     values.put("proposals_total{status=OK}", 11.0);
     values.put("proposals_total{status=TIMEOUT}", 12.0);
     values.put("proposal_duration_seconds_bucket{le=0.001}", 1.0);

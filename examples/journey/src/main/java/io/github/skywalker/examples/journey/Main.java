@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
@@ -189,6 +190,14 @@ final class Main {
                       + " default ${DEFAULT-VALUE}")
           int leaseMillis,
       @Option(
+              names = "--master-priority",
+              paramLabel = "N",
+              defaultValue = "0",
+              description =
+                  "-100 to 100; the running members with the highest priority lead the groups;"
+                      + " default ${DEFAULT-VALUE}")
+          int masterPriority,
+      @Option(
               names = "--checkpoint-instances",
               paramLabel = "N",
               defaultValue = "100000",
@@ -229,16 +238,17 @@ final class Main {
     ServerOptions options =
         options(id, members, followed, address, directory, groups, clientPort, leaseMillis)
             .withListen(listen)
+            .withMasterPriority(masterPriority)
             .withRetention(
                 new ServerOptions.LogRetention(checkpointInstances, keptInstances, digestInstances))
             .withTls(tls.options())
             .withName(cluster);
-    AdminOptions page = admin.options();
+    Supplier<@Nullable AdminOptions> page = admin.options(options.self().host());
     boolean usesTls = options.tls() != null;
     ClientOptions clientOptions = clients.options(usesTls, announcedPort);
     checkProtection(options.clientAddress(), clientOptions, usesTls);
     Server server = Server.start(options, clientOptions, PaxosNode::start);
-    return lifetime.run(server.node(), id, server.clientAddress(), page, server);
+    return lifetime.run(server.node(), id, server.clientAddress(), page.get(), server);
   }
 
   @Command(
@@ -254,7 +264,7 @@ final class Main {
         "Commands: put KEY VALUE, get KEY, delete KEY..., master, transfer-master GROUP ID,"
             + " members, report, health, can-stop ID, checkpoint, formats, finalize-upgrade,"
             + " add-follower NODE, add-member NODE, remove-member ID, replace-member ID NODE,"
-            + " update-addresses, help, exit, and the commands of Redis."
+            + " update-addresses, reset-time, help, exit, and the commands of Redis."
       })
   int shell(
       @Option(

@@ -76,6 +76,8 @@ class MainTest {
       strings = {
         "server|--id|4|--members|1=127.0.0.1:7001|--data|DIR"
             + "->--id 4 is not one of --members 1=127.0.0.1:7001",
+        "server|--id|1|--members|1=127.0.0.1:7001|--data|DIR|--master-priority|101"
+            + "->--master-priority must be between -100 and 100",
         "server|--id|4|--data|DIR->Give either --members, for a founding member, or both"
             + " --follow and --address",
         "server|--id|4|--follow|1=127.0.0.1:7001|--data|DIR->Give either --members",

@@ -8,6 +8,7 @@ import io.github.skywalker.examples.service.cli.AdminFlags;
 import io.github.skywalker.examples.service.cli.ServerLifetime;
 import io.github.skywalker.examples.service.cli.TlsFlags;
 import io.github.skywalker.examples.service.net.Addresses;
+import io.github.skywalker.paxos.admin.AdminOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -74,6 +76,14 @@ final class ServerCommand implements Callable<Integer> {
               + " that they connect to, as in a container (quorumListenAddress)")
   private @Nullable String listen;
 
+  @Option(
+      names = "--master-priority",
+      paramLabel = "N",
+      description =
+          "-100 to 100; a running server with the highest priority is the leader (masterPriority);"
+              + " default 0")
+  private @Nullable String masterPriority;
+
   @Option(names = "--set", paramLabel = "KEY=VALUE", description = "any setting of zoo.cfg")
   private Map<String, String> overrides = new LinkedHashMap<>();
 
@@ -107,13 +117,13 @@ final class ServerCommand implements Callable<Integer> {
               + foreign
               + ". Copy the tree with \"saber import\".");
     }
-    var page = admin.options();
+    Supplier<@Nullable AdminOptions> page = admin.options(settings.self().member().host());
     TlsOptions files = tls.options();
     openPortWarning(settings.self().clientAddress(), files != null)
         .ifPresent(warning -> LoggerFactory.getLogger(ServerCommand.class).warn("{}", warning));
     Server server = Server.start(settings, joins, files);
     return lifetime.run(
-        server.node(), server.node().self().nodeId(), server.clientAddress(), page, server);
+        server.node(), server.node().self().nodeId(), server.clientAddress(), page.get(), server);
   }
 
   /** Returns a warning if other machines can connect to the client port without a certificate. */
@@ -144,6 +154,7 @@ final class ServerCommand implements Callable<Integer> {
     setIfGiven(config, "dataDir", data);
     setIfGiven(config, "clientPort", clientPort);
     setIfGiven(config, "quorumListenAddress", listen);
+    setIfGiven(config, "masterPriority", masterPriority);
     return config;
   }
 

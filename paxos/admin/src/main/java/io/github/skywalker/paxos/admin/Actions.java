@@ -1,6 +1,6 @@
 package io.github.skywalker.paxos.admin;
 
-import io.github.skywalker.api.ClusterControl;
+import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Carries out the actions of the page, and logs them. Thread: any. */
-record Actions(ClusterControl control) {
+record Actions(Node node) {
 
   private static final Logger log = LoggerFactory.getLogger(Actions.class);
 
@@ -18,24 +18,42 @@ record Actions(ClusterControl control) {
     int to = parameters.number("node");
     return answer(
         "make node " + to + " master of group " + group,
-        control.transferMaster(group, to),
+        node.control().transferMaster(group, to),
         "Node " + to + " takes over group " + group + ".");
   }
 
   CompletableFuture<Response> balance() {
     return answer(
         "balance the masters",
-        control.balanceMasters(),
+        node.control().balanceMasters(),
         "The nodes share the masters evenly during the next seconds.");
   }
 
   CompletableFuture<Response> checkpoint(Parameters parameters) {
     int group = parameters.number("group");
-    int node = parameters.number("node");
+    int on = parameters.number("node");
     return answer(
-        "take a checkpoint of group " + group + " on node " + node,
-        control.checkpoint(node, group),
-        "Node " + node + " has written a checkpoint of group " + group + ".");
+        "take a checkpoint of group " + group + " on node " + on,
+        node.control().checkpoint(on, group),
+        "Node " + on + " has written a checkpoint of group " + group + ".");
+  }
+
+  /** Resets the time of all groups of this node, one after the other, until one fails. */
+  CompletableFuture<Response> resetTime() {
+    CompletableFuture<ProposeResult> all =
+        CompletableFuture.completedFuture(ProposeResult.of(Status.OK, ""));
+    for (int group : node.groups()) {
+      all =
+          all.thenComposeAsync(
+              before ->
+                  before.status() == Status.OK
+                      ? node.resetTime(group)
+                      : CompletableFuture.completedFuture(before));
+    }
+    return answer(
+        "reset the time",
+        all,
+        "The time of all groups of node " + node.self().nodeId() + " follows the clocks.");
   }
 
   private static CompletableFuture<Response> answer(

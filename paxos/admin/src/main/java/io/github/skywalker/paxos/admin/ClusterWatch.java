@@ -136,7 +136,8 @@ final class ClusterWatch {
         problems.add(Problem.ofMissing(answer.node, answer.failure));
       }
     }
-    problems.addAll(Problem.ofUpgrade(reports, node.formats().isFinalized()));
+    problems.addAll(
+        Problem.ofUpgrade(reports, node.formats().isFinalized() || node.formats().isFounding()));
     problems.sort(Comparator.comparing(Problem::level));
     long now = System.currentTimeMillis();
     Map<Integer, Figures> figures = history.add(now, System.nanoTime(), reports);

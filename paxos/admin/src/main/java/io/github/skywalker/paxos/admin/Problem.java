@@ -73,9 +73,9 @@ record Problem(Level level, String title, String reason, String advice) {
         problems.add(
             new Problem(
                 Level.WARNING,
-                name + " reports a replica that is missing or cut off.",
+                name + " reports a warning.",
                 capitalize(warning) + ".",
-                "Correct this before you stop a node."));
+                "Correct this soon, and before you stop a node."));
       }
     }
     double free = (double) report.freeDiskBytes() / Math.max(1, report.diskBytes());
@@ -165,7 +165,6 @@ record Problem(Level level, String title, String reason, String advice) {
                 Level.NOTE,
                 "The cluster does not use its newest format yet.",
                 "",
-                "A new cluster changes it by itself when all nodes have answered. After an upgrade,"
-                    + " call Node.finalizeUpgrade when all nodes run the new version."));
+                "Call Node.finalizeUpgrade when all nodes run the new version."));
   }
 }

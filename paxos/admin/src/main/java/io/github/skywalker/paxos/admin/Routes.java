@@ -56,7 +56,7 @@ final class Routes {
     this.guard = guard;
     this.watch = watch;
     this.probes = new Probes(node);
-    this.actions = new Actions(node.control());
+    this.actions = new Actions(node);
     this.files =
         Map.of(
             "/", file("admin.html", "text/html; charset=utf-8"),
@@ -188,6 +188,7 @@ final class Routes {
       case "/actions/check" -> done(Response.text(OK, "The token is right."));
       case "/actions/transfer" -> actions.transfer(parameters);
       case "/actions/balance" -> actions.balance();
+      case "/actions/reset-time" -> actions.resetTime();
       case "/actions/checkpoint" -> actions.checkpoint(parameters);
       default -> done(notFound());
     };

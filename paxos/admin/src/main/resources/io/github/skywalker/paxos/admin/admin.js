@@ -310,6 +310,11 @@ $("lock").addEventListener("click", async () => {
   $("token").focus();
 });
 $("balance").addEventListener("click", () => act("balance"));
+$("reset-time").addEventListener("click", () => {
+  if (confirm("Set the time of all groups to the clocks? Do this only if the clocks are right.")) {
+    act("reset-time");
+  }
+});
 
 /* Updates. */
 

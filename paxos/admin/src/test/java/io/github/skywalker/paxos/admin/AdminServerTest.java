@@ -155,6 +155,8 @@ final class AdminServerTest {
     assertStatus(409, refused);
     assertTrue(refused.contains("Cannot take a checkpoint of group 3 on node 1: "), refused);
     assertStatus(200, request("POST /actions/balance", "Host: localhost", WITH_TOKEN));
+    assertStatus(401, request("POST /actions/reset-time", "Host: localhost"));
+    assertStatus(200, request("POST /actions/reset-time", "Host: localhost", WITH_TOKEN));
     String transfer = request("POST /actions/transfer?group=3&node=1", "Host: [::1]", WITH_TOKEN);
     assertStatus(200, transfer);
   }

@@ -2,6 +2,7 @@ package io.github.skywalker.testkit.sim;
 
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.SuspensionDetector;
+import java.util.OptionalLong;
 
 /**
  * The clocks of one host. The monotonic clock has its own origin and rate, and stops while the host
@@ -23,6 +24,11 @@ final class HostClock implements Clock, SuspensionDetector.Clocks {
 
   /** By how much the time of day on this host is ahead of the true time. */
   private long aheadMillis;
+
+  /**
+   * Replaces {@link #aheadMillis}, also after a restart; empty unless {@link #setAhead} was called.
+   */
+  private OptionalLong setMillis = OptionalLong.empty();
 
   private long since;
   private long suspendedNanos;
@@ -71,7 +77,22 @@ final class HostClock implements Clock, SuspensionDetector.Clocks {
   /** The time that groups use. If it may be wrong, it is on one host in four. */
   @Override
   public long wallMillis() {
-    return BEGIN_MILLIS + scheduler.now() / 1_000_000 + aheadMillis;
+    return trueMillis() + setMillis.orElse(aheadMillis);
+  }
+
+  /** Returns the true time of day. */
+  long trueMillis() {
+    return BEGIN_MILLIS + scheduler.now() / 1_000_000;
+  }
+
+  /** Sets the time of day, relative to the true one. */
+  void setAhead(long millis) {
+    setMillis = OptionalLong.of(millis);
+  }
+
+  @Override
+  public long suspendedNanos() {
+    return suspendedNanos;
   }
 
   /**

@@ -150,4 +150,12 @@ final class MutantLoader extends URLClassLoader {
             .getMethod("failureOf", String.class)
             .invoke(null, seed.toString());
   }
+
+  /** Calls {@link ClockJumpsRun#failureOf} in the classes of the mutant. */
+  String failureOfClockJumps(long number) throws ReflectiveOperationException {
+    return (String)
+        loadClass(ClockJumpsRun.class.getName(), true)
+            .getMethod("failureOf", long.class)
+            .invoke(null, number);
+  }
 }

@@ -35,6 +35,15 @@ final class Mutants {
     return all;
   }
 
+  /** Returns the variants in one file. */
+  static List<Mutant> in(String file) throws IOException {
+    return read(folder().resolve(file));
+  }
+
+  private static Path folder() {
+    return Sources.root().resolve("paxos/testkit/src/test/resources/mutants");
+  }
+
   /** Replaces the known seeds of a mutant, in its file, by a seed that was found. */
   static synchronized void replaceSeeds(Mutant mutant, Seed by) throws IOException {
     for (Path file : files()) {
@@ -51,8 +60,7 @@ final class Mutants {
   }
 
   private static List<Path> files() throws IOException {
-    Path folder = Sources.root().resolve("paxos/testkit/src/test/resources/mutants");
-    try (Stream<Path> files = Files.list(folder)) {
+    try (Stream<Path> files = Files.list(folder())) {
       return files.sorted().toList();
     }
   }

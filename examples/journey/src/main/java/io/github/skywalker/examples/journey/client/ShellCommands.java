@@ -3,6 +3,7 @@ package io.github.skywalker.examples.journey.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Status;
 import io.github.skywalker.examples.journey.protocol.Fields;
 import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.examples.service.shell.Printable;
@@ -225,6 +226,21 @@ public final class ShellCommands {
   }
 
   @Command(
+      name = "reset-time",
+      description = "Sets the time of all groups to the clocks, after the clocks were wrong.")
+  int resetTime() throws ShellException {
+    TextTable table = new TextTable("group", "status", "");
+    boolean failed = false;
+    for (Fields line : members.ask(List.of("JOURNEY", "RESET-TIME"), 0)) {
+      String status = line.get("status").orElse("?");
+      failed |= !status.equals(Status.OK.name());
+      table.add(line.get("group").orElse("?"), status, line.get("detail").orElse(""));
+    }
+    out.print(table);
+    return failed ? FAILED : OK;
+  }
+
+  @Command(
       name = "add-follower",
       description =
           "Waits until a node follows all groups. Prints how to start the node if it does not run.")
@@ -295,6 +311,7 @@ public final class ShellCommands {
         checkpoint               takes a checkpoint of each group on every node
         formats                  prints the data format that each node uses
         finalize-upgrade         switches all nodes to the newest data format, after an upgrade
+        reset-time               sets the time of all groups to the clocks, after they were wrong
         add-follower NODE        waits until a node follows all groups
         add-member NODE          makes a follower a member of all groups
         remove-member ID         removes a member from all groups

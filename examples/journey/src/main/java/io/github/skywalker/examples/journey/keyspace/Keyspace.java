@@ -117,7 +117,9 @@ public final class Keyspace {
   /** Begins a proposal at the time of the group. Returns the number of the proposal. */
   public long beginProposal(long time) {
     nextCommand();
-    state.time = Math.max(state.time, time);
+    if (time != 0) {
+      state.time = time; // It decreases when an operator resets the time of the group.
+    }
     now = state.time;
     return ++state.version;
   }

@@ -12,6 +12,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.examples.journey.protocol.Fields;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.store.Store;
@@ -63,6 +64,7 @@ final class JourneyCommands {
         case "FORMATS/0" -> now(Reply.lines(List.of(formats(node.formats()))));
         case "RESHARD/0" -> reshard();
         case "FINALIZE/0" -> finalizeUpgrade();
+        case "RESET-TIME/0" -> resetTime();
         case "UPDATE-ADDRESSES/0" -> updateAddresses();
         case "ADD/1" -> change(new MembershipChange.Add(Member.parse(words.get(0))));
         case "REMOVE/1" -> change(new MembershipChange.Remove(id(words.get(0))));
@@ -73,8 +75,8 @@ final class JourneyCommands {
                 Reply.error(
                     "ERR unknown JOURNEY command; the commands are NODE, MASTER, TRANSFER group id,"
                         + " MEMBERS, REPORT, HEALTH, CAN-STOP id, CHECKPOINT, FORMATS, FINALIZE,"
-                        + " RESHARD, UPDATE-ADDRESSES, ADD member, REMOVE id and REPLACE id"
-                        + " member"));
+                        + " RESHARD, RESET-TIME, UPDATE-ADDRESSES, ADD member, REMOVE id and"
+                        + " REPLACE id member"));
       };
     } catch (IllegalArgumentException wrong) {
       return now(Reply.error("ERR " + wrong.getMessage()));
@@ -125,15 +127,7 @@ final class JourneyCommands {
       throw new IllegalArgumentException("Expected the number of a group; got " + group, noNumber);
     }
     return node.transferMaster(groupId, id(successor))
-        .thenApply(
-            result ->
-                Reply.lines(
-                    List.of(
-                        new Fields()
-                            .with("group", groupId)
-                            .with("status", result.status())
-                            .with("detail", result.detail())
-                            .toString())));
+        .thenApply(result -> Reply.lines(List.of(line(groupId, result))));
   }
 
   /** Changes the membership of all groups. Returns the result of each group. */
@@ -199,6 +193,24 @@ final class JourneyCommands {
     }
     return CompletableFuture.allOf(all.toArray(new CompletableFuture<?>[0]))
         .thenApply(nothing -> Reply.lines(List.copyOf(lines.values())));
+  }
+
+  /** Sets the time of all groups to the clocks. Returns the result of each group. */
+  private CompletableFuture<Reply> resetTime() {
+    List<CompletableFuture<String>> lines = new ArrayList<>();
+    for (int group : node.groups()) {
+      lines.add(node.resetTime(group).thenApply(result -> line(group, result)));
+    }
+    return CompletableFuture.allOf(lines.toArray(new CompletableFuture<?>[0]))
+        .thenApply(nothing -> Reply.lines(lines.stream().map(CompletableFuture::join).toList()));
+  }
+
+  private static String line(int group, ProposeResult result) {
+    return new Fields()
+        .with("group", group)
+        .with("status", result.status())
+        .with("detail", result.detail())
+        .toString();
   }
 
   private CompletableFuture<Reply> finalizeUpgrade() {

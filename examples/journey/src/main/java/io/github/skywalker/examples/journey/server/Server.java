@@ -122,6 +122,7 @@ public final class Server implements AutoCloseable {
             // Callbacks only hand a result to another thread, so they need no thread of their own.
             .callbackExecutor(Runnable::run)
             .lease(options.lease())
+            .masterPriority(options.masterPriority())
             .segmentBytes(
                 (int) MemoryBudget.share(16, 2L * Limits.PROPOSAL_BYTES + (1 << 20), 64 << 20)
                     / 8

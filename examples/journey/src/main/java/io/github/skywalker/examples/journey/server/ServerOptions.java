@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls the certificate files for both ports; null for connections without TLS
  * @param name the name of the cluster; empty unless it was made from a backup or from the remaining
  *     nodes of another cluster
+ * @param masterPriority see {@link io.github.skywalker.api.NodeOptions#masterPriority}
  */
 public record ServerOptions(
     Member self,
@@ -43,7 +44,8 @@ public record ServerOptions(
     Duration lease,
     LogRetention retention,
     @Nullable TlsOptions tls,
-    String name) {
+    String name,
+    int masterPriority) {
 
   /**
    * When checkpoints and digests are taken, and how much of the log is kept.
@@ -69,6 +71,10 @@ public record ServerOptions(
     if (clientPort < 1 || clientPort > 65_535) {
       throw new IllegalArgumentException(
           "--client-port must be between 1 and 65535; got " + clientPort);
+    }
+    if (masterPriority < -100 || masterPriority > 100) {
+      throw new IllegalArgumentException(
+          "--master-priority must be between -100 and 100; got " + masterPriority);
     }
     var unused = new ClusterName(groups, name); // Checks the name.
   }
@@ -97,7 +103,8 @@ public record ServerOptions(
         lease,
         LogRetention.DEFAULT,
         null,
-        "");
+        "",
+        0);
   }
 
   /** Returns the options of a node that joins later. It is a follower until it is made a member. */
@@ -106,7 +113,18 @@ public record ServerOptions(
     List<Member> followed = nodes.stream().map(Member::parse).toList();
     int port = port(self, clientPort);
     return new ServerOptions(
-        self, null, List.of(), followed, data, groups, port, lease, LogRetention.DEFAULT, null, "");
+        self,
+        null,
+        List.of(),
+        followed,
+        data,
+        groups,
+        port,
+        lease,
+        LogRetention.DEFAULT,
+        null,
+        "",
+        0);
   }
 
   private static int port(Member self, int clientPort) {
@@ -116,7 +134,18 @@ public record ServerOptions(
   /** Returns these options with TLS. */
   public ServerOptions withTls(@Nullable TlsOptions files) {
     return new ServerOptions(
-        self, listen, members, followed, data, groups, clientPort, lease, retention, files, name);
+        self,
+        listen,
+        members,
+        followed,
+        data,
+        groups,
+        clientPort,
+        lease,
+        retention,
+        files,
+        name,
+        masterPriority);
   }
 
   /**
@@ -139,19 +168,59 @@ public record ServerOptions(
         lease,
         retention,
         tls,
-        name);
+        name,
+        masterPriority);
   }
 
   /** Returns these options with other limits for the log. */
   public ServerOptions withRetention(LogRetention limits) {
     return new ServerOptions(
-        self, listen, members, followed, data, groups, clientPort, lease, limits, tls, name);
+        self,
+        listen,
+        members,
+        followed,
+        data,
+        groups,
+        clientPort,
+        lease,
+        limits,
+        tls,
+        name,
+        masterPriority);
   }
 
   /** Returns these options with another name of the cluster. */
   public ServerOptions withName(String cluster) {
     return new ServerOptions(
-        self, listen, members, followed, data, groups, clientPort, lease, retention, tls, cluster);
+        self,
+        listen,
+        members,
+        followed,
+        data,
+        groups,
+        clientPort,
+        lease,
+        retention,
+        tls,
+        cluster,
+        masterPriority);
+  }
+
+  /** Returns these options with another priority as a master. */
+  public ServerOptions withMasterPriority(int priority) {
+    return new ServerOptions(
+        self,
+        listen,
+        members,
+        followed,
+        data,
+        groups,
+        clientPort,
+        lease,
+        retention,
+        tls,
+        name,
+        priority);
   }
 
   /** Returns the address on which the server listens for clients. */

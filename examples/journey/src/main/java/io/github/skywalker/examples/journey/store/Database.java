@@ -303,6 +303,13 @@ public final class Database implements StateMachine, AutoCloseable {
     return query(() -> new AllKeys(keys).expired(keys.now()));
   }
 
+  /**
+   * Returns whether the time of the last proposal is more than a second ahead of the local clock.
+   */
+  boolean isAheadOfClock() throws IOException {
+    return query(() -> keys.now() - System.currentTimeMillis() > 1_000);
+  }
+
   /** Returns the next records that must move to other groups. */
   Optional<Migration.Export> export() throws IOException {
     return query(() -> Optional.ofNullable(new Migration(keys).export()));

@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.journey.store;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.skywalker.api.Formats;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.Distribution;
@@ -31,7 +32,8 @@ public final class Store implements AutoCloseable {
           + " servers run this version, run \"journey shell finalize-upgrade\"";
 
   /** The error for a command while {@link #isLoading}. */
-  public static final String LOADING = "TRYAGAIN this server is still loading its data";
+  public static final String LOADING =
+      "TRYAGAIN this server is still loading its data, or waits for a majority of a new cluster";
 
   /** The beginning of the result of {@link #reshard} once the cluster uses slots. */
   public static final String RESHARDED = "The cluster uses hash slots";
@@ -105,7 +107,7 @@ public final class Store implements AutoCloseable {
   /** Returns whether this server is in format 1 only because it has not caught up yet. */
   public boolean isLoading() {
     return distribution() == Distribution.FORMAT_1
-        && (hasFormat2() || (!hasExecuted() && !node.ready().isDone()));
+        && (awaitsSlots() || (!hasExecuted() && !node.ready().isDone()));
   }
 
   private boolean hasExecuted() {
@@ -149,6 +151,12 @@ public final class Store implements AutoCloseable {
     }
   }
 
+  /** Returns whether the cluster leaves format 1 without a command of the operator. */
+  private boolean awaitsSlots() {
+    Formats formats = node.formats();
+    return formats.enabled() >= 2 || formats.isFounding();
+  }
+
   private boolean hasFormat2() {
     return node.formats().enabled() >= 2;
   }
@@ -168,7 +176,7 @@ public final class Store implements AutoCloseable {
   private synchronized void checkStarted() {
     boolean isKnown =
         switch (distribution()) {
-          case FORMAT_1 -> hasExecuted() && !hasFormat2();
+          case FORMAT_1 -> hasExecuted() && !awaitsSlots();
           case MOVING -> keyCount() > 0;
           case CHECKSUM, SLOTS -> true;
         };
@@ -263,7 +271,8 @@ public final class Store implements AutoCloseable {
           && database.isUsable()
           && node.isMaster(group)) {
         byte[][] expired = database.expiredKeys().toArray(byte[][]::new);
-        if (expired.length > 0) {
+        // If the group is ahead of the clock, only proposals show how its time advances.
+        if (expired.length > 0 || database.isAheadOfClock()) {
           results.add(
               propose(group, Maintenance.of(Maintenance.EXPIRE, expired))
                   .thenApply(after -> summary.expiringKeys() - after.expiringKeys() >= MANY_KEYS));

@@ -1,10 +1,15 @@
 package io.github.skywalker.examples.journey.store;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.api.Node;
 import io.github.skywalker.examples.journey.server.Server;
 import io.github.skywalker.examples.journey.server.ServerOptions;
 import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.util.FreePorts;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,17 +34,21 @@ class StoreTest {
   private final List<String> members = new ArrayList<>();
   private final Map<Integer, Server> servers = new TreeMap<>();
 
+  /** The server with the highest priority; 0 if all have the same. */
+  private int preferred;
+
   private void start(int id) throws IOException {
     servers.put(
         id,
         Server.start(
             ServerOptions.of(
-                id,
-                members,
-                directory.resolve("" + id),
-                3,
-                FreePorts.find(),
-                Duration.ofSeconds(2)),
+                    id,
+                    members,
+                    directory.resolve("" + id),
+                    3,
+                    FreePorts.find(),
+                    Duration.ofSeconds(2))
+                .withMasterPriority(id == preferred ? 1 : 0),
             PaxosNode::start));
   }
 
@@ -65,11 +74,16 @@ class StoreTest {
       members.add(id + "=127.0.0.1:" + FreePorts.find());
     }
     start(1);
-    start(2); // Without the third server, the cluster stays in format 1.
+    servers.remove(1).close();
+    // With a directory like those of version 0.1.0, the cluster stays in format 1.
+    Files.delete(directory.resolve("1/paxos/made-for-format"));
+    start(1);
+    start(2);
     for (int i = 0; i < KEYS; i++) {
       await(1, "OK", "set", "k" + i, i + VALUE);
     }
     start(3);
+    await(3, "[node=", "journey", "finalize");
     await(3, "" + KEYS, "dbsize");
     int master = servers.get(3).node().master(0).orElseThrow().member().nodeId();
     int other = master % 3 + 1;
@@ -85,5 +99,30 @@ class StoreTest {
       await(other, "OK", "set", "k" + i, "v", "px", "1");
     }
     await(master, "0", "dbsize");
+  }
+
+  @Test
+  void aNewClusterOffersEverythingWithoutItsThirdFounder() throws Exception {
+    for (int id = 1; id <= 3; id++) {
+      members.add(id + "=127.0.0.1:" + FreePorts.find());
+    }
+    preferred = 3;
+    start(1);
+    try (RespConnection client = new RespConnection(servers.get(1).clientAddress().getPort())) {
+      String alone = client.call("incr", "n").toString();
+      assertTrue(alone.contains("TRYAGAIN"), alone);
+      start(2);
+      servers.get(1).node().ready().get();
+      assertEquals("OK", client.call("set", "k", "v").toString());
+      assertEquals("1", client.call("incr", "n").toString());
+      assertEquals("OK", client.call("mset", "{a}1", "1", "{a}2", "2").toString());
+      assertTrue(client.call("journey", "reset-time").toString().contains("status=OK"));
+    }
+    start(3);
+    await(3, "v", "get", "k");
+    Node third = servers.get(3).node();
+    while (!third.groups().stream().allMatch(third::isMaster)) {
+      Thread.sleep(10);
+    }
   }
 }

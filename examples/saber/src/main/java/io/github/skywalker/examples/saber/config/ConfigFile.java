@@ -85,8 +85,8 @@ public final class ConfigFile {
 
   /** Reads a decimal or hexadecimal number. As in ZooKeeper, -1 selects the default. */
   int number(String key, int otherwise, int min, int max) {
-    String text = text(key, "-1");
-    if (text.equals("-1")) {
+    String text = text(key, min < 0 ? Integer.toString(otherwise) : "-1");
+    if (min >= 0 && text.equals("-1")) {
       return otherwise;
     }
     Integer number =

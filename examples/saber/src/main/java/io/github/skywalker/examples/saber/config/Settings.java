@@ -24,6 +24,7 @@ public record Settings(
     Path data,
     InetSocketAddress listen,
     int masterLease,
+    int masterPriority,
     int minSessionTimeout,
     int maxSessionTimeout,
     int maxRequestBytes,
@@ -81,6 +82,7 @@ public record Settings(
         DataPaths.resolve(data, SUBDIRECTORY + "/" + DataPaths.NODE_FILE).resolve(SUBDIRECTORY),
         listenAddress(file, member),
         file.number("masterLease", 1000, 200, 60_000),
+        file.number("masterPriority", 0, -100, 100),
         minTimeout,
         maxTimeout,
         file.number("jute.maxbuffer", 0xfffff, 1024, MAX_REQUEST_BYTES),
@@ -162,7 +164,8 @@ public record Settings(
             line.electionPort(),
             file.text("clientPortAddress", line.clientHost()),
             port);
-    if (self.clientAddress().isUnresolved()) {
+    // The server waits for its own name.
+    if (!self.clientHost().equals(self.member().host()) && self.clientAddress().isUnresolved()) {
       throw new IllegalArgumentException(
           "Cannot resolve \"" + self.clientHost() + "\", the host of the client port");
     }

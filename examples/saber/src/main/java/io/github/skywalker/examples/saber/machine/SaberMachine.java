@@ -181,7 +181,7 @@ public final class SaberMachine implements StateMachine, Checkpoint {
       disconnect(session.connection, "the session has expired");
       end(session, time);
     }
-    if (time - lastSweep >= sweepMillis) {
+    if (time - lastSweep >= sweepMillis || time < lastSweep) {
       List<String> expired = tree.expired(time, SWEEP_NODES);
       expired.forEach(path -> remove(List.of(path), time));
       if (expired.size() < SWEEP_NODES) {

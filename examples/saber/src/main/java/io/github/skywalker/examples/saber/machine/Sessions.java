@@ -96,7 +96,8 @@ public final class Sessions {
   }
 
   void advanceClock(long time, boolean serves) {
-    clock = Math.min(clock + time - lastTime, clockLimit);
+    long passed = Math.max(0, time - lastTime); // An operator can set the time back.
+    clock = Math.min(clock + passed, clockLimit);
     lastTime = time;
     if (serves) {
       clockLimit = clock + MAX_STEP_MILLIS;

@@ -96,6 +96,7 @@ public final class Server implements AutoCloseable {
             .clusterName("saber")
             .dataDirectory(settings.data())
             .lease(Duration.ofMillis(settings.masterLease()))
+            .masterPriority(settings.masterPriority())
             .groupLoops(1)
             .applyLoops(1)
             .group(group.build());

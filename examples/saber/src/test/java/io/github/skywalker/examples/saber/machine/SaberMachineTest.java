@@ -32,6 +32,7 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.Watcher.Event.EventType;
+import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.ZooDefs.Perms;
@@ -351,5 +352,19 @@ class SaberMachineTest {
       codes.add(results.code);
     }
     assertEquals(Set.of(Code.INVALIDACL, Code.NONODE), codes);
+  }
+
+  @Test
+  void sessionsAndContainersEndAsUsualAfterTheTimeWasSetBack() throws IOException {
+    write(Op.create("/c", new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.CONTAINER));
+    write(Call.ephemeral("/c/e"));
+    time -= 365 * 86_400_000L;
+    pass(BEAT, 1, 2);
+    lose(connection);
+    results.deleted.clear();
+    pass(TIMEOUT - BEAT, 1, 2);
+    assertEquals(List.of(), results.deleted);
+    pass(2 * BEAT, 1, 2);
+    assertEquals(Set.of("/e", "/c/e", "/c"), Set.copyOf(results.deleted));
   }
 }

@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the options that a server derives from its settings for the library. */
 class NodeOptionsTest {
@@ -33,5 +35,15 @@ class NodeOptionsTest {
     file.set("digestCount", "70");
     assertEquals(70, group().digestInstances());
     assertEquals(500, group().checkpointInstances());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {-1, 0, 100})
+  void masterPriorityIsPassedOn(int priority) throws IOException {
+    file.set("dataDir", directory.toString());
+    file.set("masterPriority", Integer.toString(priority));
+    SaberMachine machine = new SaberMachine(new Clients());
+    assertEquals(
+        priority, Server.nodeOptions(Settings.of(file), false, null, machine).masterPriority());
   }
 }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -32,27 +33,36 @@ public final class AdminFlags {
   private @Nullable Path tokenFile;
 
   /**
-   * Returns the options of the page; null if no port was given.
+   * Checks the options of the page, and returns their source, which returns null if no port was
+   * given.
    *
+   * @param ownHost the host name of the node. It is resolved only by the source, because the node
+   *     may have to wait for it.
    * @throws IllegalArgumentException if the port is malformed, or a token file is given without a
    *     port
    * @throws IOException if the file with the token is unusable
    */
-  public @Nullable AdminOptions options() throws IOException {
+  public Supplier<@Nullable AdminOptions> options(String ownHost) throws IOException {
     if (port == null) {
       if (tokenFile != null) {
         throw new IllegalArgumentException(TOKEN_FILE + " needs " + PORT);
       }
-      return null;
+      return () -> null;
     }
-    AdminOptions options = parse(port);
-    return tokenFile == null ? options : options.withTokenFile(tokenFile);
+    InetSocketAddress address = parse(port);
+    Supplier<InetSocketAddress> resolved =
+        () -> new InetSocketAddress(address.getHostString(), address.getPort());
+    AdminOptions plain =
+        address.getHostString().equals(ownHost)
+            ? AdminOptions.onLoopback(0)
+            : AdminOptions.at(resolved.get());
+    AdminOptions checked = tokenFile == null ? plain : plain.withTokenFile(tokenFile);
+    return () -> new AdminOptions(resolved.get(), checked.token(), checked.hostNames());
   }
 
-  private static AdminOptions parse(String text) {
-    InetSocketAddress address;
+  private static InetSocketAddress parse(String text) {
     try {
-      address = Addresses.parse(text.contains(":") ? text : "127.0.0.1:" + text);
+      return Addresses.parse(text.contains(":") ? text : "127.0.0.1:" + text);
     } catch (IllegalArgumentException malformed) {
       throw new IllegalArgumentException(
           PORT
@@ -62,7 +72,6 @@ public final class AdminFlags {
               + '"',
           malformed);
     }
-    return AdminOptions.at(new InetSocketAddress(address.getHostString(), address.getPort()));
   }
 
   /** Returns the command line options for a page on this computer. */

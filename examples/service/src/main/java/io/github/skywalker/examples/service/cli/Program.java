@@ -4,6 +4,7 @@ import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.paxos.runtime.OutOfMemoryWatch;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.security.Security;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.ResourceBundle;
@@ -68,6 +69,7 @@ public final class Program {
         parsed -> {
           if (parsed.hasSubcommand() && parsed.subcommand().commandSpec().name().equals("server")) {
             OutOfMemoryExit.install();
+            shortenNameCache();
           }
           return usual.execute(parsed);
         });
@@ -80,6 +82,18 @@ public final class Program {
       program.getErr().flush();
     } finally {
       System.exit(status); // Threads that the command has started would keep the process alive.
+    }
+  }
+
+  /**
+   * Lets a server see new addresses soon, also those of names with few letters, unless the user has
+   * chosen the times.
+   */
+  private static void shortenNameCache() {
+    if (Security.getProperty("networkaddress.cache.ttl") == null
+        && System.getProperty("sun.net.inetaddr.ttl") == null) {
+      Security.setProperty("networkaddress.cache.ttl", "2");
+      Security.setProperty("networkaddress.cache.negative.ttl", "0");
     }
   }
 

@@ -61,6 +61,12 @@ public final class ClientPort implements AutoCloseable {
    */
   public static ClientPort open(
       InetSocketAddress address, Protocol protocol, @Nullable ClientTls tls) throws IOException {
+    if (address.isUnresolved()) {
+      throw new IOException(
+          "Cannot listen for clients on "
+              + Addresses.show(address)
+              + ": the host name does not resolve.");
+    }
     EventLoopGroup loops =
         new MultiThreadIoEventLoopGroup(
             threads(),
