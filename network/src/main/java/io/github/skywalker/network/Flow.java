@@ -39,8 +39,13 @@ public interface Flow {
     return false;
   }
 
-  /** Returns whether large bulk messages were sent to or received from any peer since a time. */
-  default boolean hasTransferredSince(long nanos) {
+  /** Returns whether fragments of large bulk messages were sent to any peer since a time. */
+  default boolean hasSentFragments(long sinceNanos) {
+    return false;
+  }
+
+  /** Returns whether fragments of large bulk messages have arrived from any peer since a time. */
+  default boolean hasReceivedFragments(long sinceNanos) {
     return false;
   }
 

@@ -172,8 +172,13 @@ public final class FlowControl implements Network, Flow {
   }
 
   @Override
-  public boolean hasTransferredSince(long nanos) {
-    return peers.values().stream().anyMatch(peer -> peer.hasTransferredSince(nanos));
+  public boolean hasSentFragments(long sinceNanos) {
+    return peers.values().stream().anyMatch(peer -> peer.hasSentFragments(sinceNanos));
+  }
+
+  @Override
+  public boolean hasReceivedFragments(long sinceNanos) {
+    return peers.values().stream().anyMatch(peer -> peer.hasReceivedFragments(sinceNanos));
   }
 
   @Override

@@ -49,8 +49,10 @@ final class PeerFlow {
   private long probedAt;
   private long bulkArrivedAt;
 
-  /** When the last fragment was sent or received; empty if none was. */
-  private OptionalLong transferredAt = OptionalLong.empty();
+  /** When the last fragment was sent, and when the last one has arrived; empty if none has. */
+  private OptionalLong fragmentSentAt = OptionalLong.empty();
+
+  private OptionalLong fragmentArrivedAt = OptionalLong.empty();
 
   private boolean hasTimer;
 
@@ -181,13 +183,17 @@ final class PeerFlow {
 
   private void transmit(Envelope message) {
     if (message.hasFragment()) {
-      transferredAt = OptionalLong.of(clock.nanos());
+      fragmentSentAt = OptionalLong.of(clock.nanos());
     }
     network.send(node, Lane.BULK, message);
   }
 
-  synchronized boolean hasTransferredSince(long nanos) {
-    return transferredAt.isPresent() && transferredAt.getAsLong() - nanos > 0;
+  synchronized boolean hasSentFragments(long sinceNanos) {
+    return fragmentSentAt.orElse(sinceNanos) - sinceNanos > 0;
+  }
+
+  synchronized boolean hasReceivedFragments(long sinceNanos) {
+    return fragmentArrivedAt.orElse(sinceNanos) - sinceNanos > 0;
   }
 
   private void setTimer() {
@@ -219,7 +225,7 @@ final class PeerFlow {
   /** See {@link Reassembly#add}. */
   synchronized @Nullable Envelope join(int boot, Fragment fragment)
       throws InvalidProtocolBufferException {
-    transferredAt = OptionalLong.of(clock.nanos());
+    fragmentArrivedAt = OptionalLong.of(clock.nanos());
     return reassembly.add(boot, fragment);
   }
 }

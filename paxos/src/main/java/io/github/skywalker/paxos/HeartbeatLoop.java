@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos;
 
+import io.github.skywalker.network.Flow;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.codec.HeartbeatCodec;
 import io.github.skywalker.paxos.core.Event;
@@ -136,9 +137,7 @@ final class HeartbeatLoop {
       timeTold = true;
       wakeLeaders();
     }
-    // The peers judge this node by the answers of two leases.
-    heartbeats.setTransferring(
-        network.flow().hasTransferredSince(clock.nanos() - 2 * heartbeats.leaseNanos()));
+    heartbeats.setTransfers(transfers());
     onBeat.run();
     busy.removeIf(group -> !group.watch());
     peerDirectory.askForLost(groups.values(), clock.nanos());
@@ -149,6 +148,18 @@ final class HeartbeatLoop {
           heartbeats.timerFired(clock.nanos() - next);
           beat();
         });
+  }
+
+  private Heartbeats.Transfers transfers() {
+    Flow flow = network.flow();
+    long leaseAgo = clock.nanos() - heartbeats.leaseNanos();
+    if (flow.hasReceivedFragments(leaseAgo)) {
+      return Heartbeats.Transfers.RECEIVING;
+    }
+    long judged = leaseAgo - heartbeats.leaseNanos(); // Rule N2 counts the answers of two leases.
+    return flow.hasSentFragments(judged) || flow.hasReceivedFragments(judged)
+        ? Heartbeats.Transfers.DELAYING
+        : Heartbeats.Transfers.NONE;
   }
 
   private void send(int node, Heartbeats.Heartbeat beat) {

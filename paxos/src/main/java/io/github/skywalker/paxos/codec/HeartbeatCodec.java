@@ -38,7 +38,8 @@ public final class HeartbeatCodec {
                     .addAllReached(beat.links().reached())
                     .addAllCut(beat.links().cut())
                     .putAllDelayMillis(beat.links().delayMillis())
-                    .setSlow(beat.links().isSlow()));
+                    .setSlow(beat.links().isSlow())
+                    .setCatchingUp(beat.links().isCatchingUp()));
     for (Heartbeats.GroupProgress mark : beat.progress()) {
       out.addMarks(
           GroupMark.newBuilder()
@@ -106,7 +107,8 @@ public final class HeartbeatCodec {
         new TreeSet<>(in.getReachedList()),
         new TreeSet<>(in.getCutList()),
         new TreeMap<>(in.getDelayMillisMap()),
-        in.getSlow());
+        in.getSlow(),
+        in.getCatchingUp());
   }
 
   private static Hosting hosting(GroupMark mark) {

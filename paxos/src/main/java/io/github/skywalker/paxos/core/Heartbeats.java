@@ -118,6 +118,15 @@ public final class Heartbeats {
     }
   }
 
+  /** The use of a node's links for catching up, which delays its answers. Rule C8. */
+  public enum Transfers {
+    NONE,
+    /** The node sends data to a node that lags, or has just ceased to send or receive some. */
+    DELAYING,
+    /** The node receives data that it lacks. */
+    RECEIVING
+  }
+
   private static final class Peer {
     long acknowledged;
 
@@ -147,7 +156,7 @@ public final class Heartbeats {
   private final Map<Integer, Long> numberOf = new HashMap<>();
   private final Set<Integer> ended = new LinkedHashSet<>();
   private long changeNumber;
-  private boolean isTransferring;
+  private Transfers transfers = Transfers.NONE;
   private volatile int masterPriority;
   private final AnswerDelays delays;
   private LinkReport links = LinkReport.NONE;
@@ -234,14 +243,14 @@ public final class Heartbeats {
     return delays.reached(now);
   }
 
-  /** Notes whether catching up has used the links of this node lately, which delays its answers. */
-  public void setTransferring(boolean transfers) {
-    isTransferring = transfers;
+  /** Notes how catching up has used the links of this node lately. */
+  public void setTransfers(Transfers present) {
+    transfers = present;
   }
 
-  /** See {@link #setTransferring}. */
-  public boolean isTransferring() {
-    return isTransferring;
+  /** See {@link #setTransfers}. */
+  public Transfers transfers() {
+    return transfers;
   }
 
   /** Notes how late the timer of the heartbeats has fired. */

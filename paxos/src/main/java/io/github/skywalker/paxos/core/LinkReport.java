@@ -13,11 +13,17 @@ import java.util.Set;
  * @param delayMillis for each peer that answers much later than the others, the time beyond its
  *     usual round trip
  * @param isSlow whether the node's peers have found it slow, at present or a short time ago
+ * @param isCatchingUp whether the node has received large amounts of missing data within a lease
  */
 public record LinkReport(
-    Set<Integer> reached, Set<Integer> cut, Map<Integer, Integer> delayMillis, boolean isSlow) {
+    Set<Integer> reached,
+    Set<Integer> cut,
+    Map<Integer, Integer> delayMillis,
+    boolean isSlow,
+    boolean isCatchingUp) {
 
   /** A report without facts. */
   public static final LinkReport NONE =
-      new LinkReport(Collections.emptySet(), Collections.emptySet(), Collections.emptyMap(), false);
+      new LinkReport(
+          Collections.emptySet(), Collections.emptySet(), Collections.emptyMap(), false, false);
 }

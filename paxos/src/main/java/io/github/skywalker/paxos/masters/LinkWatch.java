@@ -76,7 +76,11 @@ public final class LinkWatch {
     boolean isSlow = noteSlowness(reports, now);
     LinkReport own =
         new LinkReport(
-            reached, new TreeSet<>(cutUntil.keySet()), heartbeats.slowPeers(), isHeld(now));
+            reached,
+            new TreeSet<>(cutUntil.keySet()),
+            heartbeats.slowPeers(),
+            isHeld(now),
+            heartbeats.transfers() == Heartbeats.Transfers.RECEIVING);
     heartbeats.setLinks(own);
     reports.put(self, own);
     running.add(self);
@@ -103,7 +107,9 @@ public final class LinkWatch {
     Map<Integer, Integer> delays = new TreeMap<>();
     // Rule C8 lets the data for a node that lags cause a short queue.
     long excusedMillis =
-        heartbeats.isTransferring() ? TimeUnit.NANOSECONDS.toMillis(leaseNanos / 3) : 0;
+        heartbeats.transfers() != Heartbeats.Transfers.NONE
+            ? TimeUnit.NANOSECONDS.toMillis(leaseNanos / 3)
+            : 0;
     reports.forEach(
         (node, report) -> {
           Integer millis = report.delayMillis().get(self);

@@ -4,12 +4,14 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.paxos.core.Heartbeats;
+import io.github.skywalker.paxos.core.LinkReport;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.util.Clock;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -227,6 +229,7 @@ public final class MasterBalancer {
             elected,
             self,
             members -> bestOthers(members, links.handicap(self, links.isSelfSlow(), members)),
+            Set.of(),
             -1);
     int begun = begin(plan, MAX_LEAVING, now);
     if (begun > 0) {
@@ -295,7 +298,10 @@ public final class MasterBalancer {
 
   private void handOver(long now) {
     List<Group> balanced = groups.stream().filter(this::mayMove).toList();
-    SuccessorPlan plan = SuccessorPlan.of(balanced, self, this::sharing, lastMoved);
+    Map<Integer, LinkReport> catchingUp = heartbeats.reports(now);
+    catchingUp.values().removeIf(report -> !report.isCatchingUp());
+    SuccessorPlan plan =
+        SuccessorPlan.of(balanced, self, this::sharing, catchingUp.keySet(), lastMoved);
     moved += begin(plan, Math.min(MAX_MOVING, 1 + plan.successors().size() / GROUPS_FOR_ONE), now);
     if (!moving.isEmpty()) {
       isDue = true;
@@ -319,7 +325,8 @@ public final class MasterBalancer {
    */
   public Map<Group, Integer> close() {
     heartbeats.setMasterPriority(Heartbeats.CLOSING);
-    return SuccessorPlan.of(groups, self, members -> bestOthers(members, Integer.MAX_VALUE), -1)
+    return SuccessorPlan.of(
+            groups, self, members -> bestOthers(members, Integer.MAX_VALUE), Set.of(), -1)
         .successors();
   }
 }

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -39,12 +40,15 @@ record SuccessorPlan(Map<Group, Integer> successors, boolean isComplete) {
    * @param groups the groups that are taken into account
    * @param priorities returns the priorities of the available nodes for the members of a group; see
    *     {@link MasterPlacement#moves}
+   * @param catchingUp nodes that are no successors yet: a few missing values may take long on a
+   *     slow link
    * @param after the hand-overs begin with the first group whose id is higher than this
    */
   static SuccessorPlan of(
       Iterable<Group> groups,
       int self,
       Function<List<Integer>, Map<Integer, Integer>> priorities,
+      Set<Integer> catchingUp,
       int after) {
     Map<List<Integer>, SameMembers> byMembers = new HashMap<>();
     for (Group group : groups) {
@@ -72,7 +76,7 @@ record SuccessorPlan(Map<Group, Integer> successors, boolean isComplete) {
           break;
         }
         for (int node : places.keySet()) {
-          if (canLead(node, group.view())) {
+          if (canLead(node, group.view()) && !catchingUp.contains(node)) {
             successors.put(group, node);
             places.computeIfPresent(node, (id, left) -> left == 1 ? null : left - 1);
             break;

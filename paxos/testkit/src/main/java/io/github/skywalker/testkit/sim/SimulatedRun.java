@@ -347,7 +347,7 @@ public final class SimulatedRun {
       options.follow(followedBy(process.host().id()));
     }
     if (swarm.seed.scenario() == Scenario.LINKS) {
-      return options.balanceMaster(false).machine(new BulkyMachine(process.host().disk())).build();
+      return options.machine(new BulkyMachine(process.host().disk())).build();
     }
     if (swarm.seed.scenario().isScripted()) {
       return options

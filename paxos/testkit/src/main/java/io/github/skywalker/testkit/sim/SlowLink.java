@@ -88,12 +88,18 @@ final class SlowLink {
         deleteLogs(group);
       }
     }
+    awaitBalance();
     for (Host host : setting.limitsMasters ? others : List.of(lagging)) {
       long delay = setting.roundTripMillis * Scheduler.MILLIS / 2;
       script.fabric.conditions().narrow(host.id(), setting.bytesPerSecond(), delay);
     }
     catchUp((long) values * groups * VALUE_BYTES);
+    awaitBalance();
     burst();
+  }
+
+  private void awaitBalance() {
+    script.pass((4 + 2L * groups) * script.swarm.leaseNanos);
   }
 
   private void write(Host host, int group, int count, int bytes) {
@@ -166,11 +172,16 @@ final class SlowLink {
 
   /** Each value is forwarded, and sent to each member behind a slow link. */
   private void burst() {
-    write(lagging, 0, 1, Payload.MIN_BYTES);
+    int group =
+        IntStream.range(0, groups)
+            .filter(each -> !Script.node(lagging).isMaster(each))
+            .findFirst()
+            .orElse(0);
+    write(lagging, group, 1, Payload.MIN_BYTES);
     int acceptors = setting.limitsMasters ? 2 : 1;
     int count = (int) (BURST_MILLIS * setting.bytesPerSecond() / 1000 / VALUE_BYTES / acceptors);
     long before = script.fabric.conditions().narrowBytes();
-    write(lagging, 0, count, VALUE_BYTES);
+    write(lagging, group, count, VALUE_BYTES);
     long sent = script.fabric.conditions().narrowBytes() - before;
     check("bytes of a burst", sent, (1L + acceptors) * count * VALUE_BYTES, MAX_BYTES_FACTOR);
   }
