@@ -49,7 +49,7 @@ public interface Flow {
     return false;
   }
 
-  /** Returns the shortest round trip to a peer; 0 if none was measured. */
+  /** Returns the shortest round trip to a peer; 0 if it is not connected or none was measured. */
   default long roundTripNanos(int node) {
     return 0;
   }

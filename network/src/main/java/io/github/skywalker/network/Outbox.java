@@ -121,6 +121,9 @@ final class Outbox {
       batch.add(next);
       payloadBytes += framed;
       taken += cost(bytes);
+      if (next.endsFrame()) {
+        break;
+      }
     }
     if (batch.isEmpty()) {
       return null;

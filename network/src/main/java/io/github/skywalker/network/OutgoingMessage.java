@@ -11,6 +11,11 @@ interface OutgoingMessage {
 
   void writeTo(CodedOutputStream out) throws IOException;
 
+  /** Whether the receiver must get this message without waiting for the bytes of later ones. */
+  default boolean endsFrame() {
+    return false;
+  }
+
   static OutgoingMessage of(Envelope message) {
     return new OutgoingMessage() {
       @Override
@@ -21,6 +26,11 @@ interface OutgoingMessage {
       @Override
       public void writeTo(CodedOutputStream out) throws IOException {
         message.writeTo(out);
+      }
+
+      @Override
+      public boolean endsFrame() {
+        return message.hasBulkMark();
       }
     };
   }

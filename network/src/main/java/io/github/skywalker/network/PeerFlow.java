@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: any. All methods are synchronized, and call only the network below.
  */
 final class PeerFlow {
+  private static final int SMALL_BYTES = 1 << 10;
+
   private final int node;
   private final Network network;
   private final RunLoop loop;
@@ -56,6 +58,9 @@ final class PeerFlow {
 
   private boolean hasTimer;
 
+  /** Whether the bulk lane has carried data or returned a receipt since the peer was connected. */
+  private boolean usesBulk;
+
   PeerFlow(int node, int boot, Network network, RunLoop loop, Clock clock, NodeOptions options) {
     this.node = node;
     this.network = network;
@@ -78,6 +83,7 @@ final class PeerFlow {
 
   synchronized void disconnected() {
     connectedBoot = 0;
+    usesBulk = false;
     queue.clear();
     reassembly.clear();
     questions.clear();
@@ -100,7 +106,7 @@ final class PeerFlow {
   }
 
   synchronized long roundTripNanos() {
-    return window.shortestNanos();
+    return connectedBoot == 0 ? 0 : window.shortestNanos();
   }
 
   /* Probes. */
@@ -185,7 +191,10 @@ final class PeerFlow {
     if (message.hasFragment()) {
       fragmentSentAt = OptionalLong.of(clock.nanos());
     }
-    network.send(node, Lane.BULK, message);
+    // The first mark opens the connection. Small first answers need not wait two round trips for
+    // it.
+    usesBulk |= message.hasFragment() || message.getSerializedSize() > SMALL_BYTES;
+    network.send(node, usesBulk || message.hasBulkMark() ? Lane.BULK : Lane.PROMPT, message);
   }
 
   synchronized boolean hasSentFragments(long sinceNanos) {
@@ -215,6 +224,7 @@ final class PeerFlow {
   }
 
   synchronized void confirmed(BulkMark receipt) {
+    usesBulk = true;
     queue.confirmed(receipt, clock.nanos());
   }
 

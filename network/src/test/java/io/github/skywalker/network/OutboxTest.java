@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.github.skywalker.proto.BulkMark;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Frame;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.ArrayList;
 import java.util.List;
@@ -140,5 +142,18 @@ class OutboxTest {
 
   private ByteBuf next() {
     return outbox.nextFrame(UnpooledByteBufAllocator.DEFAULT);
+  }
+
+  @Test
+  void aFrameEndsAfterAMarkSoThatItsReceiptWaitsForNoLaterData() {
+    Outbox queue = new Outbox(1 << 20, 1 << 20, () -> {});
+    queue.accepting(true);
+    Envelope mark = Envelope.newBuilder().setBulkMark(BulkMark.getDefaultInstance()).build();
+    assertNull(queue.offer(mark));
+    assertNull(queue.offer(mark));
+
+    queue.nextFrame(ByteBufAllocator.DEFAULT).release();
+
+    assertEquals(1, queue.clear());
   }
 }

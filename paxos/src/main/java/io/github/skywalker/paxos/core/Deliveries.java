@@ -14,6 +14,11 @@ public interface Deliveries {
     return 0;
   }
 
+  /** The shortest round trip to a node; 0 if it is not connected. */
+  default long roundTripNanos(int node) {
+    return 0;
+  }
+
   /**
    * Whether a message that was sent before a time, or its answer, may still be on a live
    * connection.

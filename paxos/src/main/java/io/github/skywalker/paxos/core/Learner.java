@@ -415,7 +415,9 @@ final class Learner {
   /** A connection was made. Messages over the former one may be lost. */
   void connected(int peer, long now) {
     comparison.connected(peer);
-    if (!asking.isAnswerComing(asked)) {
+    boolean isRecent = asking.at() != Grants.NEVER && asking.doublings() == 0 && waitsAt < 0;
+    boolean isOpen = asked != 0 && asked != peer && !grants.isDisconnected(asked);
+    if (!isOpen || !(isRecent || asking.isAnswerComing(asked))) {
       askAgain(now);
     }
   }

@@ -167,8 +167,13 @@ final class Proposer {
    */
   void released(long now) {
     if (phase == Phase.IDLE) {
-      electionTimer.set(options.retryNanos() + electionTimer.delay(), now);
+      electionTimer.set(options.retryNanos() + successorNanos() + electionTimer.delay(), now);
     }
+  }
+
+  /** The time from a release until the Prepare of the most distant successor arrives. Rule L10. */
+  private long successorNanos() {
+    return 3 * voters.stream().mapToLong(out.deliveries()::roundTripNanos).max().orElse(0);
   }
 
   /** A master has named this node its successor. Rule L10. */
@@ -486,7 +491,7 @@ final class Proposer {
     release(voters, now);
     close();
     long others = 2 * options.retryNanos() + options.maxElectionDelayNanos();
-    electionTimer.set(others + electionTimer.delay(), now);
+    electionTimer.set(others + successorNanos() + electionTimer.delay(), now);
   }
 
   /** A member has acknowledged the release of a ballot. */

@@ -27,6 +27,11 @@ final class GroupDeliveries implements Deliveries {
   }
 
   @Override
+  public long roundTripNanos(int node) {
+    return flow.roundTripNanos(node);
+  }
+
+  @Override
   public boolean isQueued(int node, long sentNanos) {
     return flow.isQueued(node, Network.Lane.PROMPT, sentNanos);
   }

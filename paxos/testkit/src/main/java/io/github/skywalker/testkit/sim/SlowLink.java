@@ -95,11 +95,20 @@ final class SlowLink {
     }
     catchUp((long) values * groups * VALUE_BYTES);
     awaitBalance();
+    checkBalance();
     burst();
   }
 
   private void awaitBalance() {
     script.pass((4 + 2L * groups) * script.swarm.leaseNanos);
+  }
+
+  /** The distant member must get its share of the groups, although the others could win sooner. */
+  private void checkBalance() {
+    long led = IntStream.range(0, groups).filter(Script.node(lagging)::isMaster).count();
+    if (led < groups / 3) {
+      script.fabric.judge().fail(INVARIANT, "%s: the member leads %d groups", setting, led);
+    }
   }
 
   private void write(Host host, int group, int count, int bytes) {
