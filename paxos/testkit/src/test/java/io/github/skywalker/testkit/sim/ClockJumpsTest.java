@@ -32,8 +32,7 @@ class ClockJumpsTest {
           () ->
               "seed "
                   + result.seed().number()
-                  + ": "
-                  + result.configuration()
+                  + ": " + result.failure() + "\n" + result.configuration()
                   + "\n"
                   + result.timelines());
     }
