@@ -3,6 +3,7 @@ package io.github.skywalker.network;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Fragment;
 import io.github.skywalker.proto.LinkProbe;
@@ -53,6 +54,11 @@ public final class FlowControl implements Network, Flow {
         Arrivals arrivals = new Arrivals(receiver);
         Network below = address.open(dataId, boot, admission, arrivals);
         return arrivals.attach(new FlowControl(below, loop, clock, options, boot));
+      }
+
+      @Override
+      public Optional<TlsFiles> tlsFiles() {
+        return address.tlsFiles();
       }
 
       @Override

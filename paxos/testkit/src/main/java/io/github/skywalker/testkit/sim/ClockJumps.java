@@ -115,13 +115,15 @@ final class ClockJumps {
     setClocks(hosts, ahead);
     switch (random.nextInt(5)) {
       case 0 -> {
-// Pauses save simulating most heartbeats. They are short, because the clocks drift meanwhile.
-for (int i = 0; i < 10; i++) {
-script.pass(script.swarm.leaseNanos);
-hosts.forEach(host -> host.pause(false));
-script.pass(SteadyClock.HOLD_NANOS / 8);
-hosts.forEach(Host::resume); }
-script.fabric.figures().count("jumps that lasted");
+        // Pauses save simulating most heartbeats. They are short, because the clocks drift
+        // meanwhile.
+        for (int i = 0; i < 10; i++) {
+          script.pass(script.swarm.leaseNanos);
+          hosts.forEach(host -> host.pause(false));
+          script.pass(SteadyClock.HOLD_NANOS / 8);
+          hosts.forEach(Host::resume);
+        }
+        script.fabric.figures().count("jumps that lasted");
       }
       case 1, 2 -> {
         callReset();

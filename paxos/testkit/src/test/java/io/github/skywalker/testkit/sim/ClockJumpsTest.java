@@ -32,7 +32,10 @@ class ClockJumpsTest {
           () ->
               "seed "
                   + result.seed().number()
-                  + ": " + result.failure() + "\n" + result.configuration()
+                  + ": "
+                  + result.failure()
+                  + "\n"
+                  + result.configuration()
                   + "\n"
                   + result.timelines());
     }
