@@ -107,7 +107,8 @@ final class HostNamesTest {
      */
     private static String line(String address, String name) {
       List<String> spellings = List.of("");
-      for (char letter : name.toCharArray()) {
+      for (int i = 0; i < name.length(); i++) {
+        char letter = name.charAt(i);
         spellings =
             spellings.stream()
                 .flatMap(start -> Stream.of(start + letter, start + Character.toUpperCase(letter)))

@@ -54,8 +54,8 @@ public final class TimeReset {
     return group
         .reads()
         .readBarrier(ReadConsistency.LINEARIZABLE)
-        .handle((applied, failure) -> failure == null ? propose(group) : failed(failure))
-        .thenCompose(result -> result);
+        .thenCompose(applied -> propose(group))
+        .exceptionallyCompose(TimeReset::failed);
   }
 
   private CompletableFuture<ProposeResult> propose(Group group) {

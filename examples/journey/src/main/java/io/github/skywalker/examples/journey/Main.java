@@ -243,12 +243,12 @@ final class Main {
                 new ServerOptions.LogRetention(checkpointInstances, keptInstances, digestInstances))
             .withTls(tls.options())
             .withName(cluster);
-    Supplier<@Nullable AdminOptions> page = admin.options(options.self().host());
+    Supplier<Optional<AdminOptions>> page = admin.options(options.self().host());
     boolean usesTls = options.tls() != null;
     ClientOptions clientOptions = clients.options(usesTls, announcedPort);
     checkProtection(options.clientAddress(), clientOptions, usesTls);
     Server server = Server.start(options, clientOptions, PaxosNode::start);
-    return lifetime.run(server.node(), id, server.clientAddress(), page.get(), server);
+    return lifetime.run(server.node(), id, server.clientAddress(), page.get().orElse(null), server);
   }
 
   @Command(

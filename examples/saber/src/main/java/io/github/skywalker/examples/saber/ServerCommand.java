@@ -117,13 +117,17 @@ final class ServerCommand implements Callable<Integer> {
               + foreign
               + ". Copy the tree with \"saber import\".");
     }
-    Supplier<@Nullable AdminOptions> page = admin.options(settings.self().member().host());
+    Supplier<Optional<AdminOptions>> page = admin.options(settings.self().member().host());
     TlsOptions files = tls.options();
     openPortWarning(settings.self().clientAddress(), files != null)
         .ifPresent(warning -> LoggerFactory.getLogger(ServerCommand.class).warn("{}", warning));
     Server server = Server.start(settings, joins, files);
     return lifetime.run(
-        server.node(), server.node().self().nodeId(), server.clientAddress(), page.get(), server);
+        server.node(),
+        server.node().self().nodeId(),
+        server.clientAddress(),
+        page.get().orElse(null),
+        server);
   }
 
   /** Returns a warning if other machines can connect to the client port without a certificate. */

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -33,8 +34,7 @@ public final class AdminFlags {
   private @Nullable Path tokenFile;
 
   /**
-   * Checks the options of the page, and returns their source, which returns null if no port was
-   * given.
+   * Checks the options of the page, and returns their source, which is empty if no port was given.
    *
    * @param ownHost the host name of the node. It is resolved only by the source, because the node
    *     may have to wait for it.
@@ -42,12 +42,12 @@ public final class AdminFlags {
    *     port
    * @throws IOException if the file with the token is unusable
    */
-  public Supplier<@Nullable AdminOptions> options(String ownHost) throws IOException {
+  public Supplier<Optional<AdminOptions>> options(String ownHost) throws IOException {
     if (port == null) {
       if (tokenFile != null) {
         throw new IllegalArgumentException(TOKEN_FILE + " needs " + PORT);
       }
-      return () -> null;
+      return Optional::empty;
     }
     InetSocketAddress address = parse(port);
     Supplier<InetSocketAddress> resolved =
@@ -57,7 +57,8 @@ public final class AdminFlags {
             ? AdminOptions.onLoopback(0)
             : AdminOptions.at(resolved.get());
     AdminOptions checked = tokenFile == null ? plain : plain.withTokenFile(tokenFile);
-    return () -> new AdminOptions(resolved.get(), checked.token(), checked.hostNames());
+    return () ->
+        Optional.of(new AdminOptions(resolved.get(), checked.token(), checked.hostNames()));
   }
 
   private static InetSocketAddress parse(String text) {
