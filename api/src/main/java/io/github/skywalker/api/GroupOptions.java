@@ -221,7 +221,8 @@ public final class GroupOptions {
    * The time after which an unanswered message is sent again. The time doubles with each
    * repetition, up to 16 times this value.
    *
-   * <p>Default: 100 ms. Increase it if a round trip between the nodes takes longer than this.
+   * <p>Default: 100 ms. The measured round trips are added to it, and a message that is still
+   * queued is not sent again.
    */
   public Duration retryPeriod() {
     return values.retryPeriod;

@@ -391,10 +391,10 @@ public final class NodeOptions {
   }
 
   /**
-   * The size of the pieces, in bytes, in which this node requests a checkpoint from another node.
+   * The largest size of the pieces, in bytes, in which this node requests a checkpoint from another
+   * node. Their size and number adapt to the link.
    *
-   * <p>Default: 256 KiB, or half of {@link #maxFrameBytes} if that is less. Increase it if
-   * checkpoints arrive slowly over a network with long round trips.
+   * <p>Default: 256 KiB, or half of {@link #maxFrameBytes} if that is less.
    */
   public int catchUpPieceBytes() {
     return values.catchUpPieceBytes == 0

@@ -39,13 +39,13 @@ public interface Flow {
     return false;
   }
 
-  /** Returns whether fragments of large bulk messages were sent to any peer since a time. */
-  default boolean hasSentFragments(long sinceNanos) {
+  /** Returns whether large bulk messages were sent to any peer since a time. */
+  default boolean hasSentMuch(long sinceNanos) {
     return false;
   }
 
-  /** Returns whether fragments of large bulk messages have arrived from any peer since a time. */
-  default boolean hasReceivedFragments(long sinceNanos) {
+  /** Returns whether large bulk messages have arrived from any peer since a time. */
+  default boolean hasReceivedMuch(long sinceNanos) {
     return false;
   }
 

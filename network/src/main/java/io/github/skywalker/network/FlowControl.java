@@ -178,13 +178,13 @@ public final class FlowControl implements Network, Flow {
   }
 
   @Override
-  public boolean hasSentFragments(long sinceNanos) {
-    return peers.values().stream().anyMatch(peer -> peer.hasSentFragments(sinceNanos));
+  public boolean hasSentMuch(long sinceNanos) {
+    return peers.values().stream().anyMatch(peer -> peer.hasSentMuch(sinceNanos));
   }
 
   @Override
-  public boolean hasReceivedFragments(long sinceNanos) {
-    return peers.values().stream().anyMatch(peer -> peer.hasReceivedFragments(sinceNanos));
+  public boolean hasReceivedMuch(long sinceNanos) {
+    return peers.values().stream().anyMatch(peer -> peer.hasReceivedMuch(sinceNanos));
   }
 
   @Override
@@ -206,6 +206,9 @@ public final class FlowControl implements Network, Flow {
 
   /** Handles a message of the flow control, and passes any other one on. */
   private void received(int node, int fromBoot, Envelope message, Receiver receiver) {
+    if (PeerFlow.isLarge(message)) {
+      peer(node).largeArrived();
+    }
     switch (message.getMessageCase()) {
       case LINK_PROBE -> echo(peer(node), message.getLinkProbe());
       case LINK_ECHO -> peer(node).echoed(message.getLinkEcho());

@@ -11,7 +11,7 @@ import io.github.skywalker.proto.LinkEcho;
 import io.github.skywalker.proto.LinkProbe;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
-import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -46,15 +46,18 @@ final class PeerFlow {
   private int capableBoot;
 
   /** For each lane, the time of the newest probe with an echo, or else of the connection. */
-  private final long[] echoed = new long[Lane.values().length];
+  private final Map<Lane, Long> echoed = new EnumMap<>(Lane.class);
 
   private long probedAt;
   private long bulkArrivedAt;
 
-  /** When the last fragment was sent, and when the last one has arrived; empty if none has. */
-  private OptionalLong fragmentSentAt = OptionalLong.empty();
+  /**
+   * When the last large bulk message or fragment was sent, and when the last one has arrived; empty
+   * if none has.
+   */
+  private OptionalLong muchSentAt = OptionalLong.empty();
 
-  private OptionalLong fragmentArrivedAt = OptionalLong.empty();
+  private OptionalLong muchArrivedAt = OptionalLong.empty();
 
   private boolean hasTimer;
 
@@ -76,7 +79,8 @@ final class PeerFlow {
   synchronized void connected(int boot) {
     long now = clock.nanos();
     connectedBoot = boot;
-    Arrays.fill(echoed, now);
+    echoed.put(Lane.PROMPT, now);
+    echoed.put(Lane.BULK, now);
     probedAt = now;
     bulkArrivedAt = now;
   }
@@ -156,16 +160,15 @@ final class PeerFlow {
   }
 
   synchronized void echoed(LinkEcho echo) {
-    int lane =
-        (echo.getLane() == io.github.skywalker.proto.Lane.BULK ? Lane.BULK : Lane.PROMPT).ordinal();
-    if (echo.getSentNanos() - echoed[lane] > 0 && probedAt - echo.getSentNanos() >= 0) {
-      echoed[lane] = echo.getSentNanos();
+    Lane lane = echo.getLane() == io.github.skywalker.proto.Lane.BULK ? Lane.BULK : Lane.PROMPT;
+    if (isQueued(lane, echo.getSentNanos()) && probedAt - echo.getSentNanos() >= 0) {
+      echoed.put(lane, echo.getSentNanos());
       questions.values().removeIf(sentNanos -> !isQueued(Lane.PROMPT, sentNanos));
     }
   }
 
   synchronized boolean isQueued(Lane answers, long sentNanos) {
-    return isActive() && sentNanos - echoed[answers.ordinal()] > 0;
+    return isActive() && sentNanos - echoed.getOrDefault(answers, sentNanos) > 0;
   }
 
   synchronized boolean isAnswerComing(long sentNanos) {
@@ -188,8 +191,8 @@ final class PeerFlow {
   }
 
   private void transmit(Envelope message) {
-    if (message.hasFragment()) {
-      fragmentSentAt = OptionalLong.of(clock.nanos());
+    if (isLarge(message)) {
+      muchSentAt = OptionalLong.of(clock.nanos());
     }
     // The first mark opens the connection. Small first answers need not wait two round trips for
     // it.
@@ -197,12 +200,23 @@ final class PeerFlow {
     network.send(node, usesBulk || message.hasBulkMark() ? Lane.BULK : Lane.PROMPT, message);
   }
 
-  synchronized boolean hasSentFragments(long sinceNanos) {
-    return fragmentSentAt.orElse(sinceNanos) - sinceNanos > 0;
+  /** Whether a message is a large part of the data for a node that lags. */
+  static boolean isLarge(Envelope message) {
+    return message.hasFragment()
+        || ((message.hasPiece() || message.hasLearned())
+            && message.getSerializedSize() > BulkWindow.MIN_BYTES / 2);
   }
 
-  synchronized boolean hasReceivedFragments(long sinceNanos) {
-    return fragmentArrivedAt.orElse(sinceNanos) - sinceNanos > 0;
+  synchronized void largeArrived() {
+    muchArrivedAt = OptionalLong.of(clock.nanos());
+  }
+
+  synchronized boolean hasSentMuch(long sinceNanos) {
+    return muchSentAt.orElse(sinceNanos) - sinceNanos > 0;
+  }
+
+  synchronized boolean hasReceivedMuch(long sinceNanos) {
+    return muchArrivedAt.orElse(sinceNanos) - sinceNanos > 0;
   }
 
   private void setTimer() {
@@ -235,7 +249,6 @@ final class PeerFlow {
   /** See {@link Reassembly#add}. */
   synchronized @Nullable Envelope join(int boot, Fragment fragment)
       throws InvalidProtocolBufferException {
-    fragmentArrivedAt = OptionalLong.of(clock.nanos());
     return reassembly.add(boot, fragment);
   }
 }

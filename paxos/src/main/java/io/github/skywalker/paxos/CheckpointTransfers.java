@@ -31,7 +31,7 @@ final class CheckpointTransfers {
   /** The size of the pieces that may wait. */
   private static final int MAX_WAITING_BYTES = 64 << 20;
 
-  /** The number of checkpoints that are received at the same time. */
+  /** The number of checkpoints of which pieces are requested at the same time. */
   private static final int MAX_FETCHING = 4;
 
   private final RunLoop loop;
@@ -47,8 +47,13 @@ final class CheckpointTransfers {
 
   private record Offer(int node, CheckpointOffer offer) {}
 
-  /** The newest offer of each group that waits for the end of another transfer, oldest first. */
+  /** An offer for each group that waits for the end of another transfer, oldest first. */
   private final Map<Group, Offer> postponed = new LinkedHashMap<>();
+
+  /**
+   * The node that has sent the last piece. Its offers are preferred: its window is open already.
+   */
+  private int lastSender;
 
   /**
    * Creates the transfers of a node.
@@ -107,6 +112,7 @@ final class CheckpointTransfers {
   private void pass(Group group, CheckpointFetcher fetching, int from, Envelope message) {
     boolean wasActive = fetching.isActive();
     if (message.hasPiece()) {
+      lastSender = from;
       fetching.arrived(from, message.getPiece());
     } else if (message.hasCheckpointGone()) {
       fetching.gone(from, message.getCheckpointGone().getName());
@@ -114,7 +120,11 @@ final class CheckpointTransfers {
       postponed.remove(group);
       fetching.offered(from, message.getCheckpointOffer());
     } else {
-      postponed.put(group, new Offer(from, message.getCheckpointOffer()));
+      postponed.merge(
+          group,
+          new Offer(from, message.getCheckpointOffer()),
+          (earlier, later) ->
+              earlier.node == lastSender && later.node != lastSender ? earlier : later);
     }
     if (wasActive && !fetching.isActive()) {
       beginPostponed();

@@ -153,11 +153,11 @@ final class HeartbeatLoop {
   private Heartbeats.Transfers transfers() {
     Flow flow = network.flow();
     long leaseAgo = clock.nanos() - heartbeats.leaseNanos();
-    if (flow.hasReceivedFragments(leaseAgo)) {
+    if (flow.hasReceivedMuch(leaseAgo)) {
       return Heartbeats.Transfers.RECEIVING;
     }
     long judged = leaseAgo - heartbeats.leaseNanos(); // Rule N2 counts the answers of two leases.
-    return flow.hasSentFragments(judged) || flow.hasReceivedFragments(judged)
+    return flow.hasSentMuch(judged) || flow.hasReceivedMuch(judged)
         ? Heartbeats.Transfers.DELAYING
         : Heartbeats.Transfers.NONE;
   }

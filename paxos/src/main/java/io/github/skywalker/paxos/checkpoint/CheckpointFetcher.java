@@ -122,9 +122,12 @@ public final class CheckpointFetcher {
     return progress != null && !isStalled;
   }
 
-  /** Returns whether pieces of a checkpoint are being received. */
+  /** Returns whether a transfer has pieces left to request. */
   public boolean isActive() {
-    return staged != null && !isSealing;
+    CheckpointManifest manifest = staged == null ? null : staged.manifest();
+    return staged != null
+        && !isSealing
+        && (manifest == null || askedFile <= manifest.files().size());
   }
 
   /** Called when a node offers a checkpoint, because it has deleted the requested instances. */

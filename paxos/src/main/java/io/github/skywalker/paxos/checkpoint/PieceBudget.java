@@ -53,7 +53,7 @@ final class PieceBudget {
   boolean hasRoom(int pieceBytes, long roundTripNanos) {
     double ahead = (double) ROUND_TRIPS_AHEAD * roundTripNanos / measureNanos(roundTripNanos);
     return requestedBytes
-            < Math.min(maxBytes, (long) MIN_PIECES * pieceBytes + ahead * arrivedBytes)
+            < Math.min(maxBytes, (long) MIN_PIECES * pieceBytes + (long) (ahead * arrivedBytes))
         && requests < MAX_PIECES;
   }
 

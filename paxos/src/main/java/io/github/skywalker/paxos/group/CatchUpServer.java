@@ -14,7 +14,6 @@ import io.github.skywalker.storage.LogStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -49,7 +48,7 @@ public final class CatchUpServer {
   private final Map<Receiver, ValueStream> streams = new HashMap<>();
 
   /** The streams for which the log is about to be read, with the last instance to send. */
-  private final Map<ValueStream, Long> reading = new IdentityHashMap<>();
+  private final Map<ValueStream, Long> reading = new HashMap<>();
 
   private int sweepAt = KEPT_STREAMS;
 

@@ -241,7 +241,7 @@ final class Swarm {
     checkpointInstances = chance("no checkpoints", 4) ? 1 << 20 : 4L << below("distance", 6);
     keptCheckpoints = 1 + below("kept checkpoints", 3);
     keptInstances = chance("kept instances", 3) ? below("kept instances, how many", 200) : 0;
-    pieceBytes = hasDefaults ? 1 << 20 : 1 << (10 + below("pieces", 5));
+    pieceBytes = hasDefaults ? 256 << 10 : 1 << (10 + below("pieces", 5));
     // The rate must be high enough to transfer all proposals of a run during the liveness phase.
     long slow = Math.max(64 << 10, 128L * maxPayloadBytes);
     catchUpBytesPerSecond = chance("slow catch-up", 3) ? slow : 64 << 20;
