@@ -2,11 +2,11 @@ package io.github.skywalker.paxos;
 
 import io.github.skywalker.api.Formats;
 import io.github.skywalker.api.Member;
-import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.codec.MessageCodec;
+import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.PeerStart;
 import io.github.skywalker.proto.StartRecord;
@@ -79,8 +79,8 @@ final class FormatUpgrade {
   /** Returns the members and followers of all open groups, including this node. */
   private final Supplier<SortedSet<Member>> known;
 
-  /** Returns the present memberships of the open groups that this node has founded. */
-  private final Supplier<Stream<Membership>> founded;
+  /** Returns the state of each open group. */
+  private final Supplier<Stream<GroupView>> groups;
 
   private volatile @Nullable Network network;
 
@@ -99,7 +99,7 @@ final class FormatUpgrade {
    *
    * @param loop the background loop, which may wait for the disk
    * @param known returns the members and followers of all groups that are open on this node
-   * @param founded returns the present memberships of those that this node has founded
+   * @param groups returns the state of each of these groups
    */
   FormatUpgrade(
       Member self,
@@ -109,7 +109,7 @@ final class FormatUpgrade {
       Clock clock,
       Executor callbacks,
       Supplier<SortedSet<Member>> known,
-      Supplier<Stream<Membership>> founded) {
+      Supplier<Stream<GroupView>> groups) {
     this.self = self;
     this.directory = directory;
     this.peerAdmission = peerAdmission;
@@ -117,7 +117,7 @@ final class FormatUpgrade {
     this.clock = clock;
     this.callbacks = callbacks;
     this.known = known;
-    this.founded = founded;
+    this.groups = groups;
   }
 
   /** Sets the network. Must be called before any message is sent. */
@@ -136,7 +136,8 @@ final class FormatUpgrade {
 
   /** See {@link Formats#isFounding}. Thread: any. */
   boolean isFounding() {
-    return directory.awaitsFormat() && founded.get().findAny().isPresent();
+    return directory.awaitsFormat()
+        && groups.get().anyMatch(group -> group.founding().contains(self.nodeId()));
   }
 
   /** Finalizes the upgrade, or joins the finalization that is in progress. Thread: any. */
@@ -249,12 +250,13 @@ final class FormatUpgrade {
     if (!isFounding()) {
       return;
     }
-    Set<Integer> founders = new TreeSet<>();
-    founded
+    // A node may found a group, and also host groups of an older cluster. Their members count too.
+    Set<Integer> members = new TreeSet<>();
+    groups
         .get()
-        .forEach(members -> members.members().forEach(each -> founders.add(each.nodeId())));
+        .forEach(group -> group.membership().members().forEach(each -> members.add(each.nodeId())));
     try {
-      limitFormat(founders);
+      limitFormat(members);
     } catch (IOException failed) {
       log.warn("The data directory cannot be written: {}", failed.getMessage());
       return;
@@ -266,7 +268,7 @@ final class FormatUpgrade {
     }
     majoritySince = majoritySince == Long.MIN_VALUE ? now : majoritySince;
     boolean waits =
-        now - majoritySince < LATE_FOUNDERS_NANOS && !founders.stream().allMatch(this::isConnected);
+        now - majoritySince < LATE_FOUNDERS_NANOS && !members.stream().allMatch(this::isConnected);
     boolean pauses = pausedUntil != Long.MIN_VALUE && pausedUntil - now > 0;
     if (present != null || waits || pauses || !directory.awaitsFormat()) {
       return;
@@ -282,13 +284,13 @@ final class FormatUpgrade {
    * Remembers the connected nodes that cannot use the newest format, also for the time when they
    * are down.
    */
-  private void limitFormat(Set<Integer> founders) throws IOException {
+  private void limitFormat(Set<Integer> members) throws IOException {
     int before = directory.creatorsFormat();
     for (Member member : known.get()) {
       StartRecord start = peerAdmission.startOf(member.nodeId());
       if (start != null) {
         directory.limitMadeFor(
-            founders.contains(member.nodeId())
+            members.contains(member.nodeId())
                 ? PeerFormats.madeFor(start)
                 : PeerFormats.newest(start));
       }
@@ -302,11 +304,12 @@ final class FormatUpgrade {
     return node == self.nodeId() || peerAdmission.startOf(node) != null;
   }
 
-  /** Whether some nodes are a majority of the founders of a group. */
+  /** Whether some nodes are a majority in each open group. They are none of unknown members. */
   private boolean hasMajority(IntPredicate counts) {
-    return founded
+    return groups
         .get()
-        .anyMatch(
+        .map(GroupView::membership)
+        .allMatch(
             members ->
                 members.members().stream().mapToInt(Member::nodeId).filter(counts).count()
                     >= members.majority());
@@ -462,7 +465,18 @@ final class FormatUpgrade {
       }
     }
 
+    /** Whether a node that was left out has connected since. It may run an earlier version. */
+    private boolean missesConnectedNode() {
+      return known.get().stream()
+          .map(Member::nodeId)
+          .anyMatch(node -> node != self.nodeId() && isConnected(node) && !nodes.containsKey(node));
+    }
+
     private void advance() {
+      if (founds && step == UpgradeStep.PREPARE && missesConnectedNode()) {
+        begin(UpgradeStep.ASK);
+        return;
+      }
       try {
         switch (step) {
           case ASK -> begin(UpgradeStep.PREPARE);

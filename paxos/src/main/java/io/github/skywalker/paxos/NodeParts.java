@@ -159,10 +159,7 @@ final class NodeParts {
               world.clock(),
               loops.callbacks(),
               this::knownNodes,
-              () ->
-                  groups.values().stream()
-                      .filter(group -> group.founding().contains(options.self().nodeId()))
-                      .map(Group::membership));
+              () -> groups.values().stream().map(Group::view));
       BooleanSupplier hasTime = () -> storage.directory().finalizedFormat() >= 2;
       SteadyClock steadyClock = new SteadyClock(world.clock());
       WallClocks clocks = new WallClocks(steadyClock, hasTime);

@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.Formats;
+import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.MembershipChange;
+import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.RequestId;
@@ -183,6 +185,25 @@ final class FormatUpgradeTest {
       cluster.catchUp(4);
 
       assertTrue(allUse(cluster, SECOND, 1, 2, 3, 4));
+    }
+  }
+
+  @Test
+  void aNewNodeThatFoundsAGroupOfItsOwnDoesNotFinalizeTheUpgrade() throws Exception {
+    try (TestCluster cluster = oldCluster(4)) {
+      assertEquals(Status.OK, cluster.propose(1, "before").status());
+      cluster.stop(3);
+      Node added = cluster.start(4);
+      cluster.catchUp(4);
+
+      added.createGroup(
+          GroupOptions.builder(7)
+              .foundingMembers(List.of(cluster.member(4)))
+              .machine(execution -> null)
+              .build());
+
+      await(() -> added.groups().contains(7) && added.health().isReady());
+      assertTrue(allUse(cluster, OLD, 1, 2, 4));
     }
   }
 

@@ -75,6 +75,9 @@ public final class SteadyClock implements WallClocks.OwnClock {
     long found = jumpAt(reading);
     boolean isNew = found != 0 && (jump == 0 || Math.abs(found - jump) > MAX_STEP_MILLIS);
     jump = found;
+    if (found == 0 && reading.millis - anchor.at(reading.nanos) > 1_000) {
+      suspendedNanos = clock.suspendedNanos(); // A short suspension explains no later jump.
+    }
     if (isNew) {
       jumpedAt = reading.nanos;
     }

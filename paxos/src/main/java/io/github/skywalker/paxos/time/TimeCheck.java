@@ -139,6 +139,9 @@ public final class TimeCheck {
   static String describe(long millis) {
     long minutes = Math.round(millis / 60_000.0);
     long hours = Math.round(minutes / 60.0);
+    if (millis < 120_000) {
+      return Math.round(millis / 1_000.0) + " s";
+    }
     if (minutes < 120) {
       return minutes + " min";
     }
