@@ -14,9 +14,9 @@ import java.util.stream.Stream;
  * @param problems the reasons; empty if the node is ready
  * @param warnings replicas that are missing: a group that is on the disk of this node but not open,
  *     a connected member that has not opened a group of this node, and a connected node whose group
- *     with the same id has other founding members. Also a link between two running members that is
- *     cut, a clock that has jumped, groups whose time is ahead of the clocks, and a certificate
- *     that expires soon. They do not keep the node from being ready.
+ *     with the same id has other founding members. Also a link between two running nodes of a group
+ *     that is cut, a clock that has jumped, groups whose time is ahead of the clocks, and a
+ *     certificate that expires soon. They do not keep the node from being ready.
  */
 public record Health(List<Problem> problems, List<Problem> warnings) {
 

@@ -38,6 +38,10 @@ public final class FlowControl implements Network, Flow {
   private final Network network;
   private final Map<Integer, PeerFlow> peers = new ConcurrentSkipListMap<>();
   private final AtomicInteger waitingEchoes = new AtomicInteger();
+
+  /** Counted apart, so that a read of the disk that hangs stops no echo on the prompt lane. */
+  private final AtomicInteger waitingBulkEchoes = new AtomicInteger();
+
   private volatile Executor bulkAnswerer = Runnable::run;
 
   /**
@@ -236,10 +240,15 @@ public final class FlowControl implements Network, Flow {
     loop.at(
         clock.nanos() + wait,
         () -> {
+          waitingEchoes.decrementAndGet();
           peer.echoPrompt(probe);
+          if (waitingBulkEchoes.incrementAndGet() > MAX_WAITING_ECHOES) {
+            waitingBulkEchoes.decrementAndGet();
+            return;
+          }
           bulkAnswerer.execute(
               () -> {
-                waitingEchoes.decrementAndGet();
+                waitingBulkEchoes.decrementAndGet();
                 peer.echoBulk(probe);
               });
         });

@@ -3,7 +3,6 @@ package io.github.skywalker.paxos;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.network.Network;
-import io.github.skywalker.paxos.codec.ClockJumpField;
 import io.github.skywalker.paxos.codec.HeartbeatCodec;
 import io.github.skywalker.paxos.codec.MessageCodec;
 import io.github.skywalker.paxos.codec.Phase2Codec;
@@ -129,7 +128,7 @@ final class MessageRouter implements Network.Receiver {
     switch (message.getMessageCase()) {
       case HEARTBEAT -> {
         Objects.requireNonNull(peerAdmission).reported(node, message.getHeartbeat());
-        Objects.requireNonNull(clocks).heardJump(node, ClockJumpField.read(message.getHeartbeat()));
+        Objects.requireNonNull(clocks).heardJump(node, message.getHeartbeat().getClockJumpMillis());
       }
       case GRANT ->
           Objects.requireNonNull(peerAdmission).heard(node, message.getGrant().getSentNanos());

@@ -8,7 +8,6 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.BoundAddress;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.checkpoint.CheckpointTransport;
-import io.github.skywalker.paxos.codec.ClockJumpField;
 import io.github.skywalker.paxos.codec.HeartbeatCodec;
 import io.github.skywalker.paxos.core.ElectionLimit;
 import io.github.skywalker.paxos.core.Grants;
@@ -190,7 +189,7 @@ final class NodeParts {
               grants,
               clocks);
       heartbeats.setMasterPriority(options.masterPriority());
-      this.linkWatch = new LinkWatch(options.self().nodeId(), heartbeats, world.clock());
+      this.linkWatch = new LinkWatch(options.self().nodeId(), heartbeats, network, world.clock());
 
       this.certificateCheck =
           new CertificateCheck(
@@ -228,6 +227,7 @@ final class NodeParts {
               world.clock(),
               heartbeats,
               linkWatch,
+              peerGroups::lacks,
               options.lease().toNanos(),
               groups.values());
       this.clockWatch =
@@ -248,9 +248,8 @@ final class NodeParts {
               peerGroups,
               beat ->
                   peerAdmission.addRefusals(
-                      ClockJumpField.add(
-                          HeartbeatCodec.write(beat, storage.log().syncedBatch()),
-                          steadyClock.jumpMillis())),
+                      HeartbeatCodec.write(
+                          beat, storage.log().syncedBatch(), steadyClock.jumpMillis())),
               this::afterBeat);
       this.shutdown =
           new NodeShutdown(

@@ -140,7 +140,8 @@ final class BadPeersTest {
             HeartbeatCodec.write(
                 new Heartbeats.Heartbeat(
                     odd, odd, List.of(new Heartbeats.GroupProgress(0, odd, Participation.VOTES))),
-                odd),
+                odd,
+                0),
             HeartbeatCodec.write(new Heartbeats.Grant(odd, 1, odd, MessageSamples.STAMP, odd)));
       }
       stranger.say(MessageCodec.write(78, new Message.Learn(1)));

@@ -227,7 +227,8 @@ final class MutatedPeersTest {
                         0,
                         Hosting.OPEN,
                         true))),
-            9)
+            9,
+            0)
             .toBuilder());
     envelopes.add(
         HeartbeatCodec.write(new Heartbeats.Grant(5, 1, 100, MessageSamples.STAMP, 3)).toBuilder());

@@ -24,13 +24,15 @@ public final class HeartbeatCodec {
    * Encodes a heartbeat.
    *
    * @param syncedBatch the newest synced batch of this node's log
+   * @param clockJumpMillis the jump of this node's clock that its grants leave out: Rule T2
    */
-  public static Envelope write(Heartbeats.Heartbeat beat, long syncedBatch) {
+  public static Envelope write(Heartbeats.Heartbeat beat, long syncedBatch, long clockJumpMillis) {
     var out =
         io.github.skywalker.proto.Heartbeat.newBuilder()
             .setSentNanos(beat.sentNanos())
             .setDigest(beat.changeNumber())
             .setSyncedBatch(syncedBatch)
+            .setClockJumpMillis(clockJumpMillis)
             .setMasterPriority(beat.masterPriority())
             .setNamesAllGroups(beat.namesAllGroups())
             .setLinks(

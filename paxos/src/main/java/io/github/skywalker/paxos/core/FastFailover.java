@@ -104,7 +104,7 @@ public final class FastFailover {
       }
     }
     // Balanced masters lead groups with regular ids, so the id is mixed first.
-    int turn = Math.floorMod(position + (options.group() * 0x9E3779B1 >>> 16), count);
+    int turn = Math.floorMod(position + ((options.group() * 0x9E3779B1) >>> 16), count);
     return graceNanos(options.leaseNanos()) / 4 + turn * options.retryNanos() / 2;
   }
 }

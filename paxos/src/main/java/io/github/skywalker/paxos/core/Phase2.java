@@ -48,11 +48,8 @@ final class Phase2 {
   /** The first instance for a new value. The ones before it get the reported values. */
   private final long ownFirst;
 
-  /** No membership change is proposed before this time. */
-  private long changesFrom;
-
-  /** Whether a change waits for {@link #changesFrom}. */
-  private boolean delaysChange;
+  /** When the leases of all lower ballots have ended; {@link Grants#NEVER} once they have. */
+  private long delayedUntil;
 
   private boolean masterEntrySent;
 
@@ -75,12 +72,12 @@ final class Phase2 {
    * Begins when Phase 1 is complete.
    *
    * @param masterEntry the first own value, Rule L9; null in a group without election
-   * @param changesFrom when the leases of all lower ballots have ended: Rule F3
+   * @param delayedUntil when the leases of all lower ballots end; {@link Grants#NEVER} if they have
    */
   Phase2(
       Phase1 phase1,
       @Nullable Value masterEntry,
-      long changesFrom,
+      long delayedUntil,
       int windowInstances,
       long retryNanos,
       Acceptor acceptor,
@@ -95,7 +92,7 @@ final class Phase2 {
     this.voters = phase1.voters();
     this.reported = phase1.reported();
     this.masterEntry = masterEntry;
-    this.changesFrom = changesFrom;
+    this.delayedUntil = delayedUntil;
     this.windowInstances = windowInstances;
     this.acceptor = acceptor;
     this.instances = instances;
@@ -147,7 +144,7 @@ final class Phase2 {
   private @Nullable Value nextValue(boolean mayTakeNew, long now) {
     if (window.next() < ownFirst) {
       boolean isChange = reported.pick(window.next()).kind() == Value.Kind.CHANGE;
-      return isChange && !mayChange(now) ? null : reported.take(window.next());
+      return isChange && !mayChange() ? null : reported.take(window.next());
     }
     if (!mayTakeNew) {
       return null;
@@ -156,7 +153,7 @@ final class Phase2 {
       masterEntrySent = true;
       return masterEntry;
     }
-    if (changes.isWaiting() && mayChange(now)) {
+    if (changes.isWaiting() && mayChange()) {
       Value change = nextChange(now);
       if (change != null || changes.isWaiting()) {
         return change;
@@ -176,17 +173,17 @@ final class Phase2 {
     return batch.isEmpty() ? null : Value.batch(batch, time.give(window.next(), voters, now));
   }
 
-  /** Lets changes be proposed as soon as the lease shows that no earlier one is live. Rule F3. */
-  void watch(Lease lease, long now) {
-    if (changesFrom - now > 0 && lease.isConfirmedByAll()) {
-      changesFrom = now;
-    }
+  /** Returns true once, when the wait for the leases of lower ballots is over. Rule F3. */
+  boolean endsDelay(Lease lease, long now) {
+    boolean ends =
+        delayedUntil != Grants.NEVER && (delayedUntil - now <= 0 || lease.isConfirmedByAll());
+    delayedUntil = ends ? Grants.NEVER : delayedUntil;
+    return ends;
   }
 
   /** Whether a change may be proposed. The new members would not know of an earlier lease. */
-  private boolean mayChange(long now) {
-    delaysChange = changesFrom - now > 0;
-    return !delaysChange;
+  private boolean mayChange() {
+    return delayedUntil == Grants.NEVER;
   }
 
   /** Returns the next change to propose, or null. Rule M2. */
@@ -278,11 +275,11 @@ final class Phase2 {
   }
 
   long deadline() {
-    return Math.min(Math.min(retry.at(), wakeUpAt), delaysChange ? changesFrom : Grants.NEVER);
+    return Math.min(Math.min(retry.at(), wakeUpAt), delayedUntil);
   }
 
   void due(long now) {
-    delaysChange &= changesFrom - now > 0;
+
     if (retry.due(now)) {
       for (int node : voters.nodes()) {
         if (lacksVote(node) && retry.mayRepeat(node)) {

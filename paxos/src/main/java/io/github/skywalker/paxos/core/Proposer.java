@@ -375,6 +375,7 @@ final class Proposer {
 
   private Phase2 begin(Phase1 completed, long now) {
     time.begin();
+    long delay = lease.delayNanos(now);
     Value masterEntry =
         options.election()
             ? Value.mastership(new Value.Mastership(self, options.leaseNanos(), ballot))
@@ -382,7 +383,7 @@ final class Proposer {
     return new Phase2(
         completed,
         masterEntry,
-        now + lease.delayNanos(now),
+        delay == 0 ? Grants.NEVER : now + delay,
         options.windowInstances(),
         options.retryNanos(),
         acceptor,
@@ -405,7 +406,9 @@ final class Proposer {
     if (present == null) {
       return;
     }
-    present.watch(lease, now);
+    if (present.endsDelay(lease, now) && state.masterBallot().equals(ballot)) {
+      out.report(new Outcome.MasterChanged()); // The listeners have seen isMaster false.
+    }
     boolean counted;
     do {
       if (present.pump(phase == Phase.PREPARED, now)) {

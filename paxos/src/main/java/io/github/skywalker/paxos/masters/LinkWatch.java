@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.masters;
 
+import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.core.Heartbeats;
 import io.github.skywalker.paxos.core.LinkReport;
 import io.github.skywalker.util.Clock;
@@ -34,8 +35,12 @@ public final class LinkWatch {
 
   private final int self;
   private final Heartbeats heartbeats;
+  private final Network network;
   private final Clock clock;
   private final long leaseNanos;
+
+  /** The peers that were ever heard from. */
+  private final Set<Integer> heard = new TreeSet<>();
 
   /** Since when each peer that runs has not been reached. */
   private final Map<Integer, Long> missedSince = new TreeMap<>();
@@ -52,7 +57,8 @@ public final class LinkWatch {
   private volatile Links links = Links.WHOLE;
 
   /** Creates the watch of a node. */
-  public LinkWatch(int self, Heartbeats heartbeats, Clock clock) {
+  public LinkWatch(int self, Heartbeats heartbeats, Network network, Clock clock) {
+    this.network = network;
     this.self = self;
     this.heartbeats = heartbeats;
     this.clock = clock;
@@ -71,8 +77,11 @@ public final class LinkWatch {
     Set<Integer> reached = heartbeats.reached(now);
     Set<Integer> running = new TreeSet<>(reports.keySet());
     reports.values().forEach(report -> running.addAll(report.reached()));
-    running.remove(self);
-    noteCuts(running, reached, now);
+    heard.addAll(reports.keySet());
+    // Nodes without a common group, and followers among themselves, need no connection.
+    Set<Integer> wanted = new TreeSet<>(running);
+    wanted.removeIf(node -> !heard.contains(node) && network.failure(node).isEmpty());
+    noteCuts(wanted, reached, now);
     boolean isSlow = noteSlowness(reports, now);
     LinkReport own =
         new LinkReport(
@@ -148,6 +157,7 @@ public final class LinkWatch {
     Set<Links.Link> cut = new LinkedHashSet<>();
     Set<Links.Link> avoided = new LinkedHashSet<>();
     Set<Integer> slow = new TreeSet<>();
+    Set<Integer> catchingUp = new TreeSet<>();
     reports.forEach(
         (node, report) -> {
           for (int other : report.cut()) {
@@ -156,10 +166,13 @@ public final class LinkWatch {
               cut.add(Links.Link.of(node, other));
             }
           }
+          if (report.isCatchingUp()) {
+            catchingUp.add(node);
+          }
           if (report.isSlow()) {
             slow.add(node);
           }
         });
-    return new Links(cut, avoided, slow, isSelfSlow);
+    return new Links(cut, avoided, slow, catchingUp, isSelfSlow);
   }
 }

@@ -1,6 +1,6 @@
 package io.github.skywalker.paxos.masters;
 
-import java.util.List;
+import io.github.skywalker.paxos.group.GroupView;
 import java.util.Set;
 
 /**
@@ -9,12 +9,18 @@ import java.util.Set;
  * @param cut the links that are cut at present
  * @param avoided those, and the links that were cut a short time ago
  * @param slow the nodes that are slow, or were a short time ago
+ * @param catchingUp the peers that receive data to catch up
  * @param isSelfSlow whether this node is slow at present
  */
-public record Links(Set<Link> cut, Set<Link> avoided, Set<Integer> slow, boolean isSelfSlow) {
+public record Links(
+    Set<Link> cut,
+    Set<Link> avoided,
+    Set<Integer> slow,
+    Set<Integer> catchingUp,
+    boolean isSelfSlow) {
 
   /** A whole network without slow nodes. */
-  static final Links WHOLE = new Links(Set.of(), Set.of(), Set.of(), false);
+  static final Links WHOLE = new Links(Set.of(), Set.of(), Set.of(), Set.of(), false);
 
   /** The link between two nodes, with the lower id first. */
   public record Link(int low, int high) {
@@ -25,18 +31,30 @@ public record Links(Set<Link> cut, Set<Link> avoided, Set<Integer> slow, boolean
     }
   }
 
-  /** Whether a link between two of these members is avoided. */
-  boolean divides(List<Integer> members) {
-    return avoided.stream()
-        .anyMatch(link -> members.contains(link.low) && members.contains(link.high));
+  /** Whether a link between a member of a group and another member or a follower is avoided. */
+  boolean divides(GroupView group) {
+    return !avoided.isEmpty()
+        && group.membership().members().stream()
+            .anyMatch(member -> handicap(member.nodeId(), false, group) > 0);
   }
 
   /**
-   * Ranks a member as a master; the lowest number is best. A cut link stops the clients behind it,
-   * so it counts for more than slowness.
+   * Ranks a member as the master of a group; the lowest number is best. Cut links to members count
+   * most, then those to followers, and then slowness, which stops no client.
    */
-  int handicap(int node, boolean isSlow, List<Integer> members) {
-    long cuts = members.stream().filter(other -> avoided.contains(Link.of(node, other))).count();
-    return 2 * (int) cuts + (isSlow ? 1 : 0);
+  long handicap(int node, boolean isSlow, GroupView group) {
+    long handicap = isSlow ? 1 : 0;
+    for (Link link : avoided) {
+      int other = link.low == node ? link.high : link.low;
+      if (link.low != node && link.high != node) {
+        continue;
+      }
+      if (group.membership().contains(other)) {
+        handicap += 1L << 32;
+      } else if (group.peers().containsKey(other)) {
+        handicap += 2;
+      }
+    }
+    return handicap;
   }
 }

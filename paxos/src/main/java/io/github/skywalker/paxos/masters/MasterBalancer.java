@@ -4,17 +4,18 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.paxos.core.Heartbeats;
-import io.github.skywalker.paxos.core.LinkReport;
+import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.util.Clock;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,6 +74,7 @@ public final class MasterBalancer {
 
   private final Collection<Group> groups;
   private final LinkWatch linkWatch;
+  private final BiPredicate<Integer, Integer> lacks;
 
   /** The number of changes of masters and memberships since the last heartbeat. */
   private final AtomicInteger changes = new AtomicInteger();
@@ -118,6 +120,7 @@ public final class MasterBalancer {
    *
    * @param priority the priority of the node, by its options
    * @param heartbeats knows the other nodes and their priorities
+   * @param lacks whether a peer has reported that a group is not open on it
    * @param groups a view of the groups that are open on the node
    */
   public MasterBalancer(
@@ -126,6 +129,7 @@ public final class MasterBalancer {
       Clock clock,
       Heartbeats heartbeats,
       LinkWatch linkWatch,
+      BiPredicate<Integer, Integer> lacks,
       long leaseNanos,
       Collection<Group> groups) {
     this.self = self;
@@ -133,6 +137,7 @@ public final class MasterBalancer {
     this.clock = clock;
     this.heartbeats = heartbeats;
     this.linkWatch = linkWatch;
+    this.lacks = lacks;
     this.steadyNanos = STEADY_LEASES * leaseNanos;
     this.quietNanos = leaseNanos / 2;
     this.groups = groups;
@@ -217,20 +222,18 @@ public final class MasterBalancer {
   }
 
   private boolean mayMove(Group group) {
-    return !isFit
-        || (movesOthers ? group.hasElection() && !group.isBalanced() : group.isBalanced());
+    return movesOthers ? group.hasElection() && !group.isBalanced() : group.isBalanced();
   }
 
   /** Hands over the groups that other members can serve better. Returns whether there are any. */
   private boolean leave(long now) {
-    List<Group> elected = groups.stream().filter(Group::hasElection).toList();
     SuccessorPlan plan =
-        SuccessorPlan.of(
-            elected,
-            self,
-            members -> bestOthers(members, links.handicap(self, links.isSelfSlow(), members)),
-            Set.of(),
-            -1);
+        SuccessorPlan.leaving(
+            groups.stream().filter(Group::hasElection).toList(),
+            others,
+            links,
+            this::canLead,
+            view -> links.handicap(self, links.isSelfSlow(), view));
     int begun = begin(plan, MAX_LEAVING, now);
     if (begun > 0) {
       log.info(
@@ -243,41 +246,35 @@ public final class MasterBalancer {
   }
 
   /**
-   * Returns priorities by which this node hands all groups to the members with the lowest handicap.
-   *
-   * @param limit nothing is handed over unless that handicap is below this limit
+   * Whether a peer has a group, votes in it, and lags neither by many instances nor by large ones.
    */
-  private Map<Integer, Integer> bestOthers(List<Integer> members, int limit) {
-    Map<Integer, Integer> available = others;
-    Links known = links;
-    TreeMap<Integer, Map<Integer, Integer>> byHandicap = new TreeMap<>();
-    for (int node : members) {
-      Integer itsPriority = available.get(node);
-      int handicap = known.handicap(node, known.slow().contains(node), members);
-      if (itsPriority != null && handicap < limit) {
-        byHandicap
-            .computeIfAbsent(handicap, none -> new TreeMap<>(Map.of(self, Integer.MIN_VALUE)))
-            .put(node, itsPriority);
-      }
-    }
-    return byHandicap.isEmpty() ? Map.of() : byHandicap.firstEntry().getValue();
+  private boolean canLead(int node, Group group) {
+    GroupView view = group.view();
+    Long knows = view.peers().get(node);
+    return knows != null
+        && view.chosenUpTo() - knows <= Replica.NEAR_INSTANCES
+        && !view.notVoting().contains(node)
+        && !links.catchingUp().contains(node)
+        && !lacks.test(node, group.id());
+  }
+
+  /** Plans to hand over all groups, if any other member can lead them. Thread: any. */
+  private SuccessorPlan giveAll() {
+    return SuccessorPlan.leaving(
+        List.copyOf(groups), others, links, this::canLead, view -> Long.MAX_VALUE);
   }
 
   /**
-   * Returns the priorities of the members that share the groups evenly. While a link is cut,
-   * members see different nodes and would compute different shares, so none are computed.
+   * Plans equal shares. While a link is cut, members see different nodes and would compute
+   * different shares, so the groups concerned are left out.
    */
-  private Map<Integer, Integer> sharing(List<Integer> members) {
-    if (!isFit) {
-      return bestOthers(members, Integer.MAX_VALUE);
-    }
-    if (links.divides(members)) {
-      return Map.of();
-    }
+  private SuccessorPlan share() {
     Map<Integer, Integer> priorities = new TreeMap<>(others);
     priorities.put(self, priority);
     priorities.keySet().removeAll(links.slow());
-    return priorities;
+    List<Group> balanced =
+        groups.stream().filter(group -> mayMove(group) && !links.divides(group.view())).toList();
+    return SuccessorPlan.of(balanced, self, priorities, this::canLead, lastMoved);
   }
 
   /** Begins hand-overs until a number of groups moves. Returns how many have begun. */
@@ -297,11 +294,7 @@ public final class MasterBalancer {
   }
 
   private void handOver(long now) {
-    List<Group> balanced = groups.stream().filter(this::mayMove).toList();
-    Map<Integer, LinkReport> catchingUp = heartbeats.reports(now);
-    catchingUp.values().removeIf(report -> !report.isCatchingUp());
-    SuccessorPlan plan =
-        SuccessorPlan.of(balanced, self, this::sharing, catchingUp.keySet(), lastMoved);
+    SuccessorPlan plan = isFit ? share() : giveAll();
     moved += begin(plan, Math.min(MAX_MOVING, 1 + plan.successors().size() / GROUPS_FOR_ONE), now);
     if (!moving.isEmpty()) {
       isDue = true;
@@ -325,8 +318,6 @@ public final class MasterBalancer {
    */
   public Map<Group, Integer> close() {
     heartbeats.setMasterPriority(Heartbeats.CLOSING);
-    return SuccessorPlan.of(
-            groups, self, members -> bestOthers(members, Integer.MAX_VALUE), Set.of(), -1)
-        .successors();
+    return giveAll().successors();
   }
 }

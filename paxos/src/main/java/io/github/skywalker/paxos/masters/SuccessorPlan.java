@@ -1,18 +1,19 @@
 package io.github.skywalker.paxos.masters;
 
 import io.github.skywalker.api.Member;
-import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupView;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.BiPredicate;
+import java.util.function.ToLongFunction;
 
 /**
  * The groups that one node should hand over, with their successors.
@@ -27,10 +28,10 @@ record SuccessorPlan(Map<Group, Integer> successors, boolean isComplete) {
    * The groups with the same members: the placement of their masters, and the groups that the node
    * leads.
    */
-  private record SameMembers(List<Integer> members, MasterPlacement placement, List<Group> own) {
+  private record SameMembers(MasterPlacement placement, List<Group> own) {
 
     SameMembers(List<Integer> members) {
-      this(members, new MasterPlacement(members), new ArrayList<>());
+      this(new MasterPlacement(members), new ArrayList<>());
     }
   }
 
@@ -38,17 +39,16 @@ record SuccessorPlan(Map<Group, Integer> successors, boolean isComplete) {
    * Plans the hand-overs of a node.
    *
    * @param groups the groups that are taken into account
-   * @param priorities returns the priorities of the available nodes for the members of a group; see
-   *     {@link MasterPlacement#moves}
-   * @param catchingUp nodes that are no successors yet: a few missing values may take long on a
-   *     slow link
+   * @param priorities the priorities of the available nodes, by node id; see {@link
+   *     MasterPlacement#moves}
+   * @param canLead whether a node can take a group over now
    * @param after the hand-overs begin with the first group whose id is higher than this
    */
   static SuccessorPlan of(
       Iterable<Group> groups,
       int self,
-      Function<List<Integer>, Map<Integer, Integer>> priorities,
-      Set<Integer> catchingUp,
+      Map<Integer, Integer> priorities,
+      BiPredicate<Integer, Group> canLead,
       int after) {
     Map<List<Integer>, SameMembers> byMembers = new HashMap<>();
     for (Group group : groups) {
@@ -66,9 +66,7 @@ record SuccessorPlan(Map<Group, Integer> successors, boolean isComplete) {
     boolean isComplete = true;
     for (SameMembers set : byMembers.values()) {
       Map<Integer, Integer> places = new TreeMap<>();
-      set.placement
-          .moves(self, priorities.apply(set.members))
-          .forEach(node -> places.merge(node, 1, Integer::sum));
+      set.placement.moves(self, priorities).forEach(node -> places.merge(node, 1, Integer::sum));
       set.own.sort(
           Comparator.comparing((Group group) -> group.id() <= after).thenComparing(Group::id));
       for (Group group : set.own) {
@@ -76,7 +74,7 @@ record SuccessorPlan(Map<Group, Integer> successors, boolean isComplete) {
           break;
         }
         for (int node : places.keySet()) {
-          if (canLead(node, group.view()) && !catchingUp.contains(node)) {
+          if (canLead.test(node, group)) {
             successors.put(group, node);
             places.computeIfPresent(node, (id, left) -> left == 1 ? null : left - 1);
             break;
@@ -88,10 +86,51 @@ record SuccessorPlan(Map<Group, Integer> successors, boolean isComplete) {
     return new SuccessorPlan(successors, isComplete);
   }
 
-  private static boolean canLead(int node, GroupView group) {
-    Long knows = group.peers().get(node);
-    return knows != null
-        && group.chosenUpTo() - knows <= Replica.NEAR_INSTANCES
-        && !group.notVoting().contains(node);
+  /**
+   * Plans for a node that gives its groups away. Each group goes to the member with the lowest
+   * handicap, then the highest priority, and then the fewest groups, of those that can lead it.
+   *
+   * @param priorities the priorities of the other nodes that are available, by node id
+   * @param limit returns the handicap that the successor in a group must stay below
+   */
+  static SuccessorPlan leaving(
+      Collection<Group> groups,
+      Map<Integer, Integer> priorities,
+      Links links,
+      BiPredicate<Integer, Group> canLead,
+      ToLongFunction<GroupView> limit) {
+    Map<Integer, Integer> led = new HashMap<>();
+    for (Group group : groups) {
+      group.master().ifPresent(master -> led.merge(master.member().nodeId(), 1, Integer::sum));
+    }
+    Map<Group, Integer> successors = new LinkedHashMap<>();
+    boolean isComplete = true;
+    for (Group group : groups) {
+      GroupView view = group.view();
+      if (!view.leads()) {
+        continue;
+      }
+      ToLongFunction<Integer> handicap =
+          node -> links.handicap(node, links.slow().contains(node), view);
+      long own = limit.applyAsLong(view);
+      List<Integer> better =
+          priorities.keySet().stream()
+              .filter(node -> view.membership().contains(node) && handicap.applyAsLong(node) < own)
+              .toList();
+      Optional<Integer> best =
+          better.stream()
+              .filter(node -> canLead.test(node, group))
+              .min(
+                  Comparator.comparingLong(handicap)
+                      .thenComparingLong(node -> -(long) priorities.getOrDefault(node, 0))
+                      .thenComparingInt(node -> led.getOrDefault(node, 0)));
+      best.ifPresent(
+          node -> {
+            successors.put(group, node);
+            led.merge(node, 1, Integer::sum);
+          });
+      isComplete &= best.isPresent() || better.isEmpty();
+    }
+    return new SuccessorPlan(successors, isComplete);
   }
 }

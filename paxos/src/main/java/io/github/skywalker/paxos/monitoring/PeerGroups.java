@@ -153,7 +153,7 @@ public final class PeerGroups {
   /**
    * Returns whether a connected peer has reported all its groups, and this one is not among them.
    */
-  boolean lacks(int node, int group) {
+  public boolean lacks(int node, int group) {
     Peer peer = peers.get(node);
     return peer != null && peer.isComplete && peer.isCurrent && !peer.groups.containsKey(group);
   }

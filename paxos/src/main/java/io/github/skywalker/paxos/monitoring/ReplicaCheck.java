@@ -89,12 +89,20 @@ public final class ReplicaCheck {
               + ", although both run. Masters move to the members that reach the most others. Check"
               + " the routes and firewalls between the two";
       for (Group group : groups.values()) {
-        if (group.membership().contains(link.low()) && group.membership().contains(link.high())) {
+        if (joins(group, link.low(), link.high()) || joins(group, link.high(), link.low())) {
           add(found, warning, group.id());
         }
       }
     }
     return problems(found);
+  }
+
+  /** Whether one node is a member of a group, and the other one a member or a follower. */
+  private boolean joins(Group group, int member, int other) {
+    return group.membership().contains(member)
+        && (other == self
+            || group.membership().contains(other)
+            || group.peers().containsKey(other));
   }
 
   private static String describe(Links.Link link) {

@@ -92,7 +92,7 @@ class MessageCodecTest {
             -1,
             true,
             new LinkReport(Set.of(2, 3), Set.of(4), Map.of(3, 450), true, true));
-    assertEquals(beat, HeartbeatCodec.read(HeartbeatCodec.write(beat, 7).getHeartbeat()));
+    assertEquals(beat, HeartbeatCodec.read(HeartbeatCodec.write(beat, 7, 0).getHeartbeat()));
     Heartbeats.Grant grant = new Heartbeats.Grant(5, 2, 100, MessageSamples.STAMP, 3);
     assertEquals(grant, HeartbeatCodec.read(HeartbeatCodec.write(grant).getGrant()));
   }

@@ -93,7 +93,7 @@ class Phase2Test {
     return new Phase2(
         phase1,
         masterEntry,
-        0,
+        Grants.NEVER,
         WINDOW,
         RETRY,
         acceptor,

@@ -85,6 +85,14 @@ final class SteadyClockTest {
   }
 
   @Test
+  void shortSuspensionsDoNotMakeALongOneAJump() {
+    for (long millis : new long[] {40_000, 40_000, DAY}) {
+      suspended += millis;
+      assertEquals(suspended, aheadAfter(0));
+    }
+  }
+
+  @Test
   void onlyAResetToTheNewTimeConfirmsAJump() {
     ahead = DAY;
     steady.timeWasReset(START - 5_000);

@@ -24,12 +24,17 @@ final class Masters {
     return IntStream.range(0, script.swarm.groups);
   }
 
+  List<Host> members() {
+    return script.hosts.subList(0, script.swarm.founders);
+  }
+
   /** The newest master of each group that any node knows. */
   List<Master> all() {
     return groups()
         .mapToObj(
             group ->
                 script.hosts.stream()
+                    .filter(host -> Script.node(host).groups().contains(group))
                     .flatMap(host -> Script.node(host).master(group).stream())
                     .max(Comparator.comparingLong(Master::version)))
         .flatMap(Optional::stream)
@@ -47,7 +52,7 @@ final class Masters {
         "balanced masters ",
         () -> {
           LongSummaryStatistics shares =
-              script.hosts.stream().mapToLong(host -> ledBy(host.id())).summaryStatistics();
+              members().stream().mapToLong(host -> ledBy(host.id())).summaryStatistics();
           return shares.getMax() - shares.getMin() <= 1;
         });
     script.pass(2 * script.swarm.leaseNanos);

@@ -13,7 +13,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Links are cut for a long time, while at least one node reaches all others. The masters must move
- * to such nodes and stay there, and all nodes must serve all groups. Rules N1, N3.
+ * to such nodes and stay there, and all nodes must serve all groups. In some runs, nodes follow the
+ * groups, or one member that reaches all others has not opened them. Rules N1, N3.
  */
 @NullMarked
 final class PartialPartition {
@@ -28,16 +29,24 @@ final class PartialPartition {
   /** The nodes that reach all others. */
   private final Set<Integer> bridges = new TreeSet<>();
 
+  /** The nodes that have opened the groups. */
+  private final List<Host> serving;
+
   PartialPartition(Script script) {
     this.script = script;
     this.masters = new Masters(script);
     this.leaseNanos = script.swarm.leaseNanos;
+    this.serving = new ArrayList<>(script.hosts);
   }
 
   void play() {
     script.fabric.conditions().calm();
     script.hosts.forEach(Host::start);
     masters.awaitBalance();
+    boolean lacksMember = script.swarm.founders > 3 && script.random.nextInt(3) == 0;
+    if (lacksMember) {
+      restartWithoutGroups(serving.remove(0));
+    }
     cutLinks();
     // A master that has lost its majority is replaced by an election, whose winner may hand over.
     script.pass(3 * leaseNanos + 2 * script.swarm.electionNanos + 4 * script.swarm.retryNanos);
@@ -45,6 +54,9 @@ final class PartialPartition {
       expect(bridges.contains(master.member().nodeId()), master + " does not reach all nodes");
     }
     masters.expectNoChange("while the links were cut", this::expectService);
+    if (lacksMember) {
+      return;
+    }
     script.fabric.conditions().healAll();
     masters.expectNoChange("right after the links were mended", () -> script.pass(8 * leaseNanos));
     masters.awaitBalance();
@@ -52,11 +64,19 @@ final class PartialPartition {
         host -> expect(Script.node(host).health().warnings().isEmpty(), "a warning stays"));
   }
 
+  private void restartWithoutGroups(Host host) {
+    host.kill();
+    host.groups().clear();
+    host.start();
+    script.pass(15 * leaseNanos);
+  }
+
   private void cutLinks() {
-    script.hosts.forEach(host -> bridges.add(host.id()));
-    int spared = 1 + script.random.nextInt(script.hosts.size());
+    serving.forEach(host -> bridges.add(host.id()));
+    int first = serving.get(0).id();
+    int spared = script.random.nextInt(first, script.swarm.founders + 1);
     while (warnings.isEmpty()) {
-      for (int low = 1; low < script.hosts.size(); low++) {
+      for (int low = first; low <= script.swarm.founders; low++) {
         for (int high = low + 1; high <= script.hosts.size(); high++) {
           if (low != spared && high != spared && script.random.nextBoolean()) {
             cut(low, high);
@@ -94,17 +114,20 @@ final class PartialPartition {
 
   private void expectService() {
     List<AtomicInteger> writes =
-        script.hosts.stream().map(host -> masters.propose(host, Payload.MIN_BYTES)).toList();
+        serving.stream()
+            .filter(masters.members()::contains)
+            .map(host -> masters.propose(host, Payload.MIN_BYTES))
+            .toList();
     script.pass(20 * leaseNanos);
     expect(
         writes.stream().allMatch(count -> count.get() == script.swarm.groups),
         "acknowledged: " + writes);
-    for (Host host : script.hosts) {
+    for (Host host : serving) {
       Health health = Script.node(host).health();
       expect(health.isReady(), "node " + host.id() + " is not ready");
-      if (bridges.contains(host.id())) {
+      if (bridges.contains(host.id()) && masters.members().contains(host)) {
         expect(
-            health.warnings().size() == warnings.size()
+            health.warnings().size() == warnings.size() + script.hosts.size() - serving.size()
                 && warnings.stream().allMatch(health.toString()::contains),
             "node " + host.id() + " lacks a warning");
         CompletableFuture<StopCheck> stop = Script.node(host).control().checkStop(host.id());

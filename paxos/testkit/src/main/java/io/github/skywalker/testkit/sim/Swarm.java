@@ -156,7 +156,9 @@ final class Swarm {
     }
     faults.removeAll(reduction.without());
     spares = has(Fault.CHANGES) ? 1 + below("spares", 3) : 0;
-    boolean mayFollow = seed.scenario().isSwarm() && chance("followers", 4);
+    boolean mayFollow =
+        (seed.scenario().isSwarm() || seed.scenario() == Scenario.BRIDGES)
+            && chance("followers", 4);
     followers = mayFollow ? 1 + below("how many followers", 2) : 0;
 
     leaseNanos =
