@@ -11,9 +11,10 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -25,9 +26,6 @@ final class IdleBenchmark {
 
   /** The time limit for the election of all masters. */
   private static final Duration LONGEST = Duration.ofMinutes(10);
-
-  /** The time in which a restarted node becomes master of its share of the groups. */
-  private static final Duration SETTLING = Duration.ofSeconds(10);
 
   private static final Duration SECOND = Duration.ofSeconds(1);
 
@@ -62,11 +60,13 @@ final class IdleBenchmark {
         start(member);
       }
       say("three nodes with %,d groups started in %.1f s", work.groups(), since(begun));
-      awaitMasters(all(), begun, "had a master");
+      awaitMasters(0, work.groups(), begun, "had a master");
       watch();
       Member restarted = members.get(0);
+      awaitBalance();
       restart(restarted);
-      kill(mostLeading());
+      awaitBalance();
+      kill(members.get(1).nodeId());
     } finally {
       Endpoints.close(new ArrayList<>(endpoints.values()));
     }
@@ -77,48 +77,30 @@ final class IdleBenchmark {
     endpoints.put(member.nodeId(), RemoteNode.start(member, members, work, own, "--fast-failover"));
   }
 
-  private BitSet all() {
-    BitSet groups = new BitSet();
-    groups.set(0, work.groups());
-    return groups;
-  }
-
-  /** Waits until each of these groups has a master. Prints the times. */
-  private void awaitMasters(BitSet groups, long begun, String what) throws IOException {
-    BitSet missing = (BitSet) groups.clone();
+  /**
+   * Waits until a running node knows a new master of each group of another node. Prints the times.
+   * The node only counts, since lists of groups would take processor time from the elections.
+   *
+   * @param former the former master; 0 at the start
+   */
+  private void awaitMasters(int former, int groups, long begun, String what) throws IOException {
+    RemoteNode observer = endpoints.firstEntry().getValue();
     List<Double> times = new ArrayList<>();
     long said = System.nanoTime();
-    while (!missing.isEmpty()) {
-      for (RemoteNode endpoint : endpoints.values()) {
-        for (int group : endpoint.electedGroups()) {
-          if (missing.get(group)) {
-            missing.clear(group);
-            times.add(since(begun));
-          }
-        }
-      }
+    for (int missing = groups; missing > 0; Waiting.sleep(LOOK)) {
+      missing = observer.groupsWithoutSuccessor(former);
+      times.addAll(Collections.nCopies(Math.max(0, groups - missing - times.size()), since(begun)));
       if (since(begun) > LONGEST.toSeconds()) {
-        throw new IOException(stuck(missing));
+        throw new IOException(missing + " groups still have no master; see the log of the nodes");
       }
-      if (since(said) >= 1 && !missing.isEmpty()) {
+      if (since(said) >= 1 && missing > 0) {
         said = System.nanoTime();
-        say("  %,d of %,d groups after %.0f s", times.size(), groups.cardinality(), since(begun));
+        say("  %,d of %,d groups after %.0f s", times.size(), groups, since(begun));
       }
-      Waiting.sleep(LOOK);
     }
     say(
         "%,d groups %s after %.2f s (median), %.2f s (99th percentile), %.2f s (last)",
         times.size(), what, at(times, 0.5), at(times, 0.99), at(times, 1));
-  }
-
-  private String stuck(BitSet missing) throws IOException {
-    int group = missing.nextSetBit(0);
-    StringBuilder text = new StringBuilder();
-    text.append(missing.cardinality()).append(" groups still have no master; one of them:");
-    for (RemoteNode endpoint : endpoints.values()) {
-      text.append(System.lineSeparator()).append(endpoint.report(group));
-    }
-    return text.toString();
   }
 
   /** Returns a quantile of times in ascending order. */
@@ -152,19 +134,18 @@ final class IdleBenchmark {
 
   /** Closes a node normally, and starts it again. */
   private void restart(Member member) throws IOException {
-    BitSet ledGroups = ledGroups(member.nodeId());
+    int ledGroups = ledGroups(member.nodeId());
     long closing = System.nanoTime();
     try (RemoteNode leaving = remove(member.nodeId())) {
       leaving.beginToClose();
-      awaitMasters(ledGroups, closing, "had another master");
+      awaitMasters(member.nodeId(), ledGroups, closing, "had another master");
     }
     say(
         "node %d closed in %.1f s; it was master of %,d groups",
-        member.nodeId(), since(closing), ledGroups.cardinality());
+        member.nodeId(), since(closing), ledGroups);
     long begun = System.nanoTime();
     start(member);
     say("node %d started again in %.1f s", member.nodeId(), since(begun));
-    Waiting.sleep(SETTLING);
   }
 
   private RemoteNode remove(int node) {
@@ -175,35 +156,38 @@ final class IdleBenchmark {
     return removed;
   }
 
-  private BitSet ledGroups(int node) throws IOException {
-    BitSet ledGroups = new BitSet();
-    RemoteNode endpoint = endpoints.get(node);
-    if (endpoint != null) {
-      endpoint.ledGroups().forEach(ledGroups::set);
-    }
-    return ledGroups;
+  private int ledGroups(int node) throws IOException {
+    return Objects.requireNonNull(endpoints.get(node)).ledGroups().size();
   }
 
-  private int mostLeading() throws IOException {
-    int most = 0;
-    int found = members.get(0).nodeId();
-    for (int node : endpoints.keySet()) {
-      int leads = ledGroups(node).cardinality();
-      if (leads > most) {
-        most = leads;
-        found = node;
+  /**
+   * Waits until the nodes lead equal shares, so that each failure concerns a third of the groups.
+   */
+  private void awaitBalance() throws IOException {
+    long begun = System.nanoTime();
+    while (true) {
+      List<Integer> shares = new ArrayList<>();
+      for (int node : endpoints.keySet()) {
+        shares.add(ledGroups(node));
       }
+      if (Collections.min(shares) >= work.groups() / shares.size()) {
+        return;
+      }
+      if (since(begun) > LONGEST.toSeconds()) {
+        throw new IOException("The masters are not balanced: the nodes lead " + shares + " groups");
+      }
+      say("  waiting for balanced masters: %s", shares);
+      Waiting.sleep(SECOND);
     }
-    return found;
   }
 
   /** Kills a node, which simulates a crash. */
   private void kill(int node) throws IOException {
-    BitSet ledGroups = ledGroups(node);
-    say("killing node %d, the master of %,d groups", node, ledGroups.cardinality());
+    int ledGroups = ledGroups(node);
+    say("killing node %d, the master of %,d groups", node, ledGroups);
     long begun = System.nanoTime();
     remove(node).kill();
-    awaitMasters(ledGroups, begun, "had another master");
+    awaitMasters(node, ledGroups, begun, "had another master");
   }
 
   private static double since(long nanos) {

@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.benchmark.system;
 
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Node;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -105,15 +107,14 @@ public final class LocalNode implements Endpoint, Target {
     return IntStream.range(0, machines.size()).filter(node::isMaster).boxed().toList();
   }
 
-  /** See {@link RemoteNode#electedGroups}. */
-  List<Integer> electedGroups() {
-    int self = node.self().nodeId();
-    return IntStream.range(0, machines.size())
-        .filter(
-            group ->
-                node.master(group).filter(master -> master.member().nodeId() == self).isPresent())
-        .boxed()
-        .toList();
+  /** See {@link RemoteNode#groupsWithoutSuccessor}. */
+  int groupsWithoutSuccessor(int former) {
+    int count = 0;
+    for (int group = 0; group < machines.size(); group++) {
+      Optional<Master> master = node.master(group);
+      count += master.isEmpty() || master.get().member().nodeId() == former ? 1 : 0;
+    }
+    return count;
   }
 
   /** Returns the number of groups that this node cannot serve at present. */
@@ -124,11 +125,6 @@ public final class LocalNode implements Endpoint, Target {
   /** Returns how often this node has become master of a group. */
   public long electionsWon() {
     return node.statistics().groups().electionsWon();
-  }
-
-  /** Describes the state of a group. */
-  String report(int group) {
-    return node.report(group).toString();
   }
 
   @Override

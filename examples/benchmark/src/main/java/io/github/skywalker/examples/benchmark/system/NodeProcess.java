@@ -42,8 +42,8 @@ public final class NodeProcess {
   private String answer(String word, String rest) {
     return switch (word) {
       case "led" -> join(endpoint.ledGroups());
-      case "elected" -> join(endpoint.electedGroups());
-      case "report" -> endpoint.report(Integer.parseInt(rest));
+      case "waiting" -> String.valueOf(endpoint.groupsWithoutSuccessor(Integer.parseInt(rest)));
+
       case "begin" -> {
         endpoint.begin(Load.parse(rest));
         yield ChildProcess.READY;

@@ -44,15 +44,11 @@ public final class RemoteNode implements Endpoint {
   }
 
   /**
-   * Returns the groups whose last master entry is of this node, even if its lease has not begun.
+   * Counts the groups that have no master, or a given one, as far as this node knows. A successor
+   * counts from its master entry on, even if its lease has not begun.
    */
-  public List<Integer> electedGroups() throws IOException {
-    return split(child.ask("elected")).map(Integer::valueOf).toList();
-  }
-
-  /** Describes the state of a group. */
-  public String report(int group) throws IOException {
-    return child.ask("report " + group);
+  public int groupsWithoutSuccessor(int former) throws IOException {
+    return Integer.parseInt(child.ask("waiting " + former));
   }
 
   @Override
