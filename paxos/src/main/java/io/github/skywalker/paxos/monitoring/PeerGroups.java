@@ -37,7 +37,9 @@ public final class PeerGroups {
   private static final class Peer {
     final int boot;
     final Map<Integer, Hosted> groups = new ConcurrentHashMap<>();
-    long lastSentNanos;
+
+    /** When the newest heartbeat with groups was sent; null before the first one. */
+    @Nullable Long lastSentNanos;
 
     /** Counts the connections, and the returns after a silence. */
     int contact;
@@ -50,9 +52,8 @@ public final class PeerGroups {
 
     volatile boolean isClosing;
 
-    Peer(int boot, long sentNanos) {
+    Peer(int boot) {
       this.boot = boot;
-      this.lastSentNanos = sentNanos;
     }
 
     void beginContact() {
@@ -86,13 +87,16 @@ public final class PeerGroups {
   public void heard(int node, int boot, Heartbeats.Heartbeat heartbeat, boolean wasSilent) {
     Peer peer = peers.get(node);
     if (peer == null || peer.boot < boot) {
-      peer = new Peer(boot, heartbeat.sentNanos());
+      peer = new Peer(boot);
       peers.put(node, peer);
     }
-    if (peer.boot > boot || heartbeat.sentNanos() - peer.lastSentNanos < 0) {
+    if (peer.boot > boot
+        || (peer.lastSentNanos != null && heartbeat.sentNanos() - peer.lastSentNanos < 0)) {
       return; // A later heartbeat has overtaken this one.
     }
-    peer.lastSentNanos = heartbeat.sentNanos();
+    if (heartbeat.changeNumber() != Heartbeats.WITHHELD) { // Otherwise it replaces no earlier one.
+      peer.lastSentNanos = heartbeat.sentNanos();
+    }
     peer.isClosing = heartbeat.masterPriority() == Heartbeats.CLOSING;
     if (wasSilent) {
       peer.beginContact();

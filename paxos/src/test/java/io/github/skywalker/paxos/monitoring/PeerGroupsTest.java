@@ -1,0 +1,25 @@
+package io.github.skywalker.paxos.monitoring;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.paxos.core.Heartbeats;
+import io.github.skywalker.paxos.core.Participation;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class PeerGroupsTest {
+
+  @Test
+  void aHeartbeatCountsAlthoughOneWithoutGroupsHasOvertakenIt() {
+    PeerGroups peers = new PeerGroups();
+    var mark = new Heartbeats.GroupProgress(7, 1, Participation.VOTES);
+
+    peers.heard(2, 1, new Heartbeats.Heartbeat(20, Heartbeats.WITHHELD, List.of()), true);
+    peers.heard(2, 1, new Heartbeats.Heartbeat(10, 1, List.of(mark)), false);
+    peers.heard(2, 1, new Heartbeats.Heartbeat(30, 1, List.of()), false);
+
+    assertFalse(peers.lacks(2, 7));
+    assertTrue(peers.lacks(2, 8));
+  }
+}
