@@ -196,13 +196,15 @@ final class FormatUpgradeTest {
       Node added = cluster.start(4);
       cluster.catchUp(4);
 
-      added.createGroup(
-          GroupOptions.builder(7)
-              .foundingMembers(List.of(cluster.member(4)))
-              .machine(execution -> null)
-              .build());
+      added
+          .createGroup(
+              GroupOptions.builder(7)
+                  .foundingMembers(List.of(cluster.member(4)))
+                  .machine(execution -> null)
+                  .build())
+          .get(30, TimeUnit.SECONDS);
 
-      await(() -> added.groups().contains(7) && added.health().isReady());
+      await(() -> added.health().isReady());
       assertTrue(allUse(cluster, OLD, 1, 2, 4));
     }
   }
