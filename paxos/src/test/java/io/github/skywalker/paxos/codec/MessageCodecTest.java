@@ -51,6 +51,11 @@ class MessageCodecTest {
   /** The kinds of messages that are not for a replica. */
   private static final Set<Envelope.MessageCase> OF_NODES =
       Set.of(
+          Envelope.MessageCase.LINK_PROBE,
+          Envelope.MessageCase.LINK_ECHO,
+          Envelope.MessageCase.BULK_MARK,
+          Envelope.MessageCase.BULK_RECEIPT,
+          Envelope.MessageCase.FRAGMENT,
           Envelope.MessageCase.HEARTBEAT,
           Envelope.MessageCase.GRANT,
           Envelope.MessageCase.CHECKPOINT_OFFER,
