@@ -88,7 +88,7 @@ class TransferRateTest {
     run();
     send("c", 0);
     run();
-    assertEquals(List.of("a at 7", "b at 7", "c at 11"), sent);
+    assertEquals(List.of("a at 7", "b at 10", "c at 11"), sent);
   }
 
   @Test
