@@ -2,6 +2,7 @@ package io.github.skywalker.testkit.sim;
 
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -53,6 +54,12 @@ final class Bias {
   /** Never includes an option that a run without a scenario includes sometimes. */
   Bias no(String what) {
     return part(what, 1, 1);
+  }
+
+  /** Removes the ranges of settings that the scenario does not draw. */
+  Bias without(String... names) {
+    ranges.keySet().removeAll(List.of(names));
+    return this;
   }
 
   /** Draws the kinds of faults of a run. */

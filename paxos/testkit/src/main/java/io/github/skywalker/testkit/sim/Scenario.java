@@ -244,6 +244,7 @@ enum Scenario {
       case FORKS, NAMESAKES -> scripted().part("cluster", 0, 0.6);
       case LINKS ->
           small()
+              .without("many groups", "few", "lease", "retry", "election")
               .part("cluster", 0, 0)
               .part("window", 0.75, 0.75)
               .no("few pending")
@@ -283,6 +284,7 @@ enum Scenario {
     return scripted()
         .part("cluster", 0, 0.6)
         .yes("many groups")
+        .without("few")
         .part("groups", 0.3, 1)
         .no("few pending")
         .no("few contenders")
