@@ -91,6 +91,12 @@ public final class CheckpointScheduler {
 
   private volatile boolean closed;
 
+  /**
+   * The instance of the last checkpoint that was loaded. It replaces an older one that is not
+   * written yet, whose captured state the machines may have lost by loading.
+   */
+  private volatile long loaded;
+
   /** The tasks that wait until the checkpoint that is being taken has ended. */
   private List<Runnable> whenEnded = new ArrayList<>();
 
@@ -265,7 +271,7 @@ public final class CheckpointScheduler {
               CheckpointRequests.write(disk, directory, capture);
             },
             background,
-            () -> !closed,
+            () -> !closed && loaded <= image.instance(),
             new CheckpointWriter.Listener() {
               @Override
               public void written(CheckpointManifest manifest) {
@@ -322,6 +328,10 @@ public final class CheckpointScheduler {
   }
 
   private void failed(List<CompletableFuture<Long>> waiting, long instance, Throwable why) {
+    if (!closed && loaded > instance) {
+      succeeded(waiting, loaded);
+      return;
+    }
     lastFailed = true;
     failedAt = clock.nanos();
     if (!closed) {
@@ -366,6 +376,7 @@ public final class CheckpointScheduler {
    *     instance need not load it
    */
   public void load(long instance, long time, boolean trusted) {
+    loaded = instance;
     countsFrom = instance;
     bytes = 0;
     inUse.hold(instance);

@@ -77,7 +77,7 @@ final class CheckpointWriter {
   private void next() {
     try {
       if (!isWanted.getAsBoolean()) {
-        throw new IOException("the group was closed");
+        throw new IOException("the group was closed, or has loaded a later checkpoint");
       }
       Path into = directory;
       if (into == null) {
