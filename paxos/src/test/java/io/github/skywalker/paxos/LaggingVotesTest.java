@@ -3,8 +3,12 @@ package io.github.skywalker.paxos;
 import static io.github.skywalker.paxos.TestCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Multimaps;
+import com.google.common.collect.SetMultimap;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.HeldInstances;
 import io.github.skywalker.paxos.core.Message;
@@ -12,7 +16,9 @@ import io.github.skywalker.paxos.core.Ready;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.group.Probe;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,13 +41,22 @@ final class LaggingVotesTest {
   /** The highest instance for which node 3 has received an Accept, by group. */
   private final Map<Integer, Long> asked = new ConcurrentHashMap<>();
 
+  /** The no-ops that answer a canvass (Rule A7). They fit into the rest of the budget. */
+  private final SetMultimap<Integer, Long> noOps =
+      Multimaps.synchronizedSetMultimap(HashMultimap.create());
+
   private final Probe countVotes =
       new Probe() {
         @Override
         public void stepped(int group, Replica replica, Event event, Ready ready) {
           if (event instanceof Event.Received received
               && received.message() instanceof Message.Accept accept) {
-            votes.put(group, HeldInstances.votes(replica).size());
+            Set<Long> held = new HashSet<>(HeldInstances.votes(replica).keySet());
+            if (accept.value().kind() == Value.Kind.NOOP) {
+              noOps.put(group, accept.instance());
+            }
+            held.removeAll(noOps.get(group));
+            votes.put(group, held.size());
             asked.merge(group, accept.instance(), Math::max);
           }
         }
