@@ -189,7 +189,8 @@ class ModelTest {
     for (ModelRun run : table()) {
       boolean violates = run.expected() == ModelRun.Expected.VIOLATES;
       boolean reaches = run.violated().startsWith("Reach");
-      String kind = run.name().replaceFirst("^(?:lease|read|fifo|differ)_", "").split("_", 2)[0];
+      String kind =
+          run.name().replaceFirst("^(?:lease|failover|read|fifo|differ)_", "").split("_", 2)[0];
       boolean fits =
           switch (kind) {
             case "fix" -> !violates;
