@@ -4,7 +4,6 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import com.alipay.sofa.jraft.rpc.RpcServer;
-import io.github.skywalker.api.Member;
 import io.github.skywalker.examples.benchmark.load.Workload;
 import io.github.skywalker.examples.benchmark.system.Endpoint;
 import io.github.skywalker.examples.benchmark.system.SystemUnderTest;
@@ -35,11 +34,16 @@ final class JRaftSystem implements SystemUnderTest {
     return List.of(start(peers, peers, work.groups(), directory));
   }
 
-  /** Starts one replica of each group. The other two are in other processes. */
-  static JRaftEndpoint startNode(int id, List<Member> members, int groups, Path directory)
+  /**
+   * Starts one replica of each group. The other two are in other processes. Members are given as
+   * ID=HOST:PORT.
+   */
+  static JRaftEndpoint startNode(int id, List<String> members, int groups, Path directory)
       throws IOException {
     List<PeerId> all =
-        members.stream().map(member -> new PeerId(member.host(), member.port())).toList();
+        members.stream()
+            .map(member -> PeerId.parsePeer(member.substring(member.indexOf('=') + 1)))
+            .toList();
     return start(List.of(all.get(id - 1)), all, groups, directory);
   }
 

@@ -1,6 +1,5 @@
 package io.github.skywalker.examples.benchmark;
 
-import io.github.skywalker.api.Member;
 import io.github.skywalker.examples.benchmark.failover.WaitingClients;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -32,7 +31,7 @@ final class JRaftWorker {
       Worker.serve(new JRaftSystem(), System.in, answers);
     } else {
       int groups = Integer.parseInt(arguments[2]);
-      List<Member> members = Stream.of(arguments).skip(3).map(Member::parse).toList();
+      List<String> members = Stream.of(arguments).skip(3).toList();
       WaitingClients.serve(
           JRaftSystem.startNode(
               Integer.parseInt(arguments[0]), members, groups, Path.of(arguments[1])),
