@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
 
@@ -130,9 +129,9 @@ final class PartialPartition {
             health.warnings().size() == warnings.size() + script.hosts.size() - serving.size()
                 && warnings.stream().allMatch(health.toString()::contains),
             "node " + host.id() + " lacks a warning");
-        CompletableFuture<StopCheck> stop = Script.node(host).control().checkStop(host.id());
-        script.await("the check of a stop", stop::isDone);
-        expect(script.hosts.size() > 3 || !stop.join().isSafe(), "the only bridge may be stopped");
+        // A real thread answers. No simulated time may pass meanwhile, or runs would differ.
+        StopCheck stop = Script.node(host).control().checkStop(host.id()).join();
+        expect(script.hosts.size() > 3 || !stop.isSafe(), "the only bridge may be stopped");
       }
     }
   }
