@@ -240,7 +240,7 @@ enum Scenario {
               .part("odd", 0, 0)
               .part("spares", 0.4, 1);
       case BRIDGES -> severalMasters();
-      case STRAGGLERS -> severalMasters().part("lease", 0.75, 0.8);
+      case STRAGGLERS -> severalMasters().part("lease", 0.75, 0.8).part("groups", 0.65, 1);
       case FORKS, NAMESAKES -> scripted().part("cluster", 0, 0.6);
       case LINKS ->
           small()

@@ -1,6 +1,8 @@
 package io.github.skywalker.testkit.sim;
 
 import io.github.skywalker.api.Master;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -37,7 +39,8 @@ final class SlowMaster {
           script.hosts.forEach(host -> pauseOften(host, leaseNanos / 6, 10 * leaseNanos));
           script.pass(12 * leaseNanos);
         });
-    Host slow = script.hosts.get(masters.all().get(0).member().nodeId() - 1);
+    Host slow =
+        Collections.max(script.hosts, Comparator.comparingLong(host -> masters.ledBy(host.id())));
     masters.expectNoChange(
         "after a single pause",
         () -> {
