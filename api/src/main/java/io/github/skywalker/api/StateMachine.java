@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: apply loop, from the first execution on. {@link #machineId}, {@link #usesTime} and
  * {@link #storesOwnState} may also be called on other threads. The thread of the apply loop can
  * change, but it never makes two calls at the same time, and each call sees the effects of the
- * previous ones.
+ * previous ones. Under light load, it can be the network thread; another thread then serves the
+ * network if a call takes longer than a few milliseconds.
  */
 public interface StateMachine {
 

@@ -20,10 +20,11 @@ final class EventLoops {
    *
    * @param threads creates the thread
    * @param pollNanos for how long the loop polls before it waits; ignored with Netty 4.1
+   * @param inline the tasks of other loops; never started with Netty 4.1
    */
-  static SingleThreadEventLoop create(ThreadFactory threads, long pollNanos) {
+  static SingleThreadEventLoop create(ThreadFactory threads, long pollNanos, InlineWork inline) {
     try {
-      return ResumingEventLoop.create(threads, pollNanos);
+      return ResumingEventLoop.create(threads, pollNanos, inline);
     } catch (NoClassDefFoundError missing) {
       return createWithNetty41(threads);
     }

@@ -8,6 +8,7 @@ import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * An event loop that continues after an error. Its superclass exists only since Netty 4.2, so only
  * {@link EventLoops} may use this class.
  */
-final class ResumingEventLoop extends SingleThreadIoEventLoop {
+final class ResumingEventLoop extends SingleThreadIoEventLoop implements InlineWork.Loop {
 
   private static final Logger log = LoggerFactory.getLogger(ResumingEventLoop.class);
 
@@ -23,11 +24,15 @@ final class ResumingEventLoop extends SingleThreadIoEventLoop {
   private static final long MAX_MILLIS_BETWEEN_SOCKETS = 1;
 
   private final long pollNanos;
+  private final InlineWork inline;
+
+  /** When the loop has last begun to run its tasks. */
+  private long tasksSince = System.nanoTime();
 
   /** Whether the loop must not wait for its sockets at present. */
   private boolean polls;
 
-  private ResumingEventLoop(ThreadFactory threads, long pollNanos) {
+  private ResumingEventLoop(ThreadFactory threads, long pollNanos, InlineWork inline) {
     super(
         null,
         threads,
@@ -36,6 +41,7 @@ final class ResumingEventLoop extends SingleThreadIoEventLoop {
         RejectedExecutionHandlers.reject(),
         MAX_MILLIS_BETWEEN_SOCKETS);
     this.pollNanos = pollNanos;
+    this.inline = inline;
   }
 
   /**
@@ -43,14 +49,30 @@ final class ResumingEventLoop extends SingleThreadIoEventLoop {
    *
    * @throws NoClassDefFoundError with Netty 4.1
    */
-  static SingleThreadEventLoop create(ThreadFactory threads, long pollNanos) {
-    return new ResumingEventLoop(threads, pollNanos);
+  static SingleThreadEventLoop create(ThreadFactory threads, long pollNanos, InlineWork inline) {
+    return new ResumingEventLoop(threads, pollNanos, inline);
+  }
+
+  @Override
+  public boolean inEventLoop(Thread thread) {
+    return inline.isRunner(thread);
+  }
+
+  /** Runs a guest if the loop is idle, and then serves the sockets. */
+  @Override
+  protected int runIo() {
+    inline.worked(System.nanoTime() - tasksSince);
+    if (hasTasks()) {
+      inline.wakeGuests();
+    }
+    int handled = inline.runGuest() ? checkSockets() : serveSockets();
+    tasksSince = System.nanoTime();
+    return handled;
   }
 
   /** Polls for work for a while before it waits. Other threads may use the processor meanwhile. */
-  @Override
   @SuppressWarnings("ThreadPriorityCheck") // The yield only improves speed.
-  protected int runIo() {
+  private int serveSockets() {
     if (pollNanos > 0) {
       long end = System.nanoTime() + pollNanos;
       do {
@@ -82,13 +104,41 @@ final class ResumingEventLoop extends SingleThreadIoEventLoop {
   /** Continues after an error. Otherwise, the thread would end and leave all sockets open. */
   @Override
   protected void run() {
+    try {
+      inline.start(this);
+    } catch (RuntimeException | Error fault) {
+      FaultReport.report(log, fault); // The loop continues without guests.
+    }
     while (true) {
       try {
         super.run();
+        inline.end();
         return;
       } catch (RuntimeException | Error fault) {
         FaultReport.report(log, fault);
       }
     }
+  }
+
+  @Override
+  public boolean serve() {
+    try {
+      if (!isShuttingDown()) {
+        var unused = super.runIo();
+      }
+      if (isShuttingDown()) {
+        ioHandler().prepareToDestroy();
+      }
+      runAllTasks(TimeUnit.MILLISECONDS.toNanos(MAX_MILLIS_BETWEEN_SOCKETS));
+      return !confirmShutdown();
+    } catch (RuntimeException | Error fault) {
+      FaultReport.report(log, fault);
+      return true;
+    }
+  }
+
+  @Override
+  public void wake() {
+    execute(() -> {});
   }
 }

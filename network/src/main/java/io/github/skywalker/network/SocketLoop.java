@@ -1,7 +1,10 @@
 package io.github.skywalker.network;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.FaultReport;
+import io.github.skywalker.util.InlineRunner;
+import io.github.skywalker.util.InlineRunner.Guest;
 import io.github.skywalker.util.RunLoop;
 import io.github.skywalker.util.TimerQueue;
 import io.netty.channel.EventLoop;
@@ -11,6 +14,7 @@ import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +38,12 @@ public final class SocketLoop implements RunLoop {
   private final Clock clock;
   private final SingleThreadEventLoop events;
   private volatile @Nullable Thread thread;
+
+  /** Counted down when the thread ends, or when the loop has ended without it. */
+  private final CountDownLatch ended = new CountDownLatch(1);
+
+  private volatile boolean isAbandoned;
+  private final InlineWork inline = new InlineWork(this::abandon);
 
   /** The tasks that run before all others. */
   private final Queue<Runnable> firstTasks = new ConcurrentLinkedQueue<>();
@@ -63,18 +73,38 @@ public final class SocketLoop implements RunLoop {
     this.clock = clock;
     ThreadFactory threads =
         task -> {
-          Thread made = thread(name, task);
+          Thread made = new LoopThread(name, task);
           thread = made;
           return made;
         };
-    this.events = EventLoops.create(threads, polling.toNanos());
+    this.events = EventLoops.create(threads, polling.toNanos(), inline);
   }
 
-  /** Creates a thread of Netty's own type, which caches buffers. */
-  private static Thread thread(String name, Runnable task) {
-    Thread thread = new FastThreadLocalThread(task, name);
-    thread.setDaemon(true);
-    return thread;
+  /** The thread of the loop. It has Netty's own type, which caches buffers. */
+  private final class LoopThread extends FastThreadLocalThread implements InlineRunner {
+    LoopThread(String name, Runnable task) {
+      super(task, name);
+      setDaemon(true);
+    }
+
+    @Override
+    public void run() {
+      try {
+        super.run();
+      } finally {
+        ended.countDown();
+      }
+    }
+
+    @Override
+    public boolean offer(Guest loop) {
+      return inline.offer(loop);
+    }
+  }
+
+  private void abandon() {
+    isAbandoned = true;
+    ended.countDown();
   }
 
   /** The event loop to which the sockets belong. */
@@ -202,8 +232,8 @@ public final class SocketLoop implements RunLoop {
     if (inLoop()) {
       return true;
     }
-    events.terminationFuture().awaitUninterruptibly(timeoutNanos, TimeUnit.NANOSECONDS);
-    return hasEndedWithin(timeoutNanos - (System.nanoTime() - start));
+    return Uninterruptibles.awaitUninterruptibly(ended, timeoutNanos, TimeUnit.NANOSECONDS)
+        && (isAbandoned || hasEndedWithin(timeoutNanos - (System.nanoTime() - start)));
   }
 
   /** Waits for the thread, which ends shortly after the event loop has reported its own end. */

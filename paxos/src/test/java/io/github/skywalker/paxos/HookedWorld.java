@@ -169,6 +169,11 @@ public final class HookedWorld implements World {
   }
 
   @Override
+  public RunLoop inlineLoop(String name, Duration limit) {
+    return named(name, machine.inlineLoop(name, limit));
+  }
+
+  @Override
   public RunLoop networkLoop(String name, Duration polling) throws IOException {
     return named(name, machine.networkLoop(name, polling));
   }

@@ -2,6 +2,7 @@ package io.github.skywalker.util;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -21,7 +22,8 @@ import org.slf4j.LoggerFactory;
  * <p>This saves wake-ups. If the last action of a task is {@link TaskLoop#follow} on a loop that
  * comes later in the list that {@link #start} returns, the same thread continues with that loop. A
  * task that blocks delays only its own loop and the tasks that it has added with {@code follow},
- * because there is a thread for each of the other loops.
+ * because there is a thread for each of the other loops. A loop whose tasks are short also offers
+ * itself to an {@link InlineRunner}.
  *
  * <p>With 64 groups, this gives 1.45 times the throughput of one thread for each loop, with 64
  * proposals in flight, and 1.26 times with 1,024 (three nodes in one JVM, two idle cores, medians
@@ -30,6 +32,9 @@ import org.slf4j.LoggerFactory;
 public final class Crew {
 
   private static final Logger log = LoggerFactory.getLogger(Crew.class);
+
+  /** The {@link BusyTime} up to which a loop offers itself to an {@link InlineRunner}. */
+  private static final Duration INLINE_LIMIT = Duration.ofNanos(100_000);
 
   private final List<SharedLoop> loops = new ArrayList<>();
   private final List<Worker> workers = new CopyOnWriteArrayList<>();
@@ -84,11 +89,12 @@ public final class Crew {
   }
 
   /** One loop. A thread that runs the loop holds it until the loop has no tasks left. */
-  private final class SharedLoop implements TaskLoop {
+  private final class SharedLoop implements TaskLoop, InlineRunner.Guest {
     private final int place;
     private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-    private final AtomicReference<@Nullable Worker> holder = new AtomicReference<>();
+    private final AtomicReference<@Nullable Thread> holder = new AtomicReference<>();
     private final CountDownLatch ended = new CountDownLatch(1);
+    private final BusyTime busyTime = new BusyTime(INLINE_LIMIT);
     private volatile boolean closing;
 
     SharedLoop(int place) {
@@ -114,7 +120,7 @@ public final class Crew {
 
     @Override
     public void wake() {
-      if (isWaiting()) {
+      if (isWaiting() && !leaveToInlineRunner()) {
         wakeOne();
       } // Otherwise, the thread that holds the loop checks for tasks after releasing the loop.
     }
@@ -125,7 +131,9 @@ public final class Crew {
       }
       boolean alone = tasks.isEmpty();
       tasks.add(task);
-      if (holder.get() == null && !(follows && alone && leaveToCallingThread())) {
+      if (holder.get() == null
+          && !(follows && alone && leaveToCallingThread())
+          && !leaveToInlineRunner()) {
         wakeOne();
       } // Otherwise, the thread that holds the loop checks for tasks after releasing the loop.
     }
@@ -147,6 +155,39 @@ public final class Crew {
       return true;
     }
 
+    private boolean leaveToInlineRunner() {
+      return busyTime.isShort() && InlineRunner.offerToCallingThread(this);
+    }
+
+    @Override
+    public void runInline() {
+      Thread runner = Thread.currentThread();
+      if (!holder.compareAndSet(null, runner)) {
+        return; // The thread that holds the loop checks for tasks after releasing the loop.
+      }
+      long start = System.nanoTime();
+      long took = 0;
+      for (Runnable task = tasks.poll();
+          task != null;
+          task = busyTime.allows(took) ? tasks.poll() : null) {
+        runSafely(task);
+        if (!inLoop()) {
+          return; // Another thread has replaced this one.
+        }
+        took = System.nanoTime() - start;
+      }
+      busyTime.add(took);
+      release(runner);
+      wakeOwnThread();
+    }
+
+    @Override
+    public void wakeOwnThread() {
+      if (isWaiting() || closing) { // The threads end when they find that all loops have ended.
+        wakeOne();
+      }
+    }
+
     private Crew crew() {
       return Crew.this;
     }
@@ -160,7 +201,7 @@ public final class Crew {
       return !tasks.isEmpty() && holder.get() == null;
     }
 
-    void release(Worker by) {
+    void release(Thread by) {
       boolean isLast = closing && tasks.isEmpty(); // Checked while no other thread can run tasks.
       if (holder.compareAndSet(by, null) && isLast) {
         ended.countDown();
@@ -169,12 +210,16 @@ public final class Crew {
 
     @Override
     public void replaceThread() {
-      Worker stuck = holder.get();
-      if (stuck != null && !inLoop() && holder.compareAndSet(stuck, null)) {
+      Thread stuck = holder.get();
+      if (stuck == null || inLoop() || !holder.compareAndSet(stuck, null)) {
+        return;
+      }
+      if (workers.remove(stuck)) {
         Worker next = new Worker(stuck.getName());
-        workers.remove(stuck);
         workers.add(next);
         next.start();
+      } else {
+        wakeOne(); // An inline runner is stuck, so this crew still has all its threads.
       }
     }
 
@@ -206,6 +251,16 @@ public final class Crew {
       }
       return ended.getCount() == 0;
     }
+  }
+
+  private static void runSafely(Runnable task) {
+    try {
+      task.run();
+    } catch (Throwable fault) {
+      FaultReport.report(log, fault);
+    }
+    boolean unused =
+        Thread.interrupted(); // An interrupt that one task has caused must not affect the next one.
   }
 
   private interface Waiting {
@@ -258,9 +313,11 @@ public final class Crew {
           parkIfIdle();
         } else {
           held = loop;
+          long start = System.nanoTime();
           if (!runAll(loop)) {
             return;
           }
+          loop.busyTime.add(System.nanoTime() - start);
           held = null;
           loop.release(this);
           next = loop.place + 1;
@@ -326,15 +383,6 @@ public final class Crew {
         interrupted(); // An interrupted thread does not park.
       }
       idle.set(false);
-    }
-
-    private void runSafely(Runnable task) {
-      try {
-        task.run();
-      } catch (Throwable fault) {
-        FaultReport.report(log, fault);
-      }
-      interrupted(); // An interrupt that one task has caused must not affect the next one.
     }
   }
 }

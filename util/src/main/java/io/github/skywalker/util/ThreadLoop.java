@@ -1,14 +1,20 @@
 package io.github.skywalker.util;
 
+import java.time.Duration;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A run loop with its own thread. */
-public final class ThreadLoop implements RunLoop {
+/**
+ * A run loop with its own thread. While that thread is parked, an {@link InlineRunner} may run the
+ * tasks.
+ */
+public final class ThreadLoop implements RunLoop, InlineRunner.Guest {
 
   private static final Logger log = LoggerFactory.getLogger(ThreadLoop.class);
 
@@ -26,6 +32,14 @@ public final class ThreadLoop implements RunLoop {
   private final TimerQueue timers = new TimerQueue();
   private volatile boolean closing;
 
+  /** Held by the thread that runs the tasks. The own thread releases it only to park. */
+  private final ReentrantLock running = new ReentrantLock();
+
+  private final BusyTime busyTime;
+
+  /** When the own thread has ended its last pause. Used only by that thread. */
+  private long busySince;
+
   /**
    * Starts the thread, which is a daemon.
    *
@@ -33,7 +47,17 @@ public final class ThreadLoop implements RunLoop {
    * @param clock the clock for {@link #at}
    */
   public ThreadLoop(String name, Clock clock) {
+    this(name, clock, Duration.ZERO);
+  }
+
+  /**
+   * Starts a loop that offers itself to an {@link InlineRunner}.
+   *
+   * @param inlineLimit the {@link BusyTime} up to which the loop offers itself
+   */
+  public ThreadLoop(String name, Clock clock, Duration inlineLimit) {
     this.clock = clock;
+    this.busyTime = new BusyTime(inlineLimit);
     this.thread = new Thread(this::run, name);
     thread.setDaemon(true);
     thread.start();
@@ -62,8 +86,44 @@ public final class ThreadLoop implements RunLoop {
 
   @Override
   public void wake() {
+    if (parked.get()
+        && !inLoop()
+        && !(busyTime.isShort() && InlineRunner.offerToCallingThread(this))) {
+      wakeOwnThread();
+    }
+  }
+
+  @Override
+  public void wakeOwnThread() {
     if (parked.get() && parked.compareAndSet(true, false)) {
       LockSupport.unpark(thread);
+    }
+  }
+
+  @Override
+  public void runInline() {
+    if (!running.tryLock()) {
+      wakeOwnThread();
+      return;
+    }
+    boolean hasNewTimer;
+    try {
+      TimerQueue.Entry awaited = timers.first();
+      long start = clock.nanos();
+      long took = 0;
+      for (Runnable task = nextTask();
+          task != null;
+          task = busyTime.allows(took) ? nextTask() : null) {
+        runSafely(task);
+        took = clock.nanos() - start;
+      }
+      busyTime.add(took);
+      hasNewTimer = timers.first() != awaited;
+    } finally {
+      running.unlock();
+    }
+    if (hasNewTimer || hasTasks() || closing) {
+      wakeOwnThread();
     }
   }
 
@@ -80,7 +140,7 @@ public final class ThreadLoop implements RunLoop {
 
   @Override
   public boolean inLoop() {
-    return Thread.currentThread() == thread;
+    return running.isHeldByCurrentThread();
   }
 
   @Override
@@ -92,7 +152,7 @@ public final class ThreadLoop implements RunLoop {
   public boolean close(long timeoutNanos) {
     long start = System.nanoTime();
     closing = true;
-    wake();
+    wakeOwnThread();
     if (inLoop()) {
       return true;
     }
@@ -113,29 +173,41 @@ public final class ThreadLoop implements RunLoop {
   }
 
   private void run() {
-    while (true) {
-      runDueTasks();
-      if (!runTasks()) {
-        if (closing) {
-          return;
+    running.lock();
+    try {
+      busySince = clock.nanos();
+      while (true) {
+        runDueTasks();
+        if (!runTasks()) {
+          if (closing) {
+            return;
+          }
+          park();
         }
-        park();
       }
+    } finally {
+      running.unlock();
     }
   }
 
   private boolean runTasks() {
     for (int i = 0; i < MAX_TASKS_BETWEEN_TIMERS; i++) {
-      Runnable task = firstTasks.poll();
-      if (task == null) {
-        task = tasks.poll();
-      }
+      Runnable task = nextTask();
       if (task == null) {
         return i > 0;
       }
       runSafely(task);
     }
     return true;
+  }
+
+  private @Nullable Runnable nextTask() {
+    Runnable task = firstTasks.poll();
+    return task == null ? tasks.poll() : task;
+  }
+
+  private boolean hasTasks() {
+    return !tasks.isEmpty() || !firstTasks.isEmpty();
   }
 
   private void runDueTasks() {
@@ -148,16 +220,18 @@ public final class ThreadLoop implements RunLoop {
 
   private void park() {
     parked.set(true);
-    if (tasks.isEmpty() && firstTasks.isEmpty() && !closing) {
+    if (!hasTasks() && !closing) {
       TimerQueue.Entry first = timers.first();
+      long now = clock.nanos();
+      busyTime.add(now - busySince);
+      running.unlock();
       if (first == null) {
         LockSupport.park(this);
       } else {
-        long left = first.nanos() - clock.nanos();
-        if (left > 0) {
-          LockSupport.parkNanos(this, left);
-        }
+        LockSupport.parkNanos(this, first.nanos() - now);
       }
+      running.lock();
+      busySince = clock.nanos();
     }
     parked.set(false);
     clearInterrupt(); // An interrupted thread does not park.

@@ -9,6 +9,7 @@ import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.RunLoop;
 import io.github.skywalker.util.TaskLoop;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -28,12 +29,21 @@ import org.jspecify.annotations.Nullable;
  * team: the thread that has run a machine also runs the callbacks, unless the next value already
  * waits for the machine.
  *
+ * <p>Under light load, the network thread runs the log, the groups and the team itself: see {@link
+ * io.github.skywalker.util.InlineRunner}.
+ *
  * <p>Thread: any.
  */
 public final class Loops implements AutoCloseable {
 
   /** The least time to wait for the end of each loop, even if the timeout is over. */
   private static final long LEAST_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  /** With slower syncs, a wake-up matters little, and messages would wait too long for a sync. */
+  private static final Duration INLINE_LOG_LIMIT = Duration.ofNanos(500_000);
+
+  /** A group loop with more work after each pause keeps it on its own thread. */
+  private static final Duration INLINE_GROUPS_LIMIT = Duration.ofNanos(100_000);
 
   private final String threadPrefix;
   private final List<RunLoop> groups = new ArrayList<>();
@@ -61,14 +71,18 @@ public final class Loops implements AutoCloseable {
         world.networkLoop(
             name + (shared ? "-groups-0" : "-network"),
             options.polling()); // First, since it can fail.
-    start(background, options.backgroundThreads(), name + "-background", world);
-    this.writer = world.loop(name + "-log");
+    for (int i = 0; i < options.backgroundThreads(); i++) {
+      background.add(world.loop(name + "-background-" + i));
+    }
+    this.writer = world.inlineLoop(name + "-log", INLINE_LOG_LIMIT);
     this.checkpoints = world.loop(name + "-checkpoints");
     this.digests = world.loop(name + "-digests");
     if (shared) {
       groups.add(network);
     } else {
-      start(groups, options.groupLoops(), name + "-groups", world);
+      for (int i = 0; i < options.groupLoops(); i++) {
+        groups.add(world.inlineLoop(name + "-groups-" + i, INLINE_GROUPS_LIMIT));
+      }
     }
     for (int i = 0; i < groups.size(); i++) {
       logHandoffs.add(new LogHandoff(groups.get(i)));
@@ -108,12 +122,6 @@ public final class Loops implements AutoCloseable {
         boolean unused = Thread.interrupted(); // Set by a task that the executor has run at once.
       }
     };
-  }
-
-  private static void start(List<RunLoop> loops, int count, String name, World world) {
-    for (int i = 0; i < count; i++) {
-      loops.add(world.loop(name + "-" + i));
-    }
   }
 
   /** Returns the loop that serves connections. */

@@ -42,6 +42,11 @@ public final class SystemWorld implements World {
   }
 
   @Override
+  public RunLoop inlineLoop(String name, Duration limit) {
+    return new ThreadLoop(name, Clock.SYSTEM, limit);
+  }
+
+  @Override
   public List<TaskLoop> team(String owner, List<String> roles) {
     return Crew.start(owner + "-machines", roles.size());
   }

@@ -25,6 +25,15 @@ public interface World {
   RunLoop loop(String name);
 
   /**
+   * Starts a loop whose tasks may also run on the thread of the network loop. The node closes it.
+   *
+   * @param limit the average time of work after each pause, up to which they may
+   */
+  default RunLoop inlineLoop(String name, Duration limit) {
+    return loop(name);
+  }
+
+  /**
    * Starts loops that may share their threads. The node closes them.
    *
    * @param owner the first part of the names of the loops

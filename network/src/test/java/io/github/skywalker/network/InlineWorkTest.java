@@ -1,0 +1,185 @@
+package io.github.skywalker.network;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.Crew;
+import io.github.skywalker.util.TaskLoop;
+import io.github.skywalker.util.ThreadLoop;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * The thread of a socket loop runs the short tasks of other loops, and is replaced if one blocks.
+ */
+class InlineWorkTest {
+  private static final String OWN = "sockets";
+
+  private final SocketLoop sockets = new SocketLoop(OWN, Clock.SYSTEM);
+  private final ThreadLoop log = new ThreadLoop("log", Clock.SYSTEM, Duration.ofMillis(1));
+  private final List<TaskLoop> crew = Crew.start("machines", 2);
+  private final CountDownLatch release = new CountDownLatch(1);
+
+  @AfterEach
+  void close() {
+    release.countDown();
+    sockets.close();
+    log.close();
+    crew.forEach(TaskLoop::close);
+  }
+
+  private TaskLoop guest(String name) {
+    return name.equals("log") ? log : crew.get(0);
+  }
+
+  /** Passes short tasks to a loop until one runs inline. That one continues with the given task. */
+  private void inline(TaskLoop guest, Runnable then) throws Exception {
+    boolean ranInline = false;
+    while (!ranInline) {
+      CompletableFuture<Boolean> where = new CompletableFuture<>();
+      sockets.execute(
+          () ->
+              guest.execute(
+                  () -> {
+                    boolean isInline = Thread.currentThread().getName().equals(OWN);
+                    where.complete(isInline);
+                    if (isInline) {
+                      then.run();
+                    }
+                  }));
+      ranInline = where.get();
+    }
+  }
+
+  private void block() {
+    Uninterruptibles.awaitUninterruptibly(release);
+  }
+
+  private static Thread threadOf(TaskLoop loop) {
+    return CompletableFuture.supplyAsync(Thread::currentThread, loop).join();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"log", "machines"})
+  void anInlineTaskBelongsToItsOwnLoopOnly(String name) throws Exception {
+    CompletableFuture<List<Boolean>> inLoops = new CompletableFuture<>();
+    inline(guest(name), () -> inLoops.complete(List.of(guest(name).inLoop(), sockets.inLoop())));
+    assertEquals(List.of(true, false), inLoops.get());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"log", "machines"})
+  void timersRunWhileAnInlineTaskBlocksAndItsThreadReturnsAfterwards(String name) throws Exception {
+    inline(guest(name), this::block);
+
+    CompletableFuture<String> heartbeat = new CompletableFuture<>();
+    sockets.at(System.nanoTime(), () -> heartbeat.complete(Thread.currentThread().getName()));
+    assertEquals(OWN + "-standby", heartbeat.get());
+    CompletableFuture<Thread> behind =
+        CompletableFuture.supplyAsync(Thread::currentThread, guest(name));
+    assertFalse(behind.isDone());
+
+    release.countDown();
+    behind.get();
+    Await.until("the return of the thread", () -> threadOf(sockets).getName().equals(OWN));
+  }
+
+  @Test
+  void anInlineTaskCanWaitForATaskOfAnotherLoop() throws Exception {
+    inline(log, () -> {});
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    inline(crew.get(0), () -> ended.complete(CompletableFuture.runAsync(() -> {}, log).join()));
+    ended.get();
+  }
+
+  @Test
+  void aTimerOfAnInlineTaskFires() throws Exception {
+    CountDownLatch fired = new CountDownLatch(1);
+    inline(log, () -> log.at(System.nanoTime() + 1_000_000, fired::countDown));
+    fired.await();
+  }
+
+  @Test
+  void aLoopWithSlowTasksKeepsThem() throws Exception {
+    Thread own = threadOf(log);
+    inline(log, () -> {});
+    Runnable slow = () -> Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(20));
+
+    for (int i = 0; i < 3; i++) {
+      CompletableFuture.runAsync(slow, log).get();
+      Await.until("the pause of the loop", () -> own.getState() == Thread.State.WAITING);
+    }
+
+    CompletableFuture<Thread> next = new CompletableFuture<>();
+    sockets.execute(() -> log.execute(() -> next.complete(Thread.currentThread())));
+    assertEquals("log", next.get().getName());
+  }
+
+  @Test
+  void theLoopsCloseAlthoughAnInlineTaskNeverReturns() throws Exception {
+    inline(crew.get(0), this::block);
+    CompletableFuture<Thread> behind =
+        CompletableFuture.supplyAsync(Thread::currentThread, crew.get(0));
+
+    crew.get(0).replaceThread();
+
+    assertNotEquals(OWN, behind.get().getName());
+    assertTrue(sockets.close(TimeUnit.SECONDS.toNanos(20)));
+    assertTrue(crew.get(0).close(TimeUnit.SECONDS.toNanos(20)));
+  }
+
+  @Test
+  void theStandbyThreadSleepsWithoutATimerWhileThereAreNoGuests() throws Exception {
+    inline(log, this::block);
+    Thread standby = threadOf(sockets);
+    release.countDown();
+    Await.until(
+        "the sleep of the standby thread", () -> standby.getState() == Thread.State.WAITING);
+    sockets.close();
+    assertFalse(standby.isAlive());
+  }
+
+  @Test
+  void eachLoopRunsOneTaskAtATimeWhileTheThreadsChange() throws Exception {
+    List<TaskLoop> ring = List.of(sockets, log, sockets, crew.get(0), crew.get(1));
+    int rounds = 3_000;
+    int[] passed = new int[ring.size()]; // Not synchronized: each count belongs to one loop.
+    List<CompletableFuture<Void>> chains = new ArrayList<>();
+    for (int chain = 0; chain < 2; chain++) {
+      CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
+      for (int step = 0; step < rounds * ring.size(); step++) {
+        int place = step % ring.size();
+        boolean pauses = step % 997 == 0;
+        last =
+            last.thenRunAsync(
+                () -> {
+                  assertTrue(ring.get(place).inLoop());
+                  int before = passed[place];
+                  if (pauses) {
+                    LockSupport.parkNanos(3 * InlineWork.CHECK_NANOS);
+                  }
+                  passed[place] = before + 1;
+                },
+                ring.get(place));
+      }
+      chains.add(last);
+    }
+    chains.forEach(CompletableFuture::join);
+    for (int count : passed) {
+      assertEquals(2 * rounds, count);
+    }
+  }
+}
