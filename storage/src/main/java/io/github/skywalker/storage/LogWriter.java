@@ -37,6 +37,9 @@ public final class LogWriter implements AutoCloseable {
   /** The idle time after which the log is ended with an empty batch, and old segments are freed. */
   private static final long IDLE_NANOS = 20_000_000;
 
+  /** A larger batch means a high load, under which the caller has other work during the sync. */
+  private static final long MAX_INLINE_BYTES = 8 << 10;
+
   /** The period in which a log without free space tries to continue. */
   private static final long RETRY_NANOS = 250_000_000;
 
@@ -157,7 +160,12 @@ public final class LogWriter implements AutoCloseable {
 
   /** Makes the writer write the records that {@link #gather} has queued. Thread: any. */
   public void wake() {
-    if (!busy.get() && busy.compareAndSet(false, true)) {
+    if (busy.get() || !busy.compareAndSet(false, true)) {
+      return;
+    }
+    if (appends.memory() > MAX_INLINE_BYTES) {
+      loop.executeLong(this::write);
+    } else {
       loop.execute(this::write);
     }
   }

@@ -41,6 +41,11 @@ public interface TaskLoop extends Executor, AutoCloseable {
     execute(task);
   }
 
+  /** Like {@link #execute}, for a long task, which is not offered to an {@link InlineRunner}. */
+  default void executeLong(Runnable task) {
+    execute(task);
+  }
+
   /** Makes the loop run the tasks that {@link #gather} has added. */
   default void wake() {}
 

@@ -70,6 +70,12 @@ public final class ThreadLoop implements RunLoop, InlineRunner.Guest {
   }
 
   @Override
+  public void executeLong(Runnable task) {
+    gather(task);
+    wakeOwnThread();
+  }
+
+  @Override
   public void executeFirst(Runnable task) {
     if (!closing || inLoop()) {
       firstTasks.add(task);
