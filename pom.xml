@@ -25,6 +25,7 @@
     <module>proto</module>
     <module>storage</module>
     <module>network</module>
+    <module>network/client</module>
     <module>machine</module>
     <module>paxos/admin</module>
     <module>paxos</module>

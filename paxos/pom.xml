@@ -85,6 +85,11 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-client</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -49,6 +49,11 @@
       </dependency>
       <dependency>
         <groupId>io.github.skywalker</groupId>
+        <artifactId>skywalker-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.skywalker</groupId>
         <artifactId>skywalker-machine</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -102,5 +102,10 @@
       <version>${japicmp.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-client</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

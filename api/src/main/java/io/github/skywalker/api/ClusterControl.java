@@ -20,6 +20,17 @@ public interface ClusterControl {
   /** The most groups in one {@link NodeReport}. */
   int MAX_SHOWN_GROUPS = 100;
 
+  /**
+   * Returns the nodes and groups of a managed cluster.
+   *
+   * @throws NodeException if this node lacks {@link NodeOptions#managed}
+   */
+  default Catalog catalog() {
+    throw new NodeException(
+        Status.INVALID_NODE,
+        "This node is not part of a managed cluster: its options lack NodeOptions.managed");
+  }
+
   /** Returns the calls that concern this node. */
   default NodeControl local() {
     return on(0);

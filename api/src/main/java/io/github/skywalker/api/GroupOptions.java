@@ -363,6 +363,11 @@ public final class GroupOptions {
       this.id = Checks.atLeast("GroupOptions.id", id, 0);
     }
 
+    /** Returns {@link GroupOptions#id}. */
+    public int id() {
+      return id;
+    }
+
     /** Sets {@link GroupOptions#membership}: version 0, with at least one member. */
     public Builder membership(Membership founding) {
       Checks.that(

@@ -38,6 +38,10 @@ public interface Node extends AutoCloseable {
    * node. All nodes execute the values of a group in the same order. Values that were proposed on
    * this node are executed in the order of the calls.
    *
+   * <p>A managed group takes proposals on every node. If this node is not a member, it sends them
+   * to the master. The result then has an output only if that is a {@code byte[]}, and a proposal
+   * with the wrong machine ends with {@link Status#CONFLICT}.
+   *
    * @param group the id of the group
    * @param value the proposed bytes. The array is not copied: do not change it before the callback
    *     is called.
@@ -129,6 +133,23 @@ public interface Node extends AutoCloseable {
       int group, ReadConsistency consistency, Duration timeout, Callable<T> function) {
     return CompletableFuture.failedFuture(
         new UnsupportedOperationException("This node has no timeouts for single reads"));
+  }
+
+  /**
+   * Asks the first {@link QueryMachine} of a group a question. It works on every node for a managed
+   * group, and on the nodes that host it for a static one.
+   *
+   * @param group the id of the group
+   * @param question the bytes for {@link QueryMachine#query}; the array is not copied
+   * @param consistency how recent the state must be. With {@link ReadConsistency#LOCAL}, a node
+   *     that is not a member asks one that is.
+   * @return the answer. The future fails with {@link NodeException}: with {@link Status#CONFLICT}
+   *     if the machine has thrown an exception or the group has no such machine, and otherwise as
+   *     for {@link #readBarrier}.
+   */
+  default CompletableFuture<byte[]> query(int group, byte[] question, ReadConsistency consistency) {
+    return CompletableFuture.failedFuture(
+        new UnsupportedOperationException("This node has no queries"));
   }
 
   /**

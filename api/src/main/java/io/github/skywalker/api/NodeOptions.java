@@ -51,7 +51,33 @@ public final class NodeOptions {
     return new Builder();
   }
 
-  /** The id of this node, and the address that other nodes connect to. Required. */
+  /**
+   * The options for a managed cluster, whose groups are created by name and placed by the cluster.
+   *
+   * <p>Default: empty, which means that the node has only the static groups of {@link #groups}.
+   */
+  public Optional<ManagedOptions> managed() {
+    return Optional.ofNullable(values.managed);
+  }
+
+  /**
+   * Returns options with an id for this node, at the address of {@link ManagedOptions#address}. A
+   * managed node calls it when it starts.
+   *
+   * @param nodeId the id; ignored if {@link #self} is set
+   */
+  public NodeOptions withNodeId(int nodeId) {
+    if (values.self != null) {
+      return this;
+    }
+    Address address = managed().flatMap(ManagedOptions::address).orElseThrow();
+    return values.copy().self(new Member(nodeId, address.host(), address.port())).build();
+  }
+
+  /**
+   * The id of this node, and the address that other nodes connect to. Required, unless {@link
+   * ManagedOptions#address} is set; then {@link Node#self} tells the id.
+   */
   public Member self() {
     return Builder.required("self", values.self);
   }
@@ -445,6 +471,7 @@ public final class NodeOptions {
   public static final class Builder implements Cloneable {
 
     private @Nullable Member self;
+    private @Nullable ManagedOptions managed;
     private @Nullable InetSocketAddress listen;
     private @Nullable Path dataDirectory;
     private String clusterName = "skywalker";
@@ -481,9 +508,15 @@ public final class NodeOptions {
 
     private Builder() {}
 
-    /** Sets {@link NodeOptions#self}. Required. */
+    /** Sets {@link NodeOptions#self}. */
     public Builder self(Member member) {
       this.self = member;
+      return this;
+    }
+
+    /** Sets {@link NodeOptions#managed}. */
+    public Builder managed(ManagedOptions options) {
+      this.managed = options;
       return this;
     }
 
@@ -727,7 +760,7 @@ public final class NodeOptions {
      *     id, or two options contradict each other; the message names the options
      */
     public NodeOptions build() {
-      Member node = required("self", self);
+      checkIdentity();
       required("dataDirectory", dataDirectory);
       if (heartbeatPeriod != null) {
         Checks.between(
@@ -751,16 +784,43 @@ public final class NodeOptions {
       Set<Integer> ids = new HashSet<>();
       for (GroupOptions group : groups) {
         Checks.that(ids.add(group.id()), "NodeOptions.group: two groups have the id " + group.id());
-        checkGroup(node, group);
+        Checks.that(
+            managed == null || group.id() < Catalog.GROUP,
+            "NodeOptions.group: the static groups of a managed node have ids below "
+                + Catalog.GROUP
+                + "; got "
+                + group.id());
+        if (self != null) { // Otherwise, the group is checked when the node has its id.
+          checkGroup(self, group);
+        }
       }
-      Builder copy;
+      Builder copy = copy();
+      copy.groups = List.copyOf(groups);
+      return new NodeOptions(copy);
+    }
+
+    private Builder copy() {
       try {
-        copy = (Builder) clone();
+        return (Builder) clone();
       } catch (CloneNotSupportedException impossible) {
         throw new AssertionError(impossible);
       }
-      copy.groups = List.copyOf(groups);
-      return new NodeOptions(copy);
+    }
+
+    private void checkIdentity() {
+      if (managed == null) {
+        required("self", self);
+        return;
+      }
+      Address address = managed.address().orElse(null);
+      Checks.that(self != null || address != null, "ManagedOptions.address is required");
+      Checks.that(
+          self == null || address == null || address.equals(Address.of(self)),
+          "NodeOptions.self is "
+              + self
+              + ", but ManagedOptions.address is "
+              + address
+              + "; set only one of them");
     }
 
     private void checkGroup(Member node, GroupOptions group) {

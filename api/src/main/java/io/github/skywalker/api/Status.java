@@ -22,7 +22,10 @@ public enum Status {
    * members.
    */
   UNAVAILABLE(Fate.NEVER, Retry.ELSEWHERE),
-  /** The membership or the master has another version than the one that the caller required. */
+  /**
+   * The membership or the master has another version than the one that the caller required, or the
+   * request does not fit the machines or the type of the group.
+   */
   CONFLICT(Fate.NEVER, Retry.NEVER),
   /** Too many proposals or reads are waiting on this node. Try again later, at a lower rate. */
   OVERLOADED(Fate.NEVER, Retry.LATER),

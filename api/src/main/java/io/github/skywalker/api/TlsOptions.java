@@ -79,10 +79,32 @@ public record TlsOptions(
    * @return for example {@code skywalker://orders/node/3}
    */
   public static String nodeUri(String clusterName, int nodeId) {
+    return nodeUri(clusterName) + "/" + nodeId;
+  }
+
+  /**
+   * Returns the URI of a certificate that any node of a managed cluster can use.
+   *
+   * @return for example {@code skywalker://orders/node}
+   */
+  public static String nodeUri(String clusterName) {
+    return clusterUri(clusterName) + "/node";
+  }
+
+  /**
+   * Returns the URI that the certificate of a client must contain.
+   *
+   * @return for example {@code skywalker://orders/client}
+   */
+  public static String clientUri(String clusterName) {
+    return clusterUri(clusterName) + "/client";
+  }
+
+  private static String clusterUri(String clusterName) {
     String authority =
         URLEncoder.encode(clusterName, StandardCharsets.UTF_8)
             .replace("+", "%20")
             .replace("*", "%2A");
-    return "skywalker://" + authority + "/node/" + nodeId;
+    return "skywalker://" + authority;
   }
 }

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param boot the boot count of the origin
  * @param sequence the sequence number. The entries of one origin and boot count have the numbers 1,
  *     2, 3, … without a gap.
- * @param machine the id of the state machine, {@link #TOMBSTONE} or {@link #TIME_RESET}
+ * @param machine the id of the state machine, {@link #TOMBSTONE}, {@link #TIME_RESET} or {@link
+ *     #SESSION}
  * @param fence the version of the mastership that must still hold when the entry is executed; 0 for
  *     none
  * @param bytes the array with the payload; may be shared, and is never changed
@@ -56,11 +57,19 @@ public record Entry(
    */
   public static final int TIME_RESET = 1;
 
+  /** The id of an entry whose payload is a {@link SessionStep}. Rule E10. */
+  public static final int SESSION = 2;
+
   private static final byte[] NOTHING = new byte[0];
 
   /** Returns a tombstone. It replaces a cancelled proposal that has the same sequence number. */
   public static Entry tombstone(int node, int boot, long sequence) {
     return new Entry(node, boot, sequence, TOMBSTONE, 0, NOTHING, 0, 0);
+  }
+
+  /** Returns the id of the machine that the entry is for, also if it belongs to a session. */
+  public int targetMachine() {
+    return machine == SESSION ? SessionStep.of(this).machine() : machine;
   }
 
   /** Returns whether this entry is a tombstone. */

@@ -174,9 +174,14 @@ final class RequestTable {
 
   /** Returns a copy that can be written by another thread. */
   Copy copy() {
+    return copy(new byte[0]);
+  }
+
+  /** Like {@link #copy()}, with the encoded sessions, which follow the requests in their file. */
+  Copy copy(byte[] sessions) {
     List<Map.Entry<RequestId, Row>> all = new ArrayList<>(rows.size());
     rows.forEach((request, row) -> all.add(Map.entry(request, row)));
-    return new Copy(forgottenUpTo, all, forgottenAheadUpTo, new TreeMap<>(ahead));
+    return new Copy(forgottenUpTo, all, forgottenAheadUpTo, new TreeMap<>(ahead), sessions);
   }
 
   /** The content of a table at one instance. Never changed. Thread: any. */
@@ -185,16 +190,19 @@ final class RequestTable {
     private final List<Map.Entry<RequestId, Row>> rows;
     private final long forgottenAheadUpTo;
     private final Map<RequestId, Long> ahead;
+    private final byte[] sessions;
 
     private Copy(
         long forgottenUpTo,
         List<Map.Entry<RequestId, Row>> rows,
         long forgottenAheadUpTo,
-        Map<RequestId, Long> ahead) {
+        Map<RequestId, Long> ahead,
+        byte[] sessions) {
       this.forgottenUpTo = forgottenUpTo;
       this.rows = rows;
       this.forgottenAheadUpTo = forgottenAheadUpTo;
       this.ahead = ahead;
+      this.sessions = sessions;
     }
 
     /** Encodes the table for {@link RequestTable#restore}. */
@@ -225,6 +233,7 @@ final class RequestTable {
           out.writeLong(each.getValue());
         }
       }
+      out.write(sessions);
       return bytes.toByteArray();
     }
   }
@@ -233,9 +242,10 @@ final class RequestTable {
    * Replaces the content by that of a checkpoint.
    *
    * @param encoded null if the checkpoint has no requests
+   * @return the encoded sessions
    * @throws IOException if the bytes are not an encoded table
    */
-  void restore(byte @Nullable [] encoded) throws IOException {
+  byte[] restore(byte @Nullable [] encoded) throws IOException {
     rows.clear();
     ahead.clear();
     forgottenAheadUpTo = 0;
@@ -243,7 +253,7 @@ final class RequestTable {
     outputBytes = 0;
     droppedUpTo = null;
     if (encoded == null) {
-      return;
+      return new byte[0];
     }
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(encoded));
     byte format = in.readByte();
@@ -267,5 +277,6 @@ final class RequestTable {
         ahead.put(new RequestId(in.readLong(), in.readLong()), in.readLong());
       }
     }
+    return in.readAllBytes();
   }
 }

@@ -56,6 +56,7 @@ final class StateMachines {
   private final List<StateMachine> timed;
 
   private final RequestTable requests = new RequestTable();
+  private final SessionTable sessions = new SessionTable();
 
   /**
    * The machines that have executed a value. Others are not asked for a time, because a new machine
@@ -148,11 +149,12 @@ final class StateMachines {
     if (time >= wakeUpAt && time != 0) {
       wakeUp(instance, now);
     }
+    sessions.expire(time);
     StateMachine only = onlyMachine(instance, entries, verdicts);
     @Nullable Object[] outputs =
         only != null
             ? executeAll(only, instance, now, entries)
-            : executeByMachine(instance, now, entries, verdicts);
+            : executeInSessions(instance, now, entries, verdicts);
     if (!stopped.getAsBoolean()) {
       findWakeUp(instance, time);
     }
@@ -189,6 +191,26 @@ final class StateMachines {
       executions.add(new Execution(group, instance, entry.node(), payloads.of(entry), now));
     }
     return call(machine, instance, executions);
+  }
+
+  private @Nullable Object[] executeInSessions(
+      long instance, Instant now, List<Entry> entries, List<Verdict> verdicts)
+      throws ExecutionFailedException {
+    boolean hasSessions = false;
+    for (int i = 0; i < entries.size(); i++) {
+      if (entries.get(i).machine() == Entry.SESSION && verdicts.get(i) == Verdict.EXECUTE) {
+        hasSessions = true;
+        used.add(
+            entries.get(i).targetMachine()); // Also for a repetition, as checkpoints record it.
+      }
+    }
+    if (!hasSessions) {
+      return executeByMachine(instance, now, entries, verdicts);
+    }
+    SessionTable.Pass pass = sessions.new Pass(instance, now.toEpochMilli(), entries, verdicts);
+    @Nullable Object[] outputs = executeByMachine(instance, now, pass.entries, pass.verdicts);
+    pass.finish(outputs, machine -> instance > executedUpTo.getOrDefault(machine, 0L));
+    return outputs;
   }
 
   private @Nullable Object[] executeByMachine(
@@ -373,7 +395,11 @@ final class StateMachines {
   /** Captures the state of all machines. */
   Capture capture(long instance) throws IOException {
     try {
-      return Capture.of(instance, machines.values(), requests.isEmpty() ? null : requests.copy());
+      byte[] open = sessions.encode();
+      return Capture.of(
+          instance,
+          machines.values(),
+          requests.isEmpty() && open.length == 0 ? null : requests.copy(open));
     } finally {
       endCall();
     }
@@ -411,7 +437,7 @@ final class StateMachines {
       throws IOException, ExecutionFailedException {
     long time = Timestamp.millis(timestamp);
     era = Timestamp.era(timestamp);
-    requests.restore(checkpoint.requests());
+    sessions.restore(requests.restore(checkpoint.requests()));
     List<StateMachine> behind = new ArrayList<>();
     for (StateMachine machine : machines.values()) {
       int id = machine.machineId();

@@ -4,6 +4,7 @@ import io.github.skywalker.proto.Hello;
 import io.github.skywalker.proto.RefusalKind;
 import io.github.skywalker.proto.StartRecord;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a process may act as the node whose id it claims. In each handshake, both nodes
@@ -94,4 +95,11 @@ public interface Admission {
    * names a member with the id and the address of this node. Thread: network loop.
    */
   default void otherDirectoryExpected(int byNode) {}
+
+  /**
+   * Returns the handler of clients and visits; null if this node has none. Thread: network loop.
+   */
+  default @Nullable Visitors visitors() {
+    return null;
+  }
 }

@@ -141,6 +141,14 @@ abstract class Connection extends SimpleChannelInboundHandler<ByteBuf> {
     return tls == null ? null : tls.flaw(channel(), node);
   }
 
+  /** Like {@link #flawOfCertificate}, for a client, or for a node whose id does not matter. */
+  final @Nullable String flawOfVisitorCertificate(boolean isClient) {
+    if (tls == null) {
+      return null;
+    }
+    return isClient ? tls.flawOfClient(channel()) : tls.flawOfAnyNode(channel());
+  }
+
   /** Completes the handshake. From now on, frames are accepted. */
   final void open() {
     phase = Phase.OPEN;

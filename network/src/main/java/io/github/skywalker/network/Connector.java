@@ -86,7 +86,7 @@ final class Connector {
   }
 
   /** Returns for example "Connection refused: db2/10.0.0.2:7001". */
-  private static String reason(Throwable failure) {
+  static String reason(Throwable failure) {
     return SYSTEM_CALL.matcher(String.valueOf(failure.getMessage())).replaceFirst("");
   }
 }

@@ -1,12 +1,14 @@
 package io.github.skywalker.network;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Fragment;
 import io.github.skywalker.proto.LinkProbe;
+import io.github.skywalker.proto.NodeCard;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
@@ -14,6 +16,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -140,6 +143,11 @@ public final class FlowControl implements Network, Flow {
   @Override
   public Optional<String> failure(int node) {
     return network.failure(node);
+  }
+
+  @Override
+  public CompletableFuture<NodeCard> visit(Address address, NodeCard own) {
+    return network.visit(address, own);
   }
 
   @Override

@@ -26,6 +26,9 @@ final class Handshake {
   /** The maximum size of the first frame of a connection. */
   static final int MAX_HELLO_BYTES = 4 << 10;
 
+  /** The maximum size of a first frame with a card, which names up to 40 nodes. */
+  static final int MAX_CARD_BYTES = 64 << 10;
+
   static final int MAX_DATA_ID_BYTES = 64;
   static final int MAX_HOST_CHARACTERS = 255;
 
@@ -136,7 +139,16 @@ final class Handshake {
     return flaw;
   }
 
-  private @Nullable String flaw(Hello hello) {
+  /** Returns the handler of clients and visits; null if this node has none. */
+  @Nullable Visitors visitors() {
+    return admission.visitors();
+  }
+
+  /**
+   * Returns the reason to refuse any program, by its versions and its cluster; null if there is
+   * none.
+   */
+  @Nullable String flawOfProgram(Hello hello) {
     int oldest = hello.getOldestVersion();
     int newest = hello.getNewestVersion();
     if (oldest < 1 || newest < oldest || oldest > NEWEST_VERSION || newest < OLDEST_VERSION) {
@@ -149,6 +161,14 @@ final class Handshake {
     }
     if (!hello.getClusterName().equals(clusterName)) {
       return "its cluster has another name";
+    }
+    return null;
+  }
+
+  private @Nullable String flaw(Hello hello) {
+    String flaw = flawOfProgram(hello);
+    if (flaw != null) {
+      return flaw;
     }
     if (hello.getNodeId() == self.nodeId()) {
       return "it has the same node id as this node, " + self.nodeId();

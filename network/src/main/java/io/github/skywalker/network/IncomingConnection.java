@@ -8,6 +8,8 @@ import io.github.skywalker.network.Network.Receiver;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Hello;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +65,10 @@ final class IncomingConnection extends Connection {
 
   @Override
   void greeted(Hello hello) {
+    if (hello.getClient() || hello.hasCard()) {
+      greetedByVisitor(hello);
+      return;
+    }
     String flaw = handshake().flawOfIntroduction(hello);
     if (flaw == null) {
       flaw = flawOfCertificate(hello.getNodeId());
@@ -77,6 +83,36 @@ final class IncomingConnection extends Connection {
     lane = Handshake.lane(hello);
     peer = Handshake.identity(hello);
     admit(hello);
+  }
+
+  private void greetedByVisitor(Hello hello) {
+    Visitors visitors = handshake().visitors();
+    ClientConnections clients = incomingConnections.clients();
+    String flaw = handshake().flawOfProgram(hello);
+    if (flaw == null) {
+      flaw = flawOfVisitorCertificate(hello.getClient());
+    }
+    if (flaw == null && hello.getClient()) {
+      flaw = clients.refusal();
+    }
+    if (flaw != null || visitors == null) {
+      refused(flaw != null ? flaw : "this node is starting, or lacks NodeOptions.managed");
+      return;
+    }
+    Hello answer =
+        Hello.newBuilder()
+            .setCard(visitors.card())
+            .setMaxValueBytes(clients.maxValueBytes())
+            .build();
+    ChannelFuture written = channel().writeAndFlush(Frames.of(channel().alloc(), answer));
+    if (hello.getClient()) {
+      open();
+      incomingConnections.ended(this, null);
+      clients.add(channel(), this, peerName().replace("a connection", "a client"), visitors);
+    } else {
+      written.addListener(ChannelFutureListener.CLOSE);
+      visitors.visited(hello.getCard());
+    }
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.github.skywalker.network;
 
+import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.Network.Receiver;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -23,6 +24,8 @@ final class IncomingConnections extends ChannelInitializer<Channel> {
   private final Receiver receiver;
   private final int maxFrameBytes;
   private final int maxConnections;
+  private final int maxHelloBytes;
+  private final ClientConnections clients;
   private final Set<IncomingConnection> greeting = new LinkedHashSet<>();
   private final Set<IncomingConnection> open = new LinkedHashSet<>();
 
@@ -36,16 +39,18 @@ final class IncomingConnections extends ChannelInitializer<Channel> {
       Timeouts timeouts,
       Peers peers,
       Receiver receiver,
-      int maxFrameBytes,
-      int maxConnections) {
+      NodeOptions options) {
     this.handshake = handshake;
     this.tls = tls;
     this.reporter = reporter;
     this.timeouts = timeouts;
     this.peers = peers;
     this.receiver = receiver;
-    this.maxFrameBytes = maxFrameBytes;
-    this.maxConnections = maxConnections;
+    this.maxFrameBytes = options.maxFrameBytes();
+    this.maxConnections = options.maxConnections();
+    this.maxHelloBytes =
+        options.managed().isPresent() ? Handshake.MAX_CARD_BYTES : Handshake.MAX_HELLO_BYTES;
+    this.clients = new ClientConnections(options, timeouts, reporter);
   }
 
   @Override
@@ -73,12 +78,17 @@ final class IncomingConnections extends ChannelInitializer<Channel> {
     if (tls != null) {
       channel.pipeline().addLast(tls.handler(false));
     }
-    channel.pipeline().addLast(new FrameDecoder(Handshake.MAX_HELLO_BYTES), incoming);
+    channel.pipeline().addLast(new FrameDecoder(maxHelloBytes), incoming);
   }
 
   /** Returns the number of incoming connections. Thread: any. */
   int count() {
     return count;
+  }
+
+  /** The clients, which do not count towards the limit of connections after their handshake. */
+  ClientConnections clients() {
+    return clients;
   }
 
   /** Returns the peer for an admitted node, and adds it if it is unknown. */
@@ -120,5 +130,6 @@ final class IncomingConnections extends ChannelInitializer<Channel> {
   void close() {
     List.copyOf(greeting).forEach(IncomingConnection::close);
     List.copyOf(open).forEach(IncomingConnection::close);
+    clients.close();
   }
 }

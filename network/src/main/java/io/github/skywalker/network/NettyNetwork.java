@@ -1,11 +1,14 @@
 package io.github.skywalker.network;
 
+import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.proto.NodeCard;
 import io.netty.channel.Channel;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -48,6 +51,7 @@ public final class NettyNetwork implements Network {
   private final @Nullable Tls tls;
   private final Peers peers;
   private final IncomingConnections incomingConnections;
+  private final Dialer dialer;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /**
@@ -80,15 +84,8 @@ public final class NettyNetwork implements Network {
     Connector connector = new Connector(transport, resolver, handshake, tls, reporter, timeouts);
     this.peers = new Peers(self, connector, limits, reporter, this.receiver);
     this.incomingConnections =
-        new IncomingConnections(
-            handshake,
-            tls,
-            reporter,
-            timeouts,
-            peers,
-            this.receiver,
-            options.maxFrameBytes(),
-            options.maxConnections());
+        new IncomingConnections(handshake, tls, reporter, timeouts, peers, this.receiver, options);
+    this.dialer = new Dialer(transport, resolver, tls, options.clusterName(), timeouts);
     if (tls != null) {
       tls.watch(transport.loop(), timeouts.tlsRefreshMillis());
     }
@@ -149,6 +146,13 @@ public final class NettyNetwork implements Network {
   }
 
   @Override
+  public CompletableFuture<NodeCard> visit(Address address, NodeCard own) {
+    CompletableFuture<NodeCard> answer = new CompletableFuture<>();
+    execute(() -> dialer.visit(address, own, answer));
+    return answer;
+  }
+
+  @Override
   public Traffic traffic() {
     return new Traffic(
         peers.connected(),
@@ -192,6 +196,7 @@ public final class NettyNetwork implements Network {
     var unused = listening.close();
     peers.close();
     incomingConnections.close();
+    dialer.close();
   }
 
   /** Runs a task on the network loop, unless the network is closed. */

@@ -1,9 +1,13 @@
 package io.github.skywalker.network;
 
+import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.proto.NodeCard;
+import java.io.IOException;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Sends messages between nodes. Messages can be lost or delayed, or delivered twice over different
@@ -100,6 +104,15 @@ public interface Network extends AutoCloseable {
    */
   default Optional<String> failure(int node) {
     return Optional.empty();
+  }
+
+  /**
+   * Exchanges cards with the node at an address, whose id need not be known. Rule J1.
+   *
+   * @return its card. The future fails after a few seconds at most, with the reason in its message.
+   */
+  default CompletableFuture<NodeCard> visit(Address address, NodeCard own) {
+    return CompletableFuture.failedFuture(new IOException("this network cannot visit nodes"));
   }
 
   /** Returns the progress of the messages to and from the peers. */

@@ -1,5 +1,6 @@
 package io.github.skywalker.network;
 
+import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.api.TlsOptions;
@@ -18,11 +19,13 @@ import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.PKIXReason;
 import java.security.cert.X509Certificate;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
@@ -61,15 +64,29 @@ final class Tls implements AutoCloseable {
   private final TlsFiles files;
   private final Path certificate;
   private final String clusterName;
-  private final String ownUri;
+
+  /** The certificate of this program must contain one of these. */
+  private final List<String> ownUris;
+
+  /** Whether certificates without the id of a node are accepted. */
+  private final boolean isManaged;
+
   private final Reporter reporter;
   private final ThreadPoolExecutor threads;
 
-  private Tls(TlsFiles files, Path certificate, NodeOptions options, Reporter reporter) {
-    this.files = files;
-    this.certificate = certificate;
-    this.clusterName = options.clusterName();
-    this.ownUri = TlsOptions.nodeUri(clusterName, options.self().nodeId());
+  private Tls(
+      TlsOptions where,
+      String clusterName,
+      List<String> ownUris,
+      boolean isManaged,
+      Reporter reporter,
+      String threadName)
+      throws IOException {
+    this.files = TlsFiles.read(where);
+    this.certificate = where.certificate();
+    this.clusterName = clusterName;
+    this.ownUris = ownUris;
+    this.isManaged = isManaged;
     this.reporter = reporter;
     this.threads =
         new ThreadPoolExecutor(
@@ -78,8 +95,11 @@ final class Tls implements AutoCloseable {
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
-            new DefaultThreadFactory("skywalker-tls-" + options.self().nodeId(), true));
+            new DefaultThreadFactory(threadName, true));
     threads.allowCoreThreadTimeOut(true);
+    if (!isOwnCertificate()) {
+      throw new IOException(wrongCertificate());
+    }
   }
 
   /**
@@ -92,13 +112,32 @@ final class Tls implements AutoCloseable {
     if (options.tls().isEmpty()) {
       return null;
     }
-    TlsOptions where = options.tls().get();
-    Tls tls = new Tls(TlsFiles.read(where), where.certificate(), options, reporter);
-    if (!tls.isOwnCertificate()) {
-      throw new IOException(tls.wrongCertificate());
-    }
+    String name = options.clusterName();
+    int self = options.self().nodeId();
+    boolean isManaged = options.managed().isPresent();
+    List<String> uris =
+        isManaged
+            ? List.of(TlsOptions.nodeUri(name), TlsOptions.nodeUri(name, self))
+            : List.of(TlsOptions.nodeUri(name, self));
+    Tls tls =
+        new Tls(options.tls().get(), name, uris, isManaged, reporter, "skywalker-tls-" + self);
     tls.checkUsages();
     return tls;
+  }
+
+  /** Reads the TLS files of a client. */
+  static Tls ofClient(TlsOptions where, String clusterName) throws IOException {
+    return new Tls(
+        where,
+        clusterName,
+        List.of(TlsOptions.clientUri(clusterName)),
+        true,
+        new Reporter(NodeObserver.NONE),
+        "skywalker-client-tls");
+  }
+
+  private boolean isClient() {
+    return ownUris.contains(TlsOptions.clientUri(clusterName));
   }
 
   TlsFiles files() {
@@ -106,14 +145,15 @@ final class Tls implements AutoCloseable {
   }
 
   private boolean isOwnCertificate() {
-    return TlsFiles.uris(files.certificate()).contains(ownUri);
+    return !Collections.disjoint(TlsFiles.uris(files.certificate()), ownUris);
   }
 
   private String wrongCertificate() {
     return certificate
-        + " is not the certificate of this node: its subject alternative names do not contain the"
-        + " URI "
-        + ownUri;
+        + " is not the certificate of this "
+        + (isClient() ? "client" : "node")
+        + ": its subject alternative names do not contain the URI "
+        + ownUris.get(0);
   }
 
   /**
@@ -127,7 +167,8 @@ final class Tls implements AutoCloseable {
     } catch (CertificateParsingException unreadable) {
       allowed = List.of();
     }
-    if (allowed != null
+    if (!isClient()
+        && allowed != null
         && !allowed.contains(ANY_USAGE)
         && !allowed.containsAll(List.of(SERVER_AUTH, CLIENT_AUTH))) {
       reporter.once(
@@ -186,15 +227,34 @@ final class Tls implements AutoCloseable {
    * certificate names that node.
    */
   @Nullable String flaw(Channel channel, int node) {
+    String own = TlsOptions.nodeUri(clusterName, node);
+    return flaw(
+        channel,
+        uri -> uri.equals(own) || (isManaged && uri.equals(TlsOptions.nodeUri(clusterName))),
+        "node " + node);
+  }
+
+  /** Like {@link #flaw}, for any node of the cluster. */
+  @Nullable String flawOfAnyNode(Channel channel) {
+    String any = TlsOptions.nodeUri(clusterName);
+    return flaw(channel, uri -> uri.equals(any) || uri.startsWith(any + "/"), "a node");
+  }
+
+  /** Like {@link #flaw}, for a client. */
+  @Nullable String flawOfClient(Channel channel) {
+    return flaw(channel, TlsOptions.clientUri(clusterName)::equals, "a client");
+  }
+
+  private @Nullable String flaw(Channel channel, Predicate<String> accepted, String expected) {
     try {
       SslHandler handler = channel.pipeline().get(SslHandler.class);
       X509Certificate certificate =
           (X509Certificate) handler.engine().getSession().getPeerCertificates()[0];
       // If a connection resumes an earlier session, TLS does not check the certificate again.
       certificate.checkValidity();
-      return TlsFiles.uris(certificate).contains(TlsOptions.nodeUri(clusterName, node))
+      return TlsFiles.uris(certificate).stream().anyMatch(accepted)
           ? null
-          : "its certificate does not name node " + node + " of this cluster";
+          : "its certificate does not name " + expected + " of this cluster";
     } catch (SSLPeerUnverifiedException none) {
       return "it has no certificate";
     } catch (CertificateException outOfTime) {

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeOptions;
@@ -51,6 +52,9 @@ final class GroupRegistry {
   /** The groups that were removed since the start. Their removal may not be in the log yet. */
   private final Set<Integer> removed = ConcurrentHashMap.newKeySet();
 
+  /** The groups in the log that are neither open nor removed. */
+  private final Set<Integer> stored = ConcurrentHashMap.newKeySet();
+
   GroupRegistry(
       NodeServices services, NodePeers peers, Map<Integer, Group> open, ReplicaCheck replicaCheck) {
     this.services = services;
@@ -101,6 +105,11 @@ final class GroupRegistry {
     return open.values();
   }
 
+  /** Returns the ids of the groups in the log that are neither open nor removed. */
+  Set<Integer> stored() {
+    return stored;
+  }
+
   /** Returns the error message for a group that is not open. */
   String notOpen(int group) {
     return ProposalCheck.notOpen(options.self().nodeId(), group, false).detail();
@@ -116,17 +125,22 @@ final class GroupRegistry {
   void openAll(Runnable started) throws IOException {
     options.seeds().forEach(seed -> peers.network.know(seed, AddressSource.SEEDS));
     peers.directory.addFounders(options.groups());
+    List<GroupOptions> wanted = new ArrayList<>();
     List<Group> opened = new ArrayList<>();
     for (GroupOptions group : options.groups()) {
-      opened.add(new GroupOpener(group, services).open(false));
+      // A group that was converted to a managed one may have left this node.
+      if (options.managed().isEmpty() || !wasRemoved(group.id())) {
+        wanted.add(group);
+        opened.add(new GroupOpener(group, services).open(false));
+      }
     }
     noteStoredGroups();
     for (int i = 0; i < opened.size(); i++) {
-      add(opened.get(i), options.groups().get(i));
+      add(opened.get(i), wanted.get(i));
     }
     whenChecked(
         opened,
-        options.groups(),
+        wanted,
         () -> {
           opened.forEach(this::start);
           started.run();
@@ -139,12 +153,15 @@ final class GroupRegistry {
     options.groups().forEach(group -> others.remove(group.id()));
     for (int group : others) {
       if (!wasRemoved(group)) {
-        replicaCheck.stored(group);
+        stored.add(group);
+        if (options.managed().isEmpty() || group < Catalog.GROUP) {
+          replicaCheck.stored(group);
+        }
       }
     }
   }
 
-  private boolean wasRemoved(int group) throws IOException {
+  boolean wasRemoved(int group) throws IOException {
     try {
       LogRecord state = resources.storage().log().state(group);
       return state != null && LogRecordCodec.readState(state).dropped();
@@ -158,6 +175,7 @@ final class GroupRegistry {
     its.followed().forEach(node -> peers.network.know(node, AddressSource.SEEDS));
     group.view().membership().members().forEach(peers.network::know);
     open.put(group.id(), group);
+    stored.remove(group.id());
     replicaCheck.opened(group.id());
     peers.directory.groupsChanged();
     String excluded = peers.exclusion.reason();
@@ -221,22 +239,52 @@ final class GroupRegistry {
   }
 
   private void openNew(GroupOptions group) throws IOException {
-    if (isClosed() || open.containsKey(group.id())) {
-      throw new IOException(
-          "Group " + group.id() + " is open already, or the node is being closed");
-    }
+    requireOpenable(group.id());
     if (removed.contains(group.id())) {
       throw new IOException(
           "Group " + group.id() + " was removed from this node. Give the new group another id");
+    }
+    takePart(new GroupOpener(group, services).open(true), group, () -> {});
+  }
+
+  /** Throws unless a group can be opened now. Thread: the loop of slow tasks. */
+  void requireOpenable(int group) throws IOException {
+    if (isClosed() || open.containsKey(group)) {
+      throw new IOException("Group " + group + " is open already, or the node is being closed");
     }
     String excluded = peers.exclusion.reason();
     if (excluded != null) {
       throw new IOException(excluded);
     }
-    Group opened = new GroupOpener(group, services).open(true);
+  }
+
+  /**
+   * Adds a group that was opened on the running node. Thread: the loop of slow tasks.
+   *
+   * @param started runs when it takes part
+   */
+  void takePart(Group opened, GroupOptions group, Runnable started) {
     peers.directory.addFounders(List.of(group));
     add(opened, group);
-    whenChecked(List.of(opened), List.of(group), () -> start(opened));
+    whenChecked(
+        List.of(opened),
+        List.of(group),
+        () -> {
+          start(opened);
+          started.run();
+        });
+  }
+
+  /**
+   * Takes a group that is being removed out of the table. Returns false if that was done before.
+   */
+  boolean forget(Group group) {
+    removed.add(group.id()); // Before the group is gone, so that it cannot be created in between.
+    if (!open.remove(group.id(), group)) {
+      return false;
+    }
+    peers.directory.forget(group.id());
+    return true;
   }
 
   /**
@@ -256,11 +304,9 @@ final class GroupRegistry {
               + options.self().nodeId()
               + " for its own removal. Try again when the group has chosen another value");
     }
-    removed.add(group); // Before the group is gone, so that it cannot be created in between.
-    if (!open.remove(group, found)) {
+    if (!forget(found)) {
       return failed(Status.INVALID_NODE, notOpen(group));
     }
-    peers.directory.forget(group);
     CompletableFuture<Void> done = new CompletableFuture<>();
     var unused =
         found

@@ -2,6 +2,7 @@ package io.github.skywalker.paxos;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Formats;
@@ -17,6 +18,7 @@ import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.checkpoint.LogCleaner;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.ReconfigurableGroup;
+import io.github.skywalker.paxos.managed.ManagedNode;
 import io.github.skywalker.paxos.operations.Operations;
 import io.github.skywalker.paxos.operations.Request;
 import io.github.skywalker.paxos.operations.Row;
@@ -31,6 +33,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Carries out the calls of an operator on this node. Thread: any. */
 final class LocalControl implements NodeControl {
@@ -42,8 +45,15 @@ final class LocalControl implements NodeControl {
   private final BulkMembershipChange bulkChange;
   private final TimeReset timeReset;
   private final GroupRegistry groups;
+  private final @Nullable ManagedNode managed;
 
-  LocalControl(Node node, NodeResources resources, NodePeers peers, NodeGroups groups) {
+  LocalControl(
+      Node node,
+      NodeResources resources,
+      NodePeers peers,
+      NodeGroups groups,
+      @Nullable ManagedNode managed) {
+    this.managed = managed;
     this.node = node;
     this.options = resources.options();
     this.loops = resources.loops();
@@ -69,6 +79,15 @@ final class LocalControl implements NodeControl {
   /** The size of the largest answer that can be sent to another node. */
   int maxAnswerBytes() {
     return options.maxFrameBytes() / 2;
+  }
+
+  /** Returns the catalog; null if the node is not managed. */
+  @Nullable Catalog catalog() {
+    return managed == null ? null : managed.catalog();
+  }
+
+  private boolean isManaged(int group) {
+    return managed != null && (group == Catalog.GROUP || managed.routes(group));
   }
 
   /* Members. */
@@ -169,12 +188,20 @@ final class LocalControl implements NodeControl {
 
   CompletableFuture<Void> createGroup(GroupOptions group) {
     options.checkFits(group);
+    if (isManaged(group.id())) {
+      return failed(
+          "the id "
+              + group.id()
+              + " belongs to the managed groups; create those with control().catalog()");
+    }
     return groups.isClosed() ? failed("the node was closed") : groups.create(group);
   }
 
   @Override
   public CompletableFuture<Void> removeGroup(int group) {
-    return groups.remove(group);
+    return isManaged(group)
+        ? failed("group " + group + " is managed: delete it, or drain the node")
+        : groups.remove(group);
   }
 
   CompletableFuture<Formats> finalizeUpgrade() {

@@ -6,6 +6,7 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.digest.StateComparison;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.managed.JoinedCluster;
 import io.github.skywalker.paxos.monitoring.PeerGroups;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.Heartbeats;
@@ -34,6 +35,7 @@ final class NodePeers {
   final Network network;
   final PeerAdmission admission;
   final OwnExclusion exclusion;
+  final JoinedCluster cluster;
   final StartCheck startCheck;
   final FormatUpgrade formatUpgrade;
   final PeerDirectory directory;
@@ -66,7 +68,8 @@ final class NodePeers {
     this.clocks = new WallClocks(steadyClock, storage::allowsTime);
     this.storedLease = new StoredLease(options, storage, clock);
     this.grants = storedLease.grants();
-    this.admission = new PeerAdmission(resources, exclusion, grants);
+    this.cluster = new JoinedCluster(storage.directory(), options);
+    this.admission = new PeerAdmission(resources, exclusion, grants, cluster);
     this.router = new MessageRouter(resources.observer());
     this.network = resources.address().open(storage.dataId(), storage.boot(), admission, router);
     try {

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.managed.ManagedNode;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.StuckThreads;
@@ -12,6 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +41,7 @@ final class NodeShutdown {
   private final NodeResources resources;
   private final NodePeers peers;
   private final NodeGroups nodeGroups;
+  private final @Nullable ManagedNode managed;
   private final Collection<Group> groups;
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
@@ -48,7 +51,9 @@ final class NodeShutdown {
   /** Whether {@link #await} has closed the node. Guarded by this object. */
   private boolean ended;
 
-  NodeShutdown(NodeResources resources, NodePeers peers, NodeGroups groups) {
+  NodeShutdown(
+      NodeResources resources, NodePeers peers, NodeGroups groups, @Nullable ManagedNode managed) {
+    this.managed = managed;
     this.node = resources.options().self();
     this.loops = resources.loops();
     this.resources = resources;
@@ -72,9 +77,11 @@ final class NodeShutdown {
    */
   CompletableFuture<Void> begin() {
     if (nodeGroups.registry.close()) {
+      CompletableFuture<Void> none = CompletableFuture.completedFuture(null);
       CompletableFuture<Void> unused =
-          nodeGroups
-              .close(late)
+          (managed == null ? none : managed.stop())
+              .thenCompose(nothing -> nodeGroups.close(late))
+              .thenCompose(nothing -> managed == null ? none : managed.endRequests())
               .thenCompose(nothing -> resources.closeLog())
               .thenCompose(nothing -> loops.answered())
               .thenRun(peers::close)

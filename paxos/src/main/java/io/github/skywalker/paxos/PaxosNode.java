@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos;
 
 import com.google.common.collect.Collections2;
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Cluster;
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.Formats;
@@ -22,6 +23,7 @@ import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.Probe;
 import io.github.skywalker.paxos.group.ProposalCheck;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
+import io.github.skywalker.paxos.managed.ManagedNode;
 import io.github.skywalker.paxos.monitoring.NodeReporter;
 import io.github.skywalker.paxos.runtime.Mailbox;
 import io.github.skywalker.paxos.runtime.NodeResources;
@@ -29,6 +31,7 @@ import io.github.skywalker.paxos.runtime.SystemWorld;
 import io.github.skywalker.paxos.runtime.World;
 import io.github.skywalker.proto.Envelope.MessageCase;
 import io.github.skywalker.storage.LogStore;
+import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.Version;
 import java.io.IOException;
@@ -39,6 +42,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -65,6 +69,9 @@ public final class PaxosNode implements Node {
   /** The time to wait for code of the application after an {@code OutOfMemoryError}. */
   private static final Duration OUT_OF_MEMORY_TIMEOUT = Duration.ofSeconds(2);
 
+  /** Random ids have nine digits, so they differ from the ids that operators have assigned. */
+  private static final int LEAST_RANDOM_ID = 100_000_000;
+
   private static final Duration LONGEST_READ = Duration.ofDays(1);
 
   private final NodeOptions options;
@@ -74,6 +81,9 @@ public final class PaxosNode implements Node {
   private final NodeShutdown shutdown;
   private final GroupRegistry groups;
   private final RemoteControl control;
+
+  /** Null if the node has only static groups. */
+  private final @Nullable ManagedNode managed;
 
   /** Stops the node when the JVM has run out of memory; null in simulations. */
   private volatile @Nullable MemoryAlarm memoryAlarm;
@@ -96,12 +106,29 @@ public final class PaxosNode implements Node {
    *     names the problem, the place and the remedy
    */
   public static Node start(NodeOptions options) throws IOException {
-    AddressWarnings.of(options.self(), foundingMembers(options)).ifPresent(log::warn);
-    PaxosNode node = new PaxosNode(options, new SystemWorld(), Probe.NONE);
+    World world = new SystemWorld();
+    NodeOptions identified = withNodeId(options, world);
+    AddressWarnings.of(identified.self(), foundingMembers(options)).ifPresent(log::warn);
+    PaxosNode node = new PaxosNode(identified, world, Probe.NONE);
     node.memoryAlarm =
         MemoryAlarm.start(
             node.resources.loops().threadPrefix() + "out-of-memory", node::stopOutOfMemory);
     return node;
+  }
+
+  /** Gives a managed node the id in its data directory, or a new one. Rule J1. */
+  static NodeOptions withNodeId(NodeOptions options, World world) throws IOException {
+    if (options.managed().isEmpty()) {
+      return options;
+    }
+    int stored =
+        options.storage() == NodeOptions.Storage.MEMORY
+            ? 0
+            : NodeDirectory.storedNodeId(world.disk(), options.dataDirectory());
+    return options.withNodeId(
+        stored != 0
+            ? stored
+            : new SplittableRandom(world.seed()).nextInt(LEAST_RANDOM_ID, 10 * LEAST_RANDOM_ID));
   }
 
   private static List<Member> foundingMembers(NodeOptions options) {
@@ -133,12 +160,13 @@ public final class PaxosNode implements Node {
     }
     this.peers = connected;
     this.groups = nodeGroups.registry;
-    this.shutdown = new NodeShutdown(resources, peers, nodeGroups);
+    this.managed = options.managed().isPresent() ? startManaged() : null;
+    this.shutdown = new NodeShutdown(resources, peers, nodeGroups, managed);
     Collection<ReadOnlyGroup> readOnly = Collections2.transform(open.values(), Group::readOnly);
     this.control =
         new RemoteControl(
             this,
-            new LocalControl(this, resources, peers, nodeGroups),
+            new LocalControl(this, resources, peers, nodeGroups, managed),
             new NodeReporter(
                 options.self(),
                 readOnly,
@@ -157,6 +185,26 @@ public final class PaxosNode implements Node {
         (node, boot, message) -> control.received(node, message),
         MessageCase.CONTROL_REQUEST,
         MessageCase.CONTROL_ANSWER);
+  }
+
+  private ManagedNode startManaged() {
+    ManagedNode layer =
+        new ManagedNode(
+            resources,
+            peers.cluster,
+            peers.network,
+            peers.hosted,
+            peers.grants,
+            new ManagedRegistry(nodeGroups, peers.hosted));
+    peers.router.route(
+        (node, boot, message) -> layer.receivedFromNode(node, message),
+        MessageCase.REQUESTS,
+        MessageCase.REPLIES);
+    peers.router.listen(peer -> {}, layer::disconnected);
+    peers.admission.serve(layer);
+    nodeGroups.monitors.health.setManaged(layer);
+    layer.start();
+    return layer;
   }
 
   @Override
@@ -223,6 +271,14 @@ public final class PaxosNode implements Node {
     Objects.requireNonNull(value, "value");
     Objects.requireNonNull(how, "options");
     Objects.requireNonNull(callback, "callback");
+    if (managed != null && managed.routes(group) && !groups.isClosed()) {
+      managed.propose(group, value, how, callback);
+      return;
+    }
+    if (managed != null && group == Catalog.GROUP) {
+      throw new IllegalArgumentException(
+          "Group " + group + " is the catalog; change it with control().catalog()");
+    }
     Group found = groups.get(group);
     boolean isClosed = groups.isClosed();
     if (isClosed || found == null) {
@@ -264,6 +320,19 @@ public final class PaxosNode implements Node {
     return found == null
         ? failed(groups.notOpen(group))
         : found.reads().begin(consistency, timeout, function);
+  }
+
+  @Override
+  public CompletableFuture<byte[]> query(int group, byte[] question, ReadConsistency consistency) {
+    Objects.requireNonNull(question, "question");
+    Objects.requireNonNull(consistency, "consistency");
+    if (managed != null && managed.routes(group)) {
+      return managed.query(group, question, consistency);
+    }
+    Group found = groups.getUnlessClosed(group);
+    return found == null
+        ? failed(groups.notOpen(group))
+        : found.reads().query(question, consistency);
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.github.skywalker.paxos;
 
 import io.github.skywalker.network.Admission;
+import io.github.skywalker.network.Visitors;
+import io.github.skywalker.paxos.managed.JoinedCluster;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.Envelope;
@@ -83,6 +85,8 @@ final class PeerAdmission implements Admission {
   private final OwnExclusion exclusion;
   private final Grants grants;
   private final LogWriter writer;
+  private final JoinedCluster cluster;
+  private volatile @Nullable Visitors visitors;
 
   /** The last admitted process of each peer. */
   private final Map<Integer, Running> running = new ConcurrentHashMap<>();
@@ -101,7 +105,9 @@ final class PeerAdmission implements Admission {
 
   private final Map<Integer, LivenessCheck> checks = new ConcurrentHashMap<>();
 
-  PeerAdmission(NodeResources resources, OwnExclusion exclusion, Grants grants) {
+  PeerAdmission(
+      NodeResources resources, OwnExclusion exclusion, Grants grants, JoinedCluster cluster) {
+    this.cluster = cluster;
     this.directory = resources.storage().directory();
     this.recoveredBatch = resources.storage().log().recoveredBatch();
     this.loop = resources.loops().background();
@@ -122,6 +128,16 @@ final class PeerAdmission implements Admission {
         });
   }
 
+  /** Passes clients and visits to the managed layer from now on. Thread: any. */
+  void serve(Visitors handler) {
+    visitors = handler;
+  }
+
+  @Override
+  public @Nullable Visitors visitors() {
+    return visitors;
+  }
+
   /* This node's own start. */
 
   /** Returns the starts of this node, for a handshake with a peer. Thread: any. */
@@ -139,6 +155,7 @@ final class PeerAdmission implements Admission {
             .setMadeForFormat2(directory.madeForFormat() >= 2)
             .setMadeForFormat(directory.madeForFormat())
             .setId(directory.start())
+            .setClusterId(cluster.id())
             .setRecoveredBatch(recoveredBatch);
     int named = Math.min(starts.size(), MAX_EARLIER);
     for (int i = 1; i <= named; i++) {
@@ -267,6 +284,12 @@ final class PeerAdmission implements Admission {
    */
   private @Nullable Verdict flaw(Hello hello, long reportedBatch) throws IOException {
     StartRecord start = hello.getStart();
+    if (!cluster.id().isEmpty()
+        && !start.getClusterId().isEmpty()
+        && !start.getClusterId().equals(cluster.id())) { // Rule J2.
+      return Verdict.refused(
+          RefusalKind.OTHER_REASON, "it belongs to another managed cluster with the same name");
+    }
     int finalized = directory.finalizedFormat();
     if (PeerFormats.newest(start) < finalized) {
       return Verdict.refused(

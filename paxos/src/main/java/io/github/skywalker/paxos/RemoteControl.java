@@ -2,6 +2,7 @@ package io.github.skywalker.paxos;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Formats;
@@ -93,6 +94,12 @@ final class RemoteControl implements ClusterControl {
   }
 
   /* Calls that this node carries out. */
+
+  @Override
+  public Catalog catalog() {
+    Catalog catalog = local.catalog();
+    return catalog == null ? ClusterControl.super.catalog() : catalog;
+  }
 
   @Override
   public NodeControl on(int nodeId) {

@@ -70,7 +70,8 @@ public final class SimulatedNode {
   /** Starts the node. Its recovery ends before the call returns. */
   public static SimulatedNode start(NodeOptions options, Surroundings under, Probe probe)
       throws IOException {
-    return new SimulatedNode(new PaxosNode(options, world(under), probe));
+    World world = world(under);
+    return new SimulatedNode(new PaxosNode(PaxosNode.withNodeId(options, world), world, probe));
   }
 
   /** Returns the interface for users. */

@@ -130,6 +130,8 @@ final class JournalIndex {
         groupIndex.dropBase = segment.base();
         groupIndex.open = new PositionList();
         groupIndex.last = 0;
+        groupIndex.cleanedUpTo = 0;
+        groupIndex.cleanedIn = null;
       }
       default -> throw new IllegalArgumentException("Unknown kind of record: " + code);
     }

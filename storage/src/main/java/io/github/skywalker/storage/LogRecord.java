@@ -31,8 +31,8 @@ public final class LogRecord {
      */
     CLEAN,
     /**
-     * Deletes all values of the group, but not its state, and not the instance up to which it has
-     * cleaned. Has no bytes. The instance is 0.
+     * Deletes all values of the group, and the instance up to which it has cleaned, but not its
+     * state. Has no bytes. The instance is 0.
      */
     DROP
   }

@@ -108,7 +108,10 @@ public final class MemoryLogStore implements LogStore {
             values.headMap(cleanedUpTo, true).clear();
           }
         }
-        case DROP -> values.clear();
+        case DROP -> {
+          values.clear();
+          cleanedUpTo = 0;
+        }
       }
     }
   }

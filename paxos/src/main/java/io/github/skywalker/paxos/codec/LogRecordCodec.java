@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes and decodes the log records of one group. There are two kinds, each with a head and a
@@ -158,6 +159,26 @@ public final class LogRecordCodec implements Write.Handler {
       throw new AssertionError("Writing to memory failed", impossible);
     }
     return bytes.toByteArray();
+  }
+
+  /**
+   * Returns the state record that marks a group as removed while it is not open.
+   *
+   * @param state its present state record; null if it has none
+   * @param last the highest instance in its log
+   */
+  public static LogRecord dropped(int group, @Nullable LogRecord state, long last)
+      throws IOException {
+    State before =
+        state == null
+            ? new State(true, 0, new Stamp(Ballot.ZERO, UNKNOWN, 0), NO_FOUNDERS)
+            : readState(state);
+    LogRecordCodec codec = new LogRecordCodec(group, new BuiltInState(before.founding()));
+    return codec
+        .of(
+            List.of(new Write.Promised(before.promised(), true, Math.max(before.hint(), last))),
+            before.stamp())
+        .get(0);
   }
 
   /** A decoded state record. */

@@ -374,6 +374,8 @@ public final class MessageCodec {
             BULK_MARK,
             BULK_RECEIPT,
             FRAGMENT,
+            REQUESTS,
+            REPLIES,
             MESSAGE_NOT_SET ->
             null;
       };

@@ -325,12 +325,12 @@ final class MessageDispatcher implements Message.Handler {
   }
 
   /**
-   * The group has halted on a peer or was removed from it. Releases all ballots of this boot of the
-   * peer. Rule L12.
+   * The group has halted on a peer or was removed from it. Releases the ballots of this boot of the
+   * peer in all epochs that it has executed. Rule L12.
    */
-  void ended(int from, int fromBoot, long nowNanos) {
+  void ended(int from, int fromBoot, long chosenUpTo, long nowNanos) {
     now = nowNanos;
-    releaseBallot(new Ballot(Long.MAX_VALUE, Long.MAX_VALUE, from, fromBoot));
+    releaseBallot(new Ballot(chosenUpTo, Long.MAX_VALUE, from, fromBoot));
   }
 
   @Override

@@ -61,7 +61,8 @@ public final class Replica {
       LongSupplier tailShare,
       long seed,
       int group,
-      boolean fastFailover) {
+      boolean fastFailover,
+      int originBoot) {
 
     /** The settings of a replica without fast failover. */
     public Options(
@@ -87,7 +88,8 @@ public final class Replica {
           tailShare,
           seed,
           0,
-          false);
+          false,
+          boot);
     }
   }
 
@@ -548,7 +550,7 @@ public final class Replica {
           learner.votes(event.node(), event.participation() == Participation.VOTES);
           if (event.participation() == Participation.ENDED) {
             disagreement.ended(event.node());
-            dispatcher.ended(event.node(), event.boot(), now);
+            dispatcher.ended(event.node(), event.boot(), event.chosenUpTo(), now);
           } else {
             disagreement.tell(
                 event.node()); // The node has not halted, so the last message may be lost.
@@ -625,7 +627,10 @@ public final class Replica {
         @Override
         public void drop(Event.Drop event) {
           Replica.this.stop();
-          out.write(new Write.Promised(acceptor.promised(), true, instances.chosenUpTo()));
+          // Rule D9: the instance that a returning replica must learn before it votes.
+          long known = state.membership().contains(options.self()) ? instances.top() : 0;
+          known = Math.max(known, Math.max(lostUpTo, instances.chosenUpTo()));
+          out.write(new Write.Promised(acceptor.promised(), true, known));
         }
 
         @Override

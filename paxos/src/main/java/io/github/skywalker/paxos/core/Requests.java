@@ -21,12 +21,12 @@ record Requests(
     int self = options.self();
     long retry = options.retryNanos();
     StepOutput out = state.out();
-    OwnEntries own = new OwnEntries(self, options.boot(), out);
+    OwnEntries own = new OwnEntries(self, options.originBoot(), out);
     return new Requests(
         own,
         new EntryForwarder(retry, own, out),
         new EntryQueues(own, state.builtIn().origins(), options.maxValueBytes()),
-        new Reads(self, options.boot(), retry, new Voters(state.builtIn().membership()), out),
+        new Reads(self, options.originBoot(), retry, new Voters(state.builtIn().membership()), out),
         new PendingChanges(self, retry, state.builtIn(), out));
   }
 

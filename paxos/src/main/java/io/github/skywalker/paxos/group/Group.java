@@ -179,6 +179,11 @@ public final class Group {
     return context.options().id();
   }
 
+  /** Whether a member that is not master takes proposals. */
+  public boolean forwards() {
+    return context.options().forwardToMaster();
+  }
+
   /** The state of the replica after its last step. */
   public GroupView view() {
     return groupLoop.view();

@@ -64,6 +64,10 @@ public final class GroupLoop {
   private @Nullable List<Event> early = new ArrayList<>();
 
   private @Nullable LostValueReader lostValueReader;
+
+  /** Whether the group has returned to this node, and does not vote yet. */
+  private boolean returns;
+
   private volatile long coveredUpTo;
   private volatile GroupView view;
   private volatile boolean takesPart;
@@ -165,7 +169,16 @@ public final class GroupLoop {
             this::step);
   }
 
+  /** Makes the heartbeats tell when a group that has returned to this node votes again. */
+  void announceWhenVoting() {
+    returns = true;
+  }
+
   private void readLostValues() {
+    if (returns && !replica.onlyLearns()) {
+      returns = false;
+      announce.run();
+    }
     LostValueReader present = lostValueReader;
     if (present == null) {
       return;

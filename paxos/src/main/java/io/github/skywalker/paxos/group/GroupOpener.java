@@ -67,6 +67,20 @@ public final class GroupOpener {
    * @throws IOException if the options do not fit the log, or the group was removed from this node
    */
   public Group open(boolean isNew) throws IOException {
+    return open(isNew, 0);
+  }
+
+  /**
+   * Opens a group that was removed from this node, and of which only the promise is left. It votes
+   * when it has learned all values that it had known. Rule D9.
+   *
+   * @param originBoot a boot count that no earlier replica of the group on this node has used
+   */
+  public Group openAgain(int originBoot) throws IOException {
+    return open(true, originBoot);
+  }
+
+  private Group open(boolean isNew, int originBoot) throws IOException {
     LogStore store = storage.log();
     String lost = store.damageOf(group.id());
     if (isNew && lost != null) {
@@ -84,7 +98,8 @@ public final class GroupOpener {
       }
       unreadable = "its promise cannot be read from the log: " + damaged.getMessage();
     }
-    if (state != null && state.dropped()) {
+    boolean returns = state != null && state.dropped();
+    if (returns && originBoot == 0) {
       throw new IOException(
           "Group "
               + group.id()
@@ -102,7 +117,7 @@ public final class GroupOpener {
     }
     Replica replica =
         new Replica(
-            options(),
+            options(originBoot == 0 ? storage.boot() : originBoot),
             promised,
             founding,
             services.peers().grants(),
@@ -111,10 +126,15 @@ public final class GroupOpener {
     GroupCheckpoints kept = storage.checkpoints(group.id());
     Group opened = new Group(group, replica, kept, services);
     replica.onTurn(opened.groupLoop()::grantsChanged);
+    long hint = state == null ? 0 : state.hint();
     String fault =
         unreadable != null
             ? unreadable
-            : fill(store, kept, state == null ? 0 : state.hint(), losses, replica, opened);
+            : fill(store, kept, returns ? 0 : hint, losses, replica, opened);
+    if (returns && hint > replica.chosenUpTo()) {
+      replica.learnAgain(hint);
+      opened.groupLoop().announceWhenVoting();
+    }
     boolean isFounded = group.membership().isPresent() && replica.chosenUpTo() == 0;
     opened.newMachines().opened(isFounded && state == null && store.last(group.id()) == 0);
     replica.setLagBudget(services.limits().lagBudget());
@@ -132,7 +152,7 @@ public final class GroupOpener {
     }
   }
 
-  private Replica.Options options() {
+  private Replica.Options options(int originBoot) {
     return new Replica.Options(
         node.self().nodeId(),
         storage.boot(),
@@ -145,7 +165,8 @@ public final class GroupOpener {
         tailShare,
         services.resources().world().seed(),
         group.id(),
-        group.useMaster() && group.fastFailover());
+        group.useMaster() && group.fastFailover(),
+        originBoot);
   }
 
   private Membership founding(LogRecordCodec.@Nullable State state) throws IOException {

@@ -2,7 +2,9 @@ package io.github.skywalker.paxos.group;
 
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.paxos.core.Event;
@@ -199,6 +201,32 @@ public final class GroupReads {
       }
     }
     return (CompletableFuture<T>) read.future;
+  }
+
+  /** See {@link io.github.skywalker.api.Node#query}. */
+  public CompletableFuture<byte[]> query(byte[] question, ReadConsistency consistency) {
+    int group = context.options().id();
+    for (StateMachine machine : context.options().machines()) {
+      if (machine instanceof QueryMachine asked) {
+        return begin(consistency, null, () -> answerOf(asked, group, question));
+      }
+    }
+    return CompletableFuture.failedFuture(
+        new NodeException(
+            Status.CONFLICT, "No machine of group " + group + " implements QueryMachine"));
+  }
+
+  private static byte[] answerOf(QueryMachine machine, int group, byte[] question) {
+    try {
+      return Objects.requireNonNull(machine.query(question), "its answer is null");
+    } catch (Exception failed) {
+      NodeException why =
+          new NodeException(
+              Status.CONFLICT,
+              "The machine of group " + group + " has not answered the query: " + failed);
+      why.initCause(failed);
+      throw why;
+    }
   }
 
   /** Adds a read to the open batch of its kind. Returns the batch if it is new. */

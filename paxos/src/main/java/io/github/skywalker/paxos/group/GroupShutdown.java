@@ -83,21 +83,24 @@ public final class GroupShutdown {
   }
 
   /**
-   * Removes the group from this node for good.
+   * Removes the group from this node.
    *
    * @return completed when the removal is on disk and no machine is called any more
    */
   public CompletableFuture<Void> drop() {
-    loop.execute(
-        () -> {
-          group.takeProposals();
-          groupLoop.drop(this::dropped);
-          group.announce();
-          endRequests("the group was removed");
-          if (checkpointing != null) {
-            checkpointing.checkpoints().end(() -> {});
-          }
-        });
+    loop.execute(this::dropNow);
+    return groupLoop.removal();
+  }
+
+  /** Like {@link #drop}, without a step of the replica in between. Thread: group loop. */
+  public CompletableFuture<Void> dropNow() {
+    group.takeProposals();
+    groupLoop.drop(this::dropped);
+    group.announce();
+    endRequests("the group was removed");
+    if (checkpointing != null) {
+      checkpointing.checkpoints().end(() -> {});
+    }
     return groupLoop.removal();
   }
 

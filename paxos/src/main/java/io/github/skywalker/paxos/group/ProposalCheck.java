@@ -127,11 +127,12 @@ public final class ProposalCheck {
    * Checks all rules that concern an open group. If the proposal is accepted, the caller must call
    * {@link #release} before it reports the result.
    *
+   * @param bytes the size of the proposal
    * @param nanos the present time
    * @return the refusal; null if the proposal is accepted
    * @throws IllegalArgumentException if the options do not name a machine of the group
    */
-  @Nullable ProposeResult accept(byte[] value, ProposeOptions how, long nanos) {
+  @Nullable ProposeResult accept(int bytes, ProposeOptions how, long nanos) {
     GroupView now = group.get();
     if (now.haltReason() != null) {
       return ProposeResult.of(Status.UNAVAILABLE, now.haltReason());
@@ -144,8 +145,8 @@ public final class ProposalCheck {
     if (now.pendingProposals() >= options.maxPendingProposals()) {
       return tooManyUnexecuted(now);
     }
-    if (value.length > options.maxProposalBytes()) {
-      return tooLarge(value);
+    if (bytes > options.maxProposalBytes()) {
+      return tooLarge(bytes);
     }
     int machine = machineOf(how);
     String notEverywhere = newMachines.refusal(machine, now.membership());
@@ -174,9 +175,7 @@ public final class ProposalCheck {
     if (!waitLimit.admits(pending.taken(), nanos)) {
       return waitLimit.refusal();
     }
-    return pending.take(value.length)
-        ? null
-        : ProposeResult.of(Status.OVERLOADED, pending.refusal());
+    return pending.take(bytes) ? null : ProposeResult.of(Status.OVERLOADED, pending.refusal());
   }
 
   @SuppressWarnings("ReferenceEquality") // equals() would be slower than contains().
@@ -274,7 +273,7 @@ public final class ProposalCheck {
             + options.maxPendingProposals());
   }
 
-  private ProposeResult tooLarge(byte[] value) {
+  private ProposeResult tooLarge(int bytes) {
     return ProposeResult.of(
         Status.TOO_LARGE,
         "a proposal in group "
@@ -282,7 +281,7 @@ public final class ProposalCheck {
             + " has at most "
             + options.maxProposalBytes()
             + " bytes; got "
-            + value.length);
+            + bytes);
   }
 
   private ProposeResult machinesLag(long unapplied) {

@@ -7,6 +7,7 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Caller;
 import io.github.skywalker.machine.Entry;
+import io.github.skywalker.machine.SessionStep;
 import io.github.skywalker.machine.Timestamp;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.runtime.Interrupts;
@@ -14,6 +15,7 @@ import io.github.skywalker.paxos.runtime.StuckThreads;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.TaskLoop;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -104,7 +106,7 @@ public final class Proposals {
    */
   public void propose(byte[] value, ProposeOptions how, ProposeCallback callback) {
     long now = clock.nanos();
-    if (accept(value, how, callback, now)) {
+    if (accept(value.length, how, callback, now)) {
       enqueue(
           how.machineId().orElse(options.machines().get(0).machineId()),
           value,
@@ -115,18 +117,51 @@ public final class Proposals {
     }
   }
 
+  /**
+   * Queues a proposal of a session, like {@link #propose}. The output of its result is a {@link
+   * SessionResult}. Rule E10.
+   *
+   * @param value the value for the machine; null to open the session, or to cancel a proposal
+   */
+  public void proposeInSession(
+      long session,
+      long sequence,
+      long answeredUpTo,
+      @Nullable ByteBuffer value,
+      ProposeOptions how,
+      ProposeCallback callback) {
+    long now = clock.nanos();
+    int first = options.machines().get(0).machineId();
+    int bytes = value == null ? 0 : value.remaining();
+    if (accept(bytes, value == null ? how.withMachine(first) : how, callback, now)) {
+      SessionStep step =
+          new SessionStep(
+              session,
+              sequence,
+              answeredUpTo,
+              value == null ? Entry.TOMBSTONE : how.machineId().orElse(first));
+      enqueue(
+          Entry.SESSION,
+          step.encode(value == null ? ByteBuffer.allocate(0) : value),
+          bytes,
+          how,
+          callback,
+          now);
+    }
+  }
+
   /** Queues a reset of the group's time. It is accepted like an empty proposal. Rule T1. */
   public void resetTime(long timestamp, ProposeCallback callback) {
     long now = clock.nanos();
     ProposeOptions how = ProposeOptions.DEFAULT.withMachine(options.machines().get(0).machineId());
-    if (accept(new byte[0], how, callback, now)) {
+    if (accept(0, how, callback, now)) {
       enqueue(Entry.TIME_RESET, Timestamp.encode(timestamp), 0, how, callback, now);
     }
   }
 
   /** Returns whether a proposal is accepted. If not, calls its callback. */
-  private boolean accept(byte[] value, ProposeOptions how, ProposeCallback callback, long now) {
-    ProposeResult refused = check.accept(value, how, now);
+  private boolean accept(int bytes, ProposeOptions how, ProposeCallback callback, long now) {
+    ProposeResult refused = check.accept(bytes, how, now);
     if (refused != null) {
       results.refused(refused);
       Interrupts interrupts = new Interrupts();

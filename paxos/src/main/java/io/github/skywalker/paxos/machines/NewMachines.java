@@ -135,7 +135,7 @@ public final class NewMachines {
     }
     List<Entry> entries = value.entries();
     for (int i = 0; i < entries.size(); i++) {
-      int machine = entries.get(i).machine();
+      int machine = entries.get(i).targetMachine();
       if (verdicts.get(i) == Verdict.EXECUTE && waiting.contains(machine)) {
         executed(Set.of(machine));
       }

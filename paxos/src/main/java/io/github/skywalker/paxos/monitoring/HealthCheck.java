@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.monitoring;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Master;
@@ -26,7 +27,6 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +52,17 @@ public final class HealthCheck {
   /** A problem that several groups can have in common. */
   public record Finding(Kind kind, String reason) {}
 
+  /** The part of a managed cluster in the health of a node. Thread: any. */
+  public interface Managed {
+    /** Returns why the node cannot serve any group yet; null if it can. */
+    @Nullable String obstacle();
+
+    /** Whether the node serves requests even if this replica does not work. */
+    boolean isOptional(ReadOnlyGroup group);
+
+    List<Health.Problem> warnings();
+  }
+
   private final int self;
   private final Collection<ReadOnlyGroup> groups;
   private final Grants grants;
@@ -61,6 +72,7 @@ public final class HealthCheck {
   private final Network network;
   private final Clock clock;
   private final NodeStorage storage;
+  private volatile @Nullable Managed managed;
 
   /**
    * Creates the check of a node.
@@ -96,12 +108,43 @@ public final class HealthCheck {
 
   /** See {@link Health#warnings}. */
   List<Health.Problem> warnings() {
-    return Stream.concat(replicas.warnings().stream(), otherWarnings.get().stream()).toList();
+    List<Health.Problem> all = new ArrayList<>(replicas.warnings());
+    all.addAll(otherWarnings.get());
+    Managed layer = managed;
+    if (layer != null) {
+      all.addAll(layer.warnings());
+      for (ReadOnlyGroup group : groups) {
+        Finding finding = group.id() == Catalog.GROUP ? examine(group, clock.nanos()) : null;
+        if (finding != null) {
+          all.add(
+              new Health.Problem(
+                  new TreeSet<>(List.of(group.id())),
+                  "groups cannot be created or moved, because the catalog is not available: "
+                      + finding.reason()));
+        }
+      }
+    }
+    return all;
+  }
+
+  /** Called once by a managed node, before users can ask for its health. */
+  public void setManaged(Managed layer) {
+    managed = layer;
+  }
+
+  private @Nullable Finding ofNode() {
+    Managed layer = managed;
+    String obstacle = layer == null ? null : layer.obstacle();
+    return obstacle == null ? null : new Finding(Kind.REFUSES, obstacle);
   }
 
   /** Returns the ids of the groups that have each problem. */
   public Map<Finding, SortedSet<Integer>> findings() {
     Map<Finding, SortedSet<Integer>> found = new LinkedHashMap<>();
+    Finding ofNode = ofNode();
+    if (ofNode != null) {
+      found.put(ofNode, new TreeSet<>(List.of(Catalog.GROUP)));
+    }
     long now = clock.nanos();
     for (ReadOnlyGroup group : groups) {
       Finding finding = find(group, now);
@@ -121,10 +164,15 @@ public final class HealthCheck {
         return finding;
       }
     }
-    return null;
+    return ofNode();
   }
 
   private @Nullable Finding find(ReadOnlyGroup group, long now) {
+    Managed layer = managed;
+    return layer != null && layer.isOptional(group) ? null : examine(group, now);
+  }
+
+  private @Nullable Finding examine(ReadOnlyGroup group, long now) {
     GroupView view = group.view();
     if (view.phase() == Phase.HALTED) {
       return new Finding(Kind.HALTED, "halted on this node: " + view.haltReason());

@@ -25,13 +25,14 @@ public final class PeerGroups {
    *     connected or silent. This node has missed the values up to that instance, or knows them.
    * @param contact the {@link Peer#contact} in which {@code catchUpTo} was set
    */
-  record Hosted(
+  public record Hosted(
       long chosenUpTo,
       long catchUpTo,
       int contact,
       int founders,
       Participation participation,
-      Hosting hosting) {}
+      Hosting hosting,
+      boolean fastFailover) {}
 
   /** One process of a peer. */
   private static final class Peer {
@@ -129,11 +130,20 @@ public final class PeerGroups {
             peer.contact,
             mark.founders(),
             mark.participation(),
-            mark.hosting()));
+            mark.hosting(),
+            mark.fastFailover()));
   }
 
-  boolean isConnected(int node) {
+  public boolean isConnected(int node) {
     return connected.contains(node);
+  }
+
+  /**
+   * Returns the boot count of the process that has reported the groups of a peer; 0 if none has.
+   */
+  public int bootOf(int node) {
+    Peer peer = peers.get(node);
+    return peer == null ? 0 : peer.boot;
   }
 
   /** Returns whether a peer has begun to close. */
@@ -149,7 +159,7 @@ public final class PeerGroups {
   }
 
   /** Returns the state of a group on a peer; null if the peer has not reported it. */
-  @Nullable Hosted find(int node, int group) {
+  public @Nullable Hosted find(int node, int group) {
     Peer peer = peers.get(node);
     return peer == null ? null : peer.groups.get(group);
   }
@@ -163,7 +173,7 @@ public final class PeerGroups {
   }
 
   /** Returns the connected peers that have sent a heartbeat, in order. */
-  List<Integer> nodes() {
+  public List<Integer> nodes() {
     return peers.keySet().stream().filter(connected::contains).toList();
   }
 

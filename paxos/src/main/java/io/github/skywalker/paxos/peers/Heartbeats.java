@@ -293,9 +293,9 @@ public final class Heartbeats {
     forget(group);
     numberOf.put(group, ++changeNumber);
     progress.put(changeNumber, now);
-    if (now.participation() == Participation.ENDED
-        && ended.add(group)
-        && ended.size() > MAX_ENDED) {
+    if (now.participation() != Participation.ENDED) {
+      ended.remove(group); // The group may have returned.
+    } else if (ended.add(group) && ended.size() > MAX_ENDED) {
       int first = ended.iterator().next();
       ended.remove(first);
       forget(first);

@@ -13,7 +13,7 @@ public enum Participation {
 
   /**
    * The group has halted on the node, or was removed from it. As long as the node runs, it is never
-   * again prepared in a ballot of the group. Rule L12.
+   * again prepared in a ballot of an epoch that it has executed. Rule L12.
    */
   ENDED
 }

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -59,6 +60,7 @@ public final class Loops implements AutoCloseable {
   private final RunLoop writer;
   private final RunLoop checkpoints;
   private final RunLoop digests;
+  private final @Nullable RunLoop management;
   private final TaskLoop callbackLoop;
   private final Executor callbacks;
 
@@ -77,6 +79,7 @@ public final class Loops implements AutoCloseable {
     this.writer = world.inlineLoop(name + "-log", INLINE_LOG_LIMIT);
     this.checkpoints = world.loop(name + "-checkpoints");
     this.digests = world.loop(name + "-digests");
+    this.management = options.managed().isPresent() ? world.loop(name + "-management") : null;
     if (shared) {
       groups.add(network);
     } else {
@@ -200,6 +203,11 @@ public final class Loops implements AutoCloseable {
     return digests;
   }
 
+  /** Returns the loop that joins a managed cluster, and places its groups. */
+  public RunLoop ofManagement() {
+    return Objects.requireNonNull(management, "The node is not managed");
+  }
+
   /** Returns the loop for tasks that can take long. */
   public RunLoop slowTasks() {
     return background.get(background.size() - 1);
@@ -272,6 +280,9 @@ public final class Loops implements AutoCloseable {
     all.add(writer);
     all.add(checkpoints);
     all.add(digests);
+    if (management != null) {
+      all.add(management);
+    }
     all.addAll(background);
     all.add(callbackLoop);
     return all;

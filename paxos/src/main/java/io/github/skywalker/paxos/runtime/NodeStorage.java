@@ -34,6 +34,7 @@ public final class NodeStorage implements Closeable {
   private final NodeDirectory directory;
   private final boolean onDisk;
   private final LogStore store;
+  private final int boot;
   private final AtomicBoolean open = new AtomicBoolean(true);
 
   private NodeStorage(
@@ -43,6 +44,7 @@ public final class NodeStorage implements Closeable {
     this.directory = directory;
     this.onDisk = onDisk;
     this.store = store;
+    this.boot = (int) directory.bootCount();
   }
 
   /** Opens the data directory and reads the log, or creates both. */
@@ -116,7 +118,7 @@ public final class NodeStorage implements Closeable {
 
   /** Returns the boot count. */
   public int boot() {
-    return (int) directory.bootCount();
+    return boot;
   }
 
   /** Returns the checkpoints of a group; null if the node keeps its data in memory only. */

@@ -242,7 +242,8 @@ final class ScriptedCluster {
                     () -> Long.MAX_VALUE,
                     id,
                     0,
-                    fast.contains(id)),
+                    fast.contains(id),
+                    boot),
             watcher);
     testNodes.put(id, testNode);
     testNode.start(Long.MIN_VALUE);

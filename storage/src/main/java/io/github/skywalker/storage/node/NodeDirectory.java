@@ -7,9 +7,11 @@ import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.storage.disk.IdHash;
+import io.github.skywalker.util.Checksum;
 import io.github.skywalker.util.Invariant;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -40,6 +42,9 @@ public final class NodeDirectory implements Closeable {
 
   /** The file that keeps a node from taking part; see {@link #noteExclusion}. */
   public static final String EXCLUDED = "excluded";
+
+  /** The file of a node that has joined a managed cluster; see {@link #noteCluster}. */
+  public static final String CLUSTER = "cluster";
 
   /** The directory of the log. */
   public static final String LOG = "log";
@@ -269,6 +274,48 @@ public final class NodeDirectory implements Closeable {
               + " to identify its node. Nothing was changed. Restore the file, or name an empty"
               + " directory and a node id that was never used.");
     }
+  }
+
+  /** Returns the id of the node that a directory belongs to; 0 if it belongs to none. */
+  public static int storedNodeId(Disk disk, Path dataDirectory) throws IOException {
+    Path file = dataDirectory.toAbsolutePath().normalize().resolve(META);
+    byte[] bytes = DurableFiles.read(disk, file);
+    return bytes == null ? 0 : NodeMeta.decode(bytes, file).nodeId();
+  }
+
+  /** Stores durably which managed cluster the node has joined. Rule J2. */
+  public void noteCluster(byte[] description) throws IOException {
+    if (disk != null) {
+      ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + description.length);
+      DurableFiles.write(
+          disk,
+          directory.resolve(CLUSTER),
+          bytes.putInt(Checksum.of(description)).put(description).array());
+    }
+  }
+
+  /** Returns the bytes of {@link #noteCluster}; null if the node has joined no cluster. */
+  public byte @Nullable [] cluster() throws IOException {
+    Path stored = directory.resolve(CLUSTER);
+    byte[] bytes = disk == null ? null : DurableFiles.read(disk, stored);
+    if (bytes == null) {
+      return null;
+    }
+    byte[] description =
+        Arrays.copyOfRange(bytes, Math.min(bytes.length, Integer.BYTES), bytes.length);
+    if (description.length == 0 || Checksum.of(description) != ByteBuffer.wrap(bytes).getInt()) {
+      throw new DamagedException(
+          stored
+              + " is damaged: its checksum is wrong. Nothing was changed. Copy the file from"
+              + " another node of the cluster, or start the node with an empty data directory.");
+    }
+    return description;
+  }
+
+  /** Returns a boot count that is above all earlier ones, and that no later start gets. Rule D9. */
+  public int reserveBootCount() throws IOException {
+    write(meta.withNextBootCount());
+    return Math.toIntExact(meta.bootCount());
   }
 
   /** Returns a copy of the data id, by which other nodes recognize this directory. */

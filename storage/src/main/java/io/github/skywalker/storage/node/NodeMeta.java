@@ -72,6 +72,20 @@ public record NodeMeta(
         format == 1 ? List.of() : append(starts, start));
   }
 
+  NodeMeta withNextBootCount() {
+    return new NodeMeta(
+        clusterName,
+        nodeId,
+        dataId,
+        bootCount + 1,
+        hasLog,
+        longestLeaseNanos,
+        peers,
+        format,
+        finalizedFormat,
+        starts);
+  }
+
   NodeMeta withLog() {
     return new NodeMeta(
         clusterName,

@@ -57,6 +57,7 @@ final class Rules {
           entry("proto", PROTOBUF),
           entry("storage", "util" + LEVELDB),
           entry("network", "api util proto" + PROTOBUF + NETTY),
+          entry("client", "api util proto network"),
           entry("machine", "api util proto storage" + PROTOBUF),
           entry(
               "paxos",
@@ -65,7 +66,8 @@ final class Rules {
 
   /** The modules that examples may use. They may use any library. */
   private static final Set<String> FOR_EXAMPLES =
-      Set.of("api", "api.metrics", "paxos", "paxos.admin", "paxos.tool", "examples.service");
+      Set.of(
+          "api", "api.metrics", "client", "paxos", "paxos.admin", "paxos.tool", "examples.service");
 
   private static final String CORE = ROOT + "paxos.core";
   private static final String PEERS = ROOT + "paxos.peers";

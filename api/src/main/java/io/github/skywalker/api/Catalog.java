@@ -1,0 +1,111 @@
+package io.github.skywalker.api;
+
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The nodes and groups of a managed cluster. See {@link ClusterControl#catalog}. All calls work on
+ * every node, and can be repeated after any failure.
+ *
+ * <p>Thread: any. No method blocks. The futures are completed on the callback executor, when this
+ * node knows the effect of the call. They fail with {@link NodeException}: with {@link
+ * Status#INVALID_NODE} if a group or node does not exist, and otherwise with a status of {@link
+ * Node#propose}. Calls that change the catalog need a majority of its members.
+ *
+ * <p>Programs do not implement this interface; later versions add methods.
+ */
+public interface Catalog {
+  /** The id of the group that holds the catalog. Static groups of a managed node have lower ids. */
+  int GROUP = 1_000_000;
+
+  /** The most replicas of a group. */
+  int MAX_REPLICAS = 9;
+
+  /** The most groups of a cluster. */
+  int MAX_GROUPS = 100_000;
+
+  /** The most characters in the name of a group, a type or a zone. */
+  int MAX_NAME_CHARACTERS = 200;
+
+  /**
+   * Creates a group. It takes proposals at once; they wait until it has elected a master.
+   *
+   * @param name the name of the group; see {@link #checkName}
+   * @param type one of {@link ManagedOptions#groupTypes}
+   * @param replicas 1 to {@link #MAX_REPLICAS}
+   * @return the id of the group, also if it existed with this type before. The future fails with
+   *     {@link Status#CONFLICT} if it exists with another type, and with {@link Status#UNAVAILABLE}
+   *     if the cluster has fewer nodes than replicas.
+   * @throws IllegalArgumentException if an argument is invalid
+   */
+  CompletableFuture<Integer> createGroup(String name, String type, int replicas);
+
+  /**
+   * Returns the id of a group. Needs a majority of the catalog only if this node lacks the name.
+   */
+  CompletableFuture<Integer> findGroup(String name);
+
+  /**
+   * Deletes a group with all its data. Other nodes serve it until they learn of the deletion,
+   * usually with the next heartbeat. A new group with the same name gets another id.
+   */
+  CompletableFuture<Void> deleteGroup(String name);
+
+  /**
+   * Sets the number of replicas of a group. They are added or removed afterwards.
+   *
+   * @throws IllegalArgumentException if the number is not between 1 and {@link #MAX_REPLICAS}
+   */
+  CompletableFuture<Void> setReplicas(String name, int replicas);
+
+  /**
+   * Converts a static group to a managed one. It keeps its id, members and data, and continues to
+   * serve. Call it on a member, when all members have joined the cluster.
+   *
+   * @param group the id of the group
+   * @param name its name from now on
+   * @param type the type that creates the same machines as its options
+   * @throws IllegalArgumentException if the name or the type is invalid
+   */
+  CompletableFuture<Void> adoptGroup(int group, String name, String type);
+
+  /**
+   * Begins to move all replicas away from a node, which may be down. The node can be stopped for
+   * good when {@link #layout} shows no replicas on it. A replica stays if no other node can take
+   * it.
+   */
+  CompletableFuture<Void> drain(int nodeId);
+
+  /** Ends the effect of {@link #drain}: the node gets its share of the replicas again. */
+  CompletableFuture<Void> undrain(int nodeId);
+
+  /** Cancels the moves in progress, and starts no others until {@link #resumeMoves}. */
+  CompletableFuture<Void> pauseMoves();
+
+  /** Ends the effect of {@link #pauseMoves}. */
+  CompletableFuture<Void> resumeMoves();
+
+  /**
+   * Returns the nodes and groups as this node knows them. It sends no message, and takes some
+   * milliseconds for thousands of groups.
+   */
+  Layout layout();
+
+  /**
+   * Checks the name of a group, a type or a zone: 1 to {@link #MAX_NAME_CHARACTERS} characters,
+   * without control characters, and without white space at its ends.
+   *
+   * @param what the meaning of the name, for the message
+   * @return the name
+   * @throws IllegalArgumentException if it is invalid
+   */
+  static String checkName(String what, String name) {
+    Checks.between("The length of " + what, name.length(), 1, MAX_NAME_CHARACTERS);
+    Checks.that(
+        name.equals(name.strip())
+            && name.codePoints()
+                .noneMatch(
+                    c -> Character.isISOControl(c) || Character.getType(c) == Character.SURROGATE),
+        what + " must have no control characters, and no white space at its ends");
+    return name;
+  }
+}

@@ -1,0 +1,92 @@
+package io.github.skywalker.api;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The nodes and groups of a managed cluster, as one node knows them. See {@link Catalog#layout}.
+ *
+ * @param clusterId the random id that the cluster got when it was founded; empty while the node has
+ *     not joined it
+ * @param nodes the nodes, ordered by zone and address
+ * @param groups the groups, ordered by id. The catalog is one of them, with the id {@link
+ *     Catalog#GROUP} and an empty name and type.
+ * @param isPaused whether moves are paused
+ * @param notes the reasons why the node has not joined, or why replicas are not moved
+ */
+public record Layout(
+    String clusterId, List<Host> nodes, List<Group> groups, boolean isPaused, List<String> notes) {
+  /** Copies the lists. */
+  public Layout {
+    nodes = List.copyOf(nodes);
+    groups = List.copyOf(groups);
+    notes = List.copyOf(notes);
+  }
+
+  /** Whether a node gets replicas. */
+  public enum State {
+    /** The node gets its share. */
+    ACTIVE,
+    /** The replicas leave the node, because of {@link Catalog#drain}. */
+    DRAINING,
+    /** The replicas leave the node, because a new node runs at its address. */
+    LOST
+  }
+
+  /**
+   * A node.
+   *
+   * @param isUp whether it has been heard from within the lease
+   * @param replicas the number of groups that it is a member of or gets at present, with the
+   *     catalog
+   */
+  public record Host(Member member, String zone, State state, boolean isUp, int replicas) {}
+
+  /**
+   * A member of a group.
+   *
+   * @param isVoting whether its node is up, and has reported that it votes in the group
+   * @param chosenUpTo the last instance that it has reported as chosen
+   */
+  public record Replica(int nodeId, boolean isVoting, long chosenUpTo) {}
+
+  /**
+   * A move in progress.
+   *
+   * @param from the member that leaves; 0 if one is only added
+   * @param to the new member; 0 if one is only removed
+   * @param learnedUpTo the last instance that the new member has reported
+   * @param chosenUpTo the last instance that any member has reported
+   */
+  public record Move(int from, int to, long learnedUpTo, long chosenUpTo) {}
+
+  /**
+   * A group.
+   *
+   * @param wantedReplicas the number of members that the group should have
+   * @param master the id of the node that leads; 0 if none is known
+   */
+  public record Group(
+      int id,
+      String name,
+      String type,
+      int wantedReplicas,
+      List<Replica> replicas,
+      int master,
+      Optional<Move> move) {
+    /** Copies the list. */
+    public Group {
+      replicas = List.copyOf(replicas);
+    }
+
+    /** Whether fewer members vote than the group should have. */
+    public boolean lacksReplicas() {
+      return replicas.stream().filter(Replica::isVoting).count() < wantedReplicas;
+    }
+  }
+
+  /** Returns the group with a name. */
+  public Optional<Group> group(String name) {
+    return groups.stream().filter(group -> group.name.equals(name)).findFirst();
+  }
+}

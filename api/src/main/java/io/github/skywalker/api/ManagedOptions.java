@@ -1,0 +1,236 @@
+package io.github.skywalker.api;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The options of a node in a managed cluster, which places its groups on its nodes by itself. All
+ * nodes have the same options, apart from address and zone. See {@link NodeOptions#managed}.
+ *
+ * <p>Immutable. Thread: any.
+ */
+public final class ManagedOptions {
+  private static final int MAX_JOIN_ADDRESSES = 32;
+
+  private final Builder values;
+
+  private ManagedOptions(Builder builder) {
+    this.values = builder;
+  }
+
+  /** Returns a builder in which every option has its default. */
+  public static Builder builder() {
+    return new Builder();
+  }
+
+  /**
+   * The address that other nodes and clients connect to.
+   *
+   * <p>Required, unless {@link NodeOptions#self} is set.
+   */
+  public Optional<Address> address() {
+    return Optional.ofNullable(values.address);
+  }
+
+  /**
+   * The zone of this node: the nodes that may fail together, such as a rack or an availability
+   * zone. The replicas of a group are placed in different zones.
+   *
+   * <p>Default: {@code default}.
+   */
+  public String zone() {
+    return values.zone;
+  }
+
+  /**
+   * The addresses at which a node with an empty data directory looks for the cluster. If nodes run
+   * at all of them, and none belongs to a cluster, they found one. Each address must lead to one
+   * node, not to a load balancer.
+   *
+   * <p>Required. Name the same three nodes, in different zones, on all nodes.
+   */
+  public List<Address> join() {
+    return values.join;
+  }
+
+  /**
+   * The types of groups, by name. A node needs the type of each group that it gets.
+   *
+   * <p>Default: none.
+   */
+  public SortedMap<String, GroupType> groupTypes() {
+    return Collections.unmodifiableSortedMap(values.groupTypes);
+  }
+
+  /**
+   * For how long the empty nodes at the {@link #join} addresses wait for a call of an existing
+   * cluster, before they found a new one. The nodes of a cluster call six times in this time.
+   *
+   * <p>Default: 4 s. Increase it if a node can be reached by the others much later than it starts.
+   */
+  public Duration foundingDelay() {
+    return values.foundingDelay;
+  }
+
+  /**
+   * The time after which the replicas of a node that is down are created on other nodes.
+   *
+   * <p>Default: 5 minutes. It should be longer than the restart of a machine.
+   */
+  public Duration replaceAfter() {
+    return values.replaceAfter;
+  }
+
+  /**
+   * The largest share of the nodes, in percent, that may be down while replicas are created in
+   * place of theirs. More failures at once suggest a fault of the network, and the copies could
+   * overload the remaining nodes. A single node is always replaced.
+   *
+   * <p>Default: 35, which covers one of three equal zones.
+   */
+  public int maxDownPercent() {
+    return values.maxDownPercent;
+  }
+
+  /**
+   * The number of moves in which a node takes part at once. {@link
+   * NodeOptions#catchUpBytesPerSecond} limits their bandwidth.
+   *
+   * <p>Default: 8. Increase it for many small groups.
+   */
+  public int maxMovesPerNode() {
+    return values.maxMovesPerNode;
+  }
+
+  /**
+   * The number of clients that may be connected to this node.
+   *
+   * <p>Default: 0, so that the node accepts no clients.
+   */
+  public int maxClients() {
+    return values.maxClients;
+  }
+
+  /**
+   * The size of the largest proposal or question of a client, in bytes.
+   *
+   * <p>Default: 1 MiB, like {@link GroupOptions#maxProposalBytes}, which applies too.
+   */
+  public int maxClientValueBytes() {
+    return values.maxClientValueBytes;
+  }
+
+  /**
+   * Sets and checks the options. A value outside the stated range is refused with an {@link
+   * IllegalArgumentException}. Not thread-safe.
+   */
+  public static final class Builder implements Cloneable {
+    private @Nullable Address address;
+    private String zone = "default";
+    private List<Address> join = List.of();
+    private SortedMap<String, GroupType> groupTypes = new TreeMap<>();
+    private Duration foundingDelay = Duration.ofSeconds(4);
+    private Duration replaceAfter = Duration.ofMinutes(5);
+    private int maxDownPercent = 35;
+    private int maxMovesPerNode = 8;
+    private int maxClients;
+    private int maxClientValueBytes = 1 << 20;
+
+    private Builder() {}
+
+    /** Sets {@link ManagedOptions#address}, as {@code host:port}. */
+    public Builder address(String hostAndPort) {
+      this.address = Address.parse(hostAndPort);
+      return this;
+    }
+
+    /** Sets {@link ManagedOptions#zone}: see {@link Catalog#checkName}. */
+    public Builder zone(String name) {
+      this.zone = Catalog.checkName("ManagedOptions.zone", name.strip());
+      return this;
+    }
+
+    /** Sets {@link ManagedOptions#join}: 1 to 32 addresses, as for {@link Address#parseAll}. */
+    public Builder join(String... addresses) {
+      this.join = Address.parseAll(addresses);
+      Checks.between(
+          "The number of addresses in ManagedOptions.join", join.size(), 1, MAX_JOIN_ADDRESSES);
+      return this;
+    }
+
+    /** Adds a type to {@link ManagedOptions#groupTypes}; see {@link Catalog#checkName}. */
+    public Builder groupType(String name, GroupType type) {
+      Checks.that(
+          groupTypes.putIfAbsent(
+                  Catalog.checkName("ManagedOptions.groupType", name),
+                  Objects.requireNonNull(type, "type"))
+              == null,
+          "ManagedOptions.groupType: two types have the name " + name);
+      return this;
+    }
+
+    /** Sets {@link ManagedOptions#foundingDelay}: 100 ms to 10 minutes. */
+    public Builder foundingDelay(Duration time) {
+      this.foundingDelay =
+          Checks.between(
+              "ManagedOptions.foundingDelay", time, Duration.ofMillis(100), Duration.ofMinutes(10));
+      return this;
+    }
+
+    /** Sets {@link ManagedOptions#replaceAfter}: 100 ms to 365 days. */
+    public Builder replaceAfter(Duration time) {
+      this.replaceAfter =
+          Checks.between(
+              "ManagedOptions.replaceAfter", time, Duration.ofMillis(100), Duration.ofDays(365));
+      return this;
+    }
+
+    /** Sets {@link ManagedOptions#maxDownPercent}: 0 to 100. */
+    public Builder maxDownPercent(int percent) {
+      this.maxDownPercent = Checks.between("ManagedOptions.maxDownPercent", percent, 0, 100);
+      return this;
+    }
+
+    /** Sets {@link ManagedOptions#maxMovesPerNode}: 1 to 256. */
+    public Builder maxMovesPerNode(int count) {
+      this.maxMovesPerNode = Checks.between("ManagedOptions.maxMovesPerNode", count, 1, 256);
+      return this;
+    }
+
+    /** Sets {@link ManagedOptions#maxClients}: at least 0. */
+    public Builder maxClients(int count) {
+      this.maxClients = Checks.atLeast("ManagedOptions.maxClients", count, 0);
+      return this;
+    }
+
+    /** Sets {@link ManagedOptions#maxClientValueBytes}: 1 byte to 16 MiB. */
+    public Builder maxClientValueBytes(int bytes) {
+      this.maxClientValueBytes =
+          Checks.between("ManagedOptions.maxClientValueBytes", bytes, 1, 16 << 20);
+      return this;
+    }
+
+    /**
+     * Builds the options.
+     *
+     * @return the options; later calls on this builder do not change them
+     * @throws IllegalArgumentException if {@link ManagedOptions#join} is missing
+     */
+    public ManagedOptions build() {
+      Checks.that(!join.isEmpty(), "ManagedOptions.join is required");
+      try {
+        Builder copy = (Builder) clone();
+        copy.groupTypes = new TreeMap<>(groupTypes);
+        return new ManagedOptions(copy);
+      } catch (CloneNotSupportedException impossible) {
+        throw new AssertionError(impossible);
+      }
+    }
+  }
+}

@@ -1,0 +1,35 @@
+package io.github.skywalker.machine;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes the place of the output for an entry that belongs to a session.
+ *
+ * @param number the id of an opened session, or the instance in which the proposal was executed
+ * @param output the output of the machine, with {@link Kind#EXECUTED}
+ */
+public record SessionResult(Kind kind, long number, @Nullable Object output) {
+  /** The effect of the entry, or of the first entry with its sequence number. */
+  public enum Kind {
+    /** The proposal was executed. */
+    EXECUTED,
+    /** The proposal was executed, and this node does not know its output. */
+    OUTPUT_LOST,
+    /** The proposal will never be executed. */
+    CANCELLED,
+    /** The request id of the proposal is too old; see {@link FirstResult#TOO_OLD}. */
+    UNKNOWN,
+    /** The sequence number was used, and its result is no longer stored. */
+    FORGOTTEN,
+    /** An earlier sequence number is missing, so the entry has no effect. */
+    EARLY,
+    /** The session does not exist, so the entry has no effect. */
+    EXPIRED,
+    /** A session was opened. */
+    OPENED
+  }
+
+  static SessionResult of(Kind kind) {
+    return new SessionResult(kind, 0, null);
+  }
+}

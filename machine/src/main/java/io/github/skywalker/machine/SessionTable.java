@@ -1,0 +1,279 @@
+package io.github.skywalker.machine;
+
+import io.github.skywalker.machine.BuiltInState.Verdict;
+import io.github.skywalker.machine.SessionResult.Kind;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sessions of a group, by which proposals that arrive through any members are executed in order
+ * and once. Rules E10, E11.
+ *
+ * <p>The sessions and their sequence numbers depend only on the log. The stored results may differ
+ * between nodes, and do not decide whether a proposal is executed.
+ *
+ * <p>Thread: apply loop.
+ */
+final class SessionTable {
+  /** A session that is not used for this time of the group ends. */
+  static final long RETENTION_MILLIS = 600_000;
+
+  /** The most sessions. A further one ends the session that was not used for the longest time. */
+  static final int MAX_SESSIONS = 10_000;
+
+  /** The most memory for the results that senders may not have received. */
+  static final int MAX_RESULT_BYTES = 16 << 20;
+
+  /** The approximate memory of a result without its output. */
+  private static final int RESULT_OVERHEAD_BYTES = 64;
+
+  /** Spreads the ids of sessions with the same random number over all values. */
+  private static final long ID_STEP = 0x9E3779B97F4A7C15L;
+
+  /** The kinds of stored results. A checkpoint holds their positions in this list. */
+  private static final List<Kind> STORED =
+      List.of(Kind.EXECUTED, Kind.OUTPUT_LOST, Kind.CANCELLED, Kind.UNKNOWN);
+
+  private static final class Session {
+    long lastSequence;
+    long usedAt;
+
+    /** The results by sequence number. */
+    final TreeMap<Long, SessionResult> results = new TreeMap<>();
+  }
+
+  /** The sessions in the order of their last use. */
+  private final Map<Long, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
+
+  private long opened;
+  private long resultBytes;
+
+  /** The entries of one value, while the machines execute them. */
+  final class Pass {
+    /** The entries without their headers. */
+    final List<Entry> entries;
+
+    /** The verdicts, in which entries that their session does not admit are skipped. */
+    final List<Verdict> verdicts;
+
+    private final long instance;
+    private final @Nullable SessionStep[] steps;
+    private final @Nullable Session[] owners;
+    private final @Nullable SessionResult[] results;
+
+    /** Decides which entries are executed. */
+    Pass(long instance, long time, List<Entry> chosen, List<Verdict> judged) {
+      this.instance = instance;
+      this.entries = new ArrayList<>(chosen);
+      this.verdicts = new ArrayList<>(judged);
+      this.steps = new @Nullable SessionStep[chosen.size()];
+      this.owners = new @Nullable Session[chosen.size()];
+      this.results = new @Nullable SessionResult[chosen.size()];
+      for (int i = 0; i < chosen.size(); i++) {
+        if (chosen.get(i).machine() == Entry.SESSION && judged.get(i) == Verdict.EXECUTE) {
+          admit(i, time);
+        }
+      }
+    }
+
+    private void admit(int i, long time) {
+      SessionStep step = SessionStep.of(entries.get(i));
+      steps[i] = step;
+      verdicts.set(i, Verdict.SKIP);
+      if (step.sequence() == 0) {
+        results[i] = new SessionResult(Kind.OPENED, open(step.session(), time), null);
+        return;
+      }
+      Session session = sessions.get(step.session());
+      if (session == null) {
+        results[i] = SessionResult.of(Kind.EXPIRED);
+        return;
+      }
+      owners[i] = session;
+      session.usedAt = time;
+      if (step.sequence() > session.lastSequence + 1) {
+        results[i] = SessionResult.of(Kind.EARLY);
+      } else if (step.sequence() == session.lastSequence + 1) {
+        session.lastSequence++;
+        if (step.machine() == Entry.TOMBSTONE) {
+          results[i] = SessionResult.of(Kind.CANCELLED);
+        } else {
+          entries.set(i, step.unwrap(entries.get(i)));
+          verdicts.set(i, Verdict.EXECUTE);
+        }
+      }
+    }
+
+    /**
+     * Stores the results, and puts a {@link SessionResult} in place of each output of a session.
+     *
+     * @param hasExecuted whether a machine has executed this value in this process
+     */
+    void finish(@Nullable Object[] outputs, IntPredicate hasExecuted) {
+      for (int i = 0; i < outputs.length; i++) {
+        SessionStep step = steps[i];
+        Session session = owners[i];
+        SessionResult result = results[i];
+        if (step != null && session != null) {
+          if (verdicts.get(i) == Verdict.EXECUTE) {
+            result = resultOf(outputs[i], hasExecuted.test(step.machine()));
+          }
+          if (result == null) { // The sequence number was used before.
+            result =
+                copyOf(
+                    session.results.getOrDefault(
+                        step.sequence(), SessionResult.of(Kind.FORGOTTEN)));
+          } else if (result.kind() != Kind.EARLY) {
+            store(session, step.sequence(), copyOf(result));
+          }
+          forget(session, step.answeredUpTo());
+        }
+        if (step != null) {
+          outputs[i] = result;
+        }
+      }
+      limit();
+    }
+
+    private SessionResult resultOf(@Nullable Object output, boolean isKnown) {
+      if (!(output instanceof FirstResult first)) {
+        return new SessionResult(isKnown ? Kind.EXECUTED : Kind.OUTPUT_LOST, instance, output);
+      }
+      if (first.instance() <= 0) {
+        return SessionResult.of(first.equals(FirstResult.AHEAD) ? Kind.CANCELLED : Kind.UNKNOWN);
+      }
+      return new SessionResult(
+          first.isOutputKnown() ? Kind.EXECUTED : Kind.OUTPUT_LOST,
+          first.instance(),
+          first.output());
+    }
+
+    private void limit() {
+      Iterator<Session> oldest = sessions.values().iterator();
+      while (oldest.hasNext()
+          && (sessions.size() > MAX_SESSIONS || resultBytes > MAX_RESULT_BYTES)) {
+        forget(oldest.next(), Long.MAX_VALUE);
+        if (sessions.size() > MAX_SESSIONS) {
+          oldest.remove();
+        }
+      }
+    }
+  }
+
+  /** Ends the sessions that have not been used for long. Called before each value. */
+  void expire(long time) {
+    if (sessions.isEmpty()) {
+      return;
+    }
+    for (Iterator<Session> oldest = sessions.values().iterator(); oldest.hasNext(); ) {
+      Session session = oldest.next();
+      if (time - session.usedAt <= RETENTION_MILLIS) {
+        return;
+      }
+      forget(session, Long.MAX_VALUE);
+      oldest.remove();
+    }
+  }
+
+  private long open(long random, long time) {
+    Session session = new Session();
+    session.usedAt = time;
+    long id = random + ++opened * ID_STEP;
+    sessions.putIfAbsent(id, session);
+    return id;
+  }
+
+  /** Returns a result that shares no array with the user, and keeps no other object alive. */
+  private static SessionResult copyOf(SessionResult result) {
+    if (result.output() == null) {
+      return result;
+    }
+    return result.output() instanceof byte[] bytes && bytes.length <= MAX_RESULT_BYTES / 2
+        ? new SessionResult(result.kind(), result.number(), bytes.clone())
+        : new SessionResult(Kind.OUTPUT_LOST, result.number(), null);
+  }
+
+  private void store(Session session, long sequence, SessionResult result) {
+    session.results.put(sequence, result);
+    resultBytes += bytesOf(result);
+  }
+
+  private void forget(Session session, long upTo) {
+    while (!session.results.isEmpty() && session.results.firstKey() <= upTo) {
+      resultBytes -= bytesOf(session.results.pollFirstEntry().getValue());
+    }
+  }
+
+  private static int bytesOf(SessionResult result) {
+    return RESULT_OVERHEAD_BYTES + (result.output() instanceof byte[] bytes ? bytes.length : 0);
+  }
+
+  /* Checkpoints. */
+
+  /** Encodes the table for {@link #restore}. Returns no bytes if no session was ever opened. */
+  byte[] encode() throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    DataOutputStream out = new DataOutputStream(bytes);
+    if (opened > 0) {
+      out.writeLong(opened);
+      out.writeInt(sessions.size());
+    }
+    for (Map.Entry<Long, Session> each : sessions.entrySet()) {
+      Session session = each.getValue();
+      out.writeLong(each.getKey());
+      out.writeLong(session.lastSequence);
+      out.writeLong(session.usedAt);
+      out.writeInt(session.results.size());
+      for (Map.Entry<Long, SessionResult> result : session.results.entrySet()) {
+        out.writeLong(result.getKey());
+        out.writeByte(STORED.indexOf(result.getValue().kind()));
+        out.writeLong(result.getValue().number());
+        byte[] output = (byte[]) result.getValue().output();
+        out.writeInt(output == null ? -1 : output.length);
+        if (output != null) {
+          out.write(output);
+        }
+      }
+    }
+    return bytes.toByteArray();
+  }
+
+  /** Replaces the content by that of a checkpoint. */
+  void restore(byte[] encoded) throws IOException {
+    sessions.clear();
+    resultBytes = 0;
+    opened = 0;
+    if (encoded.length == 0) {
+      return;
+    }
+    DataInputStream in = new DataInputStream(new ByteArrayInputStream(encoded));
+    opened = in.readLong();
+    for (int left = in.readInt(); left > 0; left--) {
+      Session session = new Session();
+      sessions.put(in.readLong(), session);
+      session.lastSequence = in.readLong();
+      session.usedAt = in.readLong();
+      for (int results = in.readInt(); results > 0; results--) {
+        long sequence = in.readLong();
+        Kind kind = STORED.get(in.readByte());
+        long instance = in.readLong();
+        int length = in.readInt();
+        store(
+            session,
+            sequence,
+            new SessionResult(kind, instance, length < 0 ? null : in.readNBytes(length)));
+      }
+    }
+  }
+}

@@ -1,0 +1,206 @@
+package io.github.skywalker.client;
+
+import io.github.skywalker.api.Address;
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.TlsOptions;
+import io.github.skywalker.network.Dialer;
+import io.github.skywalker.network.SocketLoop;
+import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.network.requests.RequestRouter;
+import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.ThreadLoop;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client of a managed cluster. It sends each request to the master of its group, and follows
+ * elections and moves. The nodes must accept clients: see {@link
+ * io.github.skywalker.api.ManagedOptions#maxClients}.
+ *
+ * <pre>{@code
+ * try (Client client = Client.connect("db1:7001", "db2:7001")) {
+ *   ProposeResult result = client.group("tenant-7").propose(command).join();
+ * }
+ * }</pre>
+ *
+ * <p>Thread: any. A program needs only one client. Its threads are daemons.
+ */
+public final class Client implements AutoCloseable {
+  private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final Duration timeout;
+  private final SocketLoop loop;
+  private final ThreadLoop callbacks;
+  private final Connections connections;
+  private final AtomicBoolean closed = new AtomicBoolean();
+
+  private Client(Builder options) throws IOException {
+    this.timeout = options.timeout;
+    this.loop = new SocketLoop("skywalker-client", Clock.SYSTEM);
+    Dialer dialer;
+    try {
+      dialer = Dialer.ofClient(loop, options.clusterName, options.tls);
+    } catch (IOException | RuntimeException failed) {
+      loop.close();
+      throw failed;
+    }
+    this.callbacks = new ThreadLoop("skywalker-client-callbacks", Clock.SYSTEM);
+    this.connections =
+        new Connections(
+            loop,
+            dialer,
+            options.addresses,
+            callbacks,
+            new RequestRouter.Limits(options.maxPendingRequests, options.maxPendingBytes));
+  }
+
+  /** Calls {@link Builder#connect} with the default options. */
+  public static Client connect(String... addresses) throws IOException {
+    return builder(addresses).connect();
+  }
+
+  /**
+   * Returns a builder in which every option has its default.
+   *
+   * @param addresses some nodes of the cluster, as for {@link Address#parseAll}. The client learns
+   *     the others from them.
+   */
+  public static Builder builder(String... addresses) {
+    return new Builder(Address.parseAll(addresses));
+  }
+
+  /**
+   * Returns a group, which need not exist yet. The call sends no message.
+   *
+   * @throws IllegalArgumentException if no group can have this name
+   */
+  public RemoteGroup group(String name) {
+    return new RemoteGroup(
+        GroupKey.of(Catalog.checkName("the name of a group", name)), connections.router(), timeout);
+  }
+
+  /**
+   * Ends the waiting requests, and closes the connections. A proposal that was sent ends with
+   * {@link io.github.skywalker.api.Status#STOPPED}. Waits for the callbacks for up to ten seconds,
+   * unless one of them has called it.
+   */
+  @Override
+  public void close() {
+    if (!closed.getAndSet(true)) {
+      connections
+          .router()
+          .close("the client was closed")
+          .thenRunAsync(connections::close, loop)
+          .join();
+      loop.close();
+      var unused = callbacks.close(CLOSE_NANOS);
+    }
+  }
+
+  /**
+   * The options of a client. A value outside the stated range is refused with an {@link
+   * IllegalArgumentException}. Not thread-safe.
+   */
+  public static final class Builder {
+    private final List<Address> addresses;
+    private String clusterName = "skywalker";
+    private @Nullable TlsOptions tls;
+    private Duration timeout = Duration.ofSeconds(10);
+    private int maxPendingRequests = 1 << 16;
+    private long maxPendingBytes = 64L << 20;
+
+    private Builder(List<Address> addresses) {
+      this.addresses = addresses;
+    }
+
+    /** Sets the name of the cluster, as on its nodes. Default: {@code skywalker}. */
+    public Builder clusterName(String name) {
+      this.clusterName = Objects.requireNonNull(name, "name");
+      return this;
+    }
+
+    /**
+     * Sets the files for TLS, which is required if the nodes use it. The certificate must contain
+     * {@link TlsOptions#clientUri}. Default: no TLS.
+     */
+    public Builder tls(TlsOptions files) {
+      this.tls = files;
+      return this;
+    }
+
+    /**
+     * Sets the time for a query, for a proposal without a timeout of its own, and for {@link
+     * #connect}: 1 ms to 1 day. Default: 10 s.
+     */
+    public Builder timeout(Duration time) {
+      check(
+          time.toMillis() >= 1 && time.compareTo(Duration.ofDays(1)) <= 0,
+          "timeout must be between 1 ms and 1 day; got " + time);
+      this.timeout = time;
+      return this;
+    }
+
+    /**
+     * Sets the number of proposals and queries that may wait for their results: at least 1. Further
+     * ones are refused with {@link io.github.skywalker.api.Status#OVERLOADED}. Default: 65,536.
+     */
+    public Builder maxPendingRequests(int count) {
+      check(count >= 1, "maxPendingRequests must be at least 1; got " + count);
+      this.maxPendingRequests = count;
+      return this;
+    }
+
+    /** Like {@link #maxPendingRequests}, for their total size in bytes. Default: 64 MiB. */
+    public Builder maxPendingBytes(long bytes) {
+      check(bytes >= 1, "maxPendingBytes must be at least 1; got " + bytes);
+      this.maxPendingBytes = bytes;
+      return this;
+    }
+
+    private static void check(boolean holds, String sentence) {
+      if (!holds) {
+        throw new IllegalArgumentException("Client." + sentence);
+      }
+    }
+
+    /**
+     * Starts a client without waiting for a connection. Its requests wait for one until their
+     * timeout.
+     *
+     * @throws IOException if the TLS files cannot be used
+     */
+    public Client start() throws IOException {
+      return new Client(this);
+    }
+
+    /**
+     * Starts a client, and waits until a node has accepted it.
+     *
+     * @return the client, which the caller must close
+     * @throws IOException if the TLS files cannot be used, or no node accepts the client within the
+     *     timeout. The message gives the reason for each address.
+     */
+    public Client connect() throws IOException {
+      Client client = start();
+      try {
+        client.connections.connectWithin(timeout.toNanos()).get();
+        return client;
+      } catch (ExecutionException failed) {
+        client.close();
+        throw new IOException(
+            Objects.requireNonNull(failed.getCause()).getMessage(), failed.getCause());
+      } catch (InterruptedException interrupted) {
+        client.close();
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("Interrupted while connecting to " + addresses);
+      }
+    }
+  }
+}

@@ -1,0 +1,63 @@
+package io.github.skywalker.network;
+
+import io.github.skywalker.api.ManagedOptions;
+import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.network.requests.Batches;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The clients that are connected to a node, up to a limit. Thread: network loop. */
+final class ClientConnections {
+  private final int maxClients;
+  private final int maxValueBytes;
+  private final long maxOutgoingBytes;
+  private final int stallMillis;
+  private final Reporter reporter;
+  private final Set<Channel> open = new LinkedHashSet<>();
+
+  ClientConnections(NodeOptions options, Timeouts timeouts, Reporter reporter) {
+    this.maxClients = options.managed().map(ManagedOptions::maxClients).orElse(0);
+    this.maxValueBytes = options.managed().map(ManagedOptions::maxClientValueBytes).orElse(0);
+    this.maxOutgoingBytes = options.maxOutgoingBytes();
+    this.stallMillis = timeouts.stallMillis();
+    this.reporter = reporter;
+  }
+
+  /** Returns the reason to refuse a further client; null if there is none. */
+  @Nullable String refusal() {
+    if (maxClients == 0) {
+      return "this node accepts no clients; set ManagedOptions.maxClients";
+    }
+    return open.size() < maxClients
+        ? null
+        : "the limit of " + maxClients + " clients is reached (ManagedOptions.maxClients)";
+  }
+
+  int maxValueBytes() {
+    return maxValueBytes;
+  }
+
+  /** Takes over a connection whose handshake is complete. */
+  void add(Channel channel, ChannelHandler greeter, String name, Visitors visitors) {
+    ClientConnection client =
+        new ClientConnection(channel, name, visitors, reporter, maxValueBytes, maxOutgoingBytes);
+    channel.pipeline().replace(greeter, "client", client);
+    FrameDecoder frames = channel.pipeline().get(FrameDecoder.class);
+    frames.limit(maxValueBytes + 2 * Batches.MAX_BYTES);
+    StallDetector.watchReceiving(channel, frames, stallMillis, client::stalledInFrame);
+    StallDetector.watchSending(
+        channel, stallMillis, () -> client.fail("it does not read its replies"));
+    open.add(channel);
+    channel.closeFuture().addListener(closed -> open.remove(channel));
+  }
+
+  void close() {
+    for (Channel channel : List.copyOf(open)) {
+      var unused = channel.close();
+    }
+  }
+}

@@ -1,0 +1,302 @@
+package io.github.skywalker.network;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import io.github.skywalker.api.Address;
+import io.github.skywalker.api.TlsOptions;
+import io.github.skywalker.network.requests.Batches;
+import io.github.skywalker.proto.GroupReplies;
+import io.github.skywalker.proto.GroupReply;
+import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.proto.GroupRequests;
+import io.github.skywalker.proto.Hello;
+import io.github.skywalker.proto.NodeCard;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.util.concurrent.Future;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens connections to nodes whose ids are unknown: for a client, or to exchange cards.
+ *
+ * <p>Thread: the loop, unless a method says otherwise.
+ */
+public final class Dialer implements AutoCloseable {
+  /** The option of a node that limits the values of clients. */
+  public static final String VALUE_OPTION = "ManagedOptions.maxClientValueBytes";
+
+  /** The largest frame that a node can be configured to send. */
+  private static final int MAX_REPLY_BYTES = 256 << 20;
+
+  /** Receives the events of one connection. The last call is that of {@link #closed}. */
+  public interface Listener {
+    /** Called when the node has accepted the connection. */
+    void opened(Hello answer);
+
+    void received(List<GroupReply> replies);
+
+    void closed(String reason);
+  }
+
+  private final Transport transport;
+  private final Resolver resolver;
+  private final @Nullable Tls tls;
+  private final String clusterName;
+  private final Timeouts timeouts;
+  private final Set<Line> lines = new LinkedHashSet<>();
+
+  Dialer(
+      Transport transport,
+      Resolver resolver,
+      @Nullable Tls tls,
+      String clusterName,
+      Timeouts timeouts) {
+    this.transport = transport;
+    this.resolver = resolver;
+    this.tls = tls;
+    this.clusterName = clusterName;
+    this.timeouts = timeouts;
+  }
+
+  /**
+   * Creates the dialer of a client. Thread: any.
+   *
+   * @throws IOException if the TLS files cannot be used
+   */
+  public static Dialer ofClient(SocketLoop loop, String clusterName, @Nullable TlsOptions files)
+      throws IOException {
+    Tls tls = files == null ? null : Tls.ofClient(files, clusterName);
+    if (tls != null) {
+      tls.watch(loop.events(), Timeouts.DEFAULT.tlsRefreshMillis());
+    }
+    return new Dialer(
+        new Transport(loop, Timeouts.DEFAULT, true),
+        new Resolver("skywalker-client-resolver"),
+        tls,
+        clusterName,
+        Timeouts.DEFAULT);
+  }
+
+  /** Connects as a client. The listener is not called before the method returns. */
+  public Line connect(Address node, Listener listener) {
+    return dial(node, hello().setClient(true).build(), listener);
+  }
+
+  /** Exchanges cards with a node. */
+  void visit(Address node, NodeCard own, CompletableFuture<NodeCard> answer) {
+    Line line =
+        dial(
+            node,
+            hello().setCard(own).build(),
+            new Listener() {
+              @Override
+              public void opened(Hello theirs) {
+                answer.complete(theirs.getCard());
+              }
+
+              @Override
+              public void received(List<GroupReply> replies) {}
+
+              @Override
+              public void closed(String reason) {
+                answer.completeExceptionally(new IOException(reason));
+              }
+            });
+    var unused = answer.thenRun(() -> line.close("the visit is over"));
+  }
+
+  private Hello.Builder hello() {
+    return Hello.newBuilder()
+        .setOldestVersion(Handshake.OLDEST_VERSION)
+        .setNewestVersion(Handshake.NEWEST_VERSION)
+        .setClusterName(clusterName);
+  }
+
+  private Line dial(Address node, Hello hello, Listener listener) {
+    Line line = new Line(hello, listener);
+    lines.add(line);
+    executeUnlessClosed(
+        transport.loop(),
+        () -> resolver.resolve(node.host(), node.port(), transport.loop(), line::connect));
+    return line;
+  }
+
+  /** Runs a task on an event loop, unless that has ended. Thread: any. */
+  static void executeUnlessClosed(Executor loop, Runnable task) {
+    try {
+      loop.execute(task);
+    } catch (RejectedExecutionException closed) {
+      // The connections of the loop are closed, too.
+    }
+  }
+
+  /** Closes all connections, and ends the threads for host names and TLS. */
+  @Override
+  public void close() {
+    List.copyOf(lines).forEach(line -> line.close("the connection was closed"));
+    resolver.close();
+    if (tls != null) {
+      tls.close();
+    }
+  }
+
+  /** One connection. */
+  public final class Line {
+    private final Hello hello;
+    private final Listener listener;
+    private final Future<?> timeout;
+    private @Nullable Channel channel;
+    private boolean isOpen;
+
+    private Line(Hello hello, Listener listener) {
+      this.hello = hello;
+      this.listener = listener;
+      this.timeout =
+          transport
+              .loop()
+              .schedule(
+                  () -> close("it has not answered within " + timeouts.handshakeMillis() + " ms"),
+                  timeouts.handshakeMillis(),
+                  TimeUnit.MILLISECONDS);
+    }
+
+    private void connect(InetSocketAddress address) {
+      if (address.isUnresolved()) {
+        close("the host name cannot be resolved");
+      }
+      if (!lines.contains(this)) {
+        return;
+      }
+      ChannelFuture connecting =
+          transport
+              .client()
+              .handler(
+                  new ChannelInitializer<Channel>() {
+                    @Override
+                    protected void initChannel(Channel made) {
+                      if (tls != null) {
+                        made.pipeline().addLast(tls.handler(true));
+                      }
+                      made.pipeline()
+                          .addLast(new FrameDecoder(Handshake.MAX_CARD_BYTES), new Handler());
+                    }
+                  })
+              .connect(address);
+      channel = connecting.channel();
+      connecting.addListener(
+          done -> {
+            if (done.cause() != null) {
+              close(Connector.reason(done.cause()));
+            }
+          });
+    }
+
+    /** Sends requests. Call it only after {@link Listener#opened}. */
+    public void send(List<GroupRequest> requests) {
+      Batches.split(
+          requests, part -> write(GroupRequests.newBuilder().addAllRequests(part).build()));
+    }
+
+    /** Whether the connection takes more requests without a long queue. */
+    public boolean hasRoom(long maxBytes) {
+      return channel != null && channel.bytesBeforeWritable() < maxBytes;
+    }
+
+    private void write(MessageLite message) {
+      if (channel != null && channel.isActive()) {
+        var unused =
+            channel.writeAndFlush(Frames.of(channel.alloc(), message), channel.voidPromise());
+      }
+    }
+
+    /** Closes the connection, and tells the listener. Repeated calls have no effect. */
+    public void close(String reason) {
+      if (lines.remove(this)) {
+        timeout.cancel(false);
+        if (channel != null && channel.isRegistered()) {
+          var unused = channel.close();
+        }
+        listener.closed(reason);
+      }
+    }
+
+    private void greeted(Channel open, Hello answer) {
+      if (!answer.getRefusal().isEmpty()) {
+        close("it refuses the connection: " + Reporter.printable(answer.getRefusal()));
+        return;
+      }
+      isOpen = true;
+      timeout.cancel(false);
+      open.pipeline().get(FrameDecoder.class).limit(MAX_REPLY_BYTES);
+      StallDetector.watchSending(
+          open, timeouts.stallMillis(), () -> close("it does not read the requests"));
+      listener.opened(answer);
+    }
+
+    private final class Handler extends SimpleChannelInboundHandler<ByteBuf> {
+      @Override
+      public void channelActive(ChannelHandlerContext context) {
+        channel = context.channel();
+        if (tls == null) {
+          write(hello);
+        }
+      }
+
+      @Override
+      public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof SslHandshakeCompletionEvent done && tls != null) {
+          String flaw =
+              done.isSuccess() ? tls.flawOfAnyNode(context.channel()) : reasonOf(done.cause());
+          if (flaw == null) {
+            write(hello);
+          } else {
+            close(flaw);
+          }
+        }
+      }
+
+      @Override
+      protected void channelRead0(ChannelHandlerContext context, ByteBuf payload)
+          throws InvalidProtocolBufferException {
+        if (lines.contains(Line.this) && isOpen) {
+          listener.received(GroupReplies.parseFrom(payload.nioBuffer()).getRepliesList());
+        } else if (lines.contains(Line.this)) {
+          greeted(context.channel(), Hello.parseFrom(payload.nioBuffer()));
+        }
+      }
+
+      @Override
+      public void channelInactive(ChannelHandlerContext context) {
+        close(
+            isOpen
+                ? "it has closed the connection"
+                : "it has closed the connection without an answer. Check whether both ends use TLS,"
+                    + " or neither");
+      }
+
+      @Override
+      public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        close(reasonOf(cause));
+      }
+
+      private String reasonOf(Throwable cause) {
+        return Objects.requireNonNullElse(Tls.reason(cause), Connector.reason(cause));
+      }
+    }
+  }
+}

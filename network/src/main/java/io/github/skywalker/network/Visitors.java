@@ -1,0 +1,21 @@
+package io.github.skywalker.network;
+
+import io.github.skywalker.network.requests.Requester;
+import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.proto.NodeCard;
+import java.util.List;
+
+/**
+ * Serves the connections that are not those of peers: clients, and processes that look for their
+ * cluster. Thread: network loop.
+ */
+public interface Visitors {
+  /** Returns the card of this node. */
+  NodeCard card();
+
+  /** Called with the card of a node that has visited this one. */
+  void visited(NodeCard visitor);
+
+  /** Called with the requests of a client. */
+  void received(Requester client, List<GroupRequest> requests);
+}

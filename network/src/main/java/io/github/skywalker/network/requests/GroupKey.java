@@ -1,0 +1,31 @@
+package io.github.skywalker.network.requests;
+
+import io.github.skywalker.proto.GroupRequest;
+
+/**
+ * The group that a request is for. Nodes use its id, and clients its name.
+ *
+ * @param name empty if the id counts
+ */
+public record GroupKey(int id, String name) {
+  public static GroupKey of(int id) {
+    return new GroupKey(id, "");
+  }
+
+  public static GroupKey of(String name) {
+    return new GroupKey(0, name);
+  }
+
+  public static GroupKey of(GroupRequest request) {
+    return new GroupKey(request.getGroup(), request.getName());
+  }
+
+  GroupRequest.Builder request(GroupRequest.Kind kind) {
+    return GroupRequest.newBuilder().setKind(kind).setGroup(id).setName(name);
+  }
+
+  @Override
+  public String toString() {
+    return name.isEmpty() ? "group " + id : "group \"" + name + "\"";
+  }
+}

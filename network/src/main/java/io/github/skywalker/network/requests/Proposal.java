@@ -1,0 +1,113 @@
+package io.github.skywalker.network.requests;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.github.skywalker.api.ProposeCallback;
+import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.proto.GroupReply;
+import io.github.skywalker.proto.GroupRequest;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** A proposal from the call of the user until its sequence number is used up. */
+final class Proposal {
+  final GroupKey group;
+  final ProposeOptions how;
+  final ProposeCallback callback;
+  final int bytes;
+  final long timeoutNanos;
+
+  /** The value; null once a cancellation is sent in its place. */
+  byte @Nullable [] value;
+
+  /** When the proposal is cancelled; after that, when its outcome is reported as unknown. */
+  long deadline;
+
+  /** The sequence number; 0 until the proposal is sent. */
+  long sequence;
+
+  /** The result if the cancellation is executed; null while none is sent. */
+  @Nullable ProposeResult ifCancelled;
+
+  /** The result for the user; null while it is not known. */
+  @Nullable ProposeResult result;
+
+  Proposal(
+      GroupKey group,
+      byte[] value,
+      ProposeOptions how,
+      long timeoutNanos,
+      ProposeCallback callback) {
+    this.group = group;
+    this.value = value;
+    this.bytes = value.length;
+    this.how = how;
+    this.timeoutNanos = timeoutNanos;
+    this.callback = callback;
+  }
+
+  /** Sends a cancellation from now on, and gives it the same time as the proposal. */
+  void cancel(ProposeResult why, long now) {
+    value = null;
+    ifCancelled = why;
+    deadline = now + timeoutNanos;
+  }
+
+  /** Sets the result, unless the proposal has one. */
+  void end(ProposeResult outcome) {
+    if (result == null) {
+      result = outcome;
+    }
+  }
+
+  /** Returns the request for the proposal or its cancellation. */
+  GroupRequest.Builder request() {
+    GroupRequest.Builder request = GroupRequest.newBuilder().setSequence(sequence);
+    if (value == null) {
+      return request.setKind(GroupRequest.Kind.CANCEL);
+    }
+    how.requestId()
+        .ifPresent(id -> request.setRequestMillis(id.millis()).setRequestRandom(id.random()));
+    return request
+        .setKind(GroupRequest.Kind.PROPOSE)
+        .setValue(UnsafeByteOperations.unsafeWrap(value))
+        .setMachine(how.machineId().orElse(0))
+        .setMasterVersion(how.masterVersion().orElse(0));
+  }
+
+  /** Returns the result that a final reply stands for. */
+  ProposeResult resultOf(GroupReply reply, @Nullable Object output) {
+    return switch (reply.getKind()) {
+      case DONE -> new ProposeResult(Status.OK, reply.getInstance(), output, Optional.empty(), "");
+      case OUTPUT_LOST -> withoutOutput(reply.getInstance());
+      case CANCELLED ->
+          Objects.requireNonNullElse(
+              ifCancelled,
+              ProposeResult.of(
+                  Status.CANCELLED,
+                  "the time of the request id lies in the future: set the clock of the client"));
+      case FORGOTTEN ->
+          ifCancelled == null && how.requestId().isEmpty()
+              ? withoutOutput(0)
+              : ProposeResult.of(
+                  Status.TIMEOUT, "the group no longer knows whether it has executed the proposal");
+      default ->
+          ProposeResult.of(
+              Status.TIMEOUT,
+              "the request is too old to be executed, and it is unknown whether an earlier attempt"
+                  + " was");
+    };
+  }
+
+  private static ProposeResult withoutOutput(long instance) {
+    return new ProposeResult(
+        Status.OK,
+        instance,
+        null,
+        Optional.empty(),
+        "the output is no longer stored, is too large, or is not a byte[]",
+        false);
+  }
+}

@@ -1,0 +1,88 @@
+package io.github.skywalker.network.requests;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.proto.GroupReply;
+import io.github.skywalker.proto.GroupRequest;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** A query, which is repeated until it is answered. Thread: the loop of the router. */
+final class Query<T> {
+  /** The random id in all attempts, since the answer to any of them is recent enough. */
+  final long id;
+
+  private final GroupKey group;
+  private final byte[] question;
+  private final ReadConsistency consistency;
+  private final long deadline;
+  private final Attempts<T> attempts;
+
+  /** Completed on the loop. */
+  final CompletableFuture<byte[]> answer = new CompletableFuture<>();
+
+  private boolean isSent;
+
+  Query(
+      GroupKey group,
+      byte[] question,
+      ReadConsistency consistency,
+      long deadline,
+      Attempts.Shared<T> shared,
+      long now) {
+    this.id = shared.random.nextLong();
+    this.group = group;
+    this.question = question;
+    this.consistency = consistency;
+    this.deadline = deadline;
+    this.attempts = new Attempts<>(shared, group, now);
+  }
+
+  /** Sends the query if that is due, or ends it if its time is over. */
+  void tick(long now) {
+    if (deadline - now <= 0) {
+      fail(Status.TIMEOUT, attempts.explain("The query to " + group + " was not answered in time"));
+      return;
+    }
+    isSent &= !attempts.endIfSilent(now);
+    if (!isSent && attempts.begin(now)) {
+      isSent = true;
+      attempts.send(
+          group
+              .request(GroupRequest.Kind.QUERY)
+              .setAttempt(attempts.id())
+              .setSession(id)
+              .setValue(UnsafeByteOperations.unsafeWrap(question))
+              .setConsistency(consistency.name()));
+    }
+  }
+
+  void received(T from, GroupReply reply, @Nullable Object output, long now) {
+    if (reply.getKind() == GroupReply.Kind.DONE && output instanceof byte[] bytes) {
+      var unused = attempts.succeeded(from, reply, now);
+      answer.complete(bytes);
+    } else if (reply.getKind() == GroupReply.Kind.REFUSED) {
+      fail(Replies.statusOf(reply), reply.getDetail());
+    } else if (reply.getKind() == GroupReply.Kind.NO_GROUP) {
+      fail(Status.INVALID_NODE, reply.getDetail());
+    } else if (attempts.isPresent(reply)) {
+      attempts.refused(reply, now);
+      isSent = false;
+      tick(now);
+    }
+  }
+
+  /** See {@link Session#left}. */
+  void left(T node, String why, long now) {
+    if (attempts.isAt(node)) {
+      attempts.fail(why, now);
+      isSent = false;
+    }
+  }
+
+  void fail(Status status, String why) {
+    answer.completeExceptionally(new NodeException(status, why));
+  }
+}

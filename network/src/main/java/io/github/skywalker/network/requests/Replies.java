@@ -1,0 +1,47 @@
+package io.github.skywalker.network.requests;
+
+import io.github.skywalker.api.Status;
+import io.github.skywalker.proto.GroupReply;
+import io.github.skywalker.proto.GroupRequest;
+import org.jspecify.annotations.Nullable;
+
+/** Creates replies. */
+public final class Replies {
+  private Replies() {}
+
+  /** Begins the reply to a request. */
+  public static GroupReply.Builder to(GroupRequest request, GroupReply.Kind kind) {
+    return GroupReply.newBuilder()
+        .setKind(kind)
+        .setAttempt(request.getAttempt())
+        .setGroup(request.getGroup())
+        .setSession(request.getSession())
+        .setSequence(request.getSequence());
+  }
+
+  /** Returns the reply to a request that must not be repeated. */
+  public static GroupReply refusal(GroupRequest request, Status status, String detail) {
+    return to(request, GroupReply.Kind.REFUSED).setStatus(status.name()).setDetail(detail).build();
+  }
+
+  /** Returns the refusal of a request whose value is too large; null if it is not. */
+  public static @Nullable GroupReply tooLarge(GroupRequest request, int maxBytes, String option) {
+    int bytes = request.getValue().size();
+    return bytes <= maxBytes
+        ? null
+        : refusal(
+            request,
+            Status.TOO_LARGE,
+            "a proposal or question has at most "
+                + maxBytes
+                + " bytes ("
+                + option
+                + "); got "
+                + bytes);
+  }
+
+  /** Returns the status of a refusal. */
+  static Status statusOf(GroupReply refusal) {
+    return refusal.getStatus().equals(Status.TOO_LARGE.name()) ? Status.TOO_LARGE : Status.CONFLICT;
+  }
+}

@@ -1,0 +1,305 @@
+package io.github.skywalker.network.requests;
+
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.ProposeCallback;
+import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.proto.GroupReply;
+import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.MemoryAlarm;
+import io.github.skywalker.util.RunLoop;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends the proposals and queries of a node or a client to managed groups, wherever these are.
+ *
+ * <p>Thread: the loop, unless a method says otherwise.
+ *
+ * @param <T> identifies a node
+ */
+public final class RequestRouter<T> {
+  /** The period of the checks for repetitions and deadlines, while requests wait. */
+  private static final long TICK_NANOS = 10_000_000;
+
+  private static final Logger log = LoggerFactory.getLogger(RequestRouter.class);
+
+  /** The bounds of the proposals and queries that wait for their results. */
+  public record Limits(int requests, long bytes) {}
+
+  /**
+   * A reply.
+   *
+   * @param output the output of the machine, which need not be in the message if it has run here
+   */
+  public record Reply(GroupReply message, @Nullable Object output) {
+    /** Returns a reply that has arrived over the network. */
+    public static Reply of(GroupReply message) {
+      return new Reply(
+          message, message.getOutputCount() == 0 ? null : message.getOutput(0).toByteArray());
+    }
+  }
+
+  private final RunLoop loop;
+  private final Clock clock;
+  private final Limits limits;
+  private final Attempts.Shared<T> shared;
+  private final Batcher<Proposal> submitted;
+  private final Batcher<Runnable> results;
+
+  private final Map<GroupKey, Session<T>> sessions = new HashMap<>();
+  private final Map<Long, Session<T>> sessionsById = new HashMap<>();
+  private final Set<Session<T>> active = new LinkedHashSet<>();
+  private final Map<Long, Query<T>> queries = new LinkedHashMap<>();
+  private boolean ticks;
+
+  // Guarded by `this`.
+  private int pending;
+  private long pendingBytes;
+  private @Nullable String closed;
+
+  /**
+   * Creates a router.
+   *
+   * @param callbacks runs the callbacks and completes the futures, one task at a time
+   * @param seed must differ between all routers, also between the starts of a process
+   */
+  public RequestRouter(
+      RunLoop loop, Clock clock, Routes<T> routes, Executor callbacks, Limits limits, long seed) {
+    this.loop = loop;
+    this.clock = clock;
+    this.limits = limits;
+    this.shared = new Attempts.Shared<>(routes, seed);
+    this.submitted = new Batcher<>(loop, this::begin);
+    this.results = new Batcher<>(callbacks, all -> all.forEach(RequestRouter::call));
+  }
+
+  /** Proposes a value. A refusal is reported at once, on the calling thread. Thread: any. */
+  public void propose(
+      GroupKey group,
+      byte[] value,
+      ProposeOptions how,
+      Duration timeout,
+      ProposeCallback callback) {
+    Proposal proposal =
+        new Proposal(group, value, how, how.timeout().orElse(timeout).toNanos(), callback);
+    ProposeResult refusal = admit(value.length, () -> submitted.add(proposal));
+    if (refusal != null) {
+      call(() -> callback.done(refusal));
+    }
+  }
+
+  /** Asks a group a question. Thread: any. */
+  public CompletableFuture<byte[]> query(
+      GroupKey group, byte[] question, ReadConsistency consistency, Duration timeout) {
+    Objects.requireNonNull(consistency, "consistency");
+    CompletableFuture<byte[]> answer = new CompletableFuture<>();
+    long deadline = clock.nanos() + timeout.toNanos();
+    ProposeResult refusal =
+        admit(
+            question.length,
+            () ->
+                loop.execute(
+                    () ->
+                        begin(
+                            new Query<>(
+                                group, question, consistency, deadline, shared, clock.nanos()),
+                            question.length,
+                            answer)));
+    return refusal == null
+        ? answer
+        : CompletableFuture.failedFuture(new NodeException(refusal.status(), refusal.detail()));
+  }
+
+  /**
+   * Counts a request and passes it to the loop, before any {@link #close}; or returns its refusal.
+   */
+  private synchronized @Nullable ProposeResult admit(int bytes, Runnable pass) {
+    if (closed != null) {
+      return ProposeResult.of(Status.INVALID_NODE, closed);
+    }
+    if (bytes > limits.bytes()) {
+      return ProposeResult.of(
+          Status.TOO_LARGE,
+          "at most " + limits.bytes() + " bytes may wait (maxPendingBytes); got " + bytes);
+    }
+    if (pending >= limits.requests() || pendingBytes + bytes > limits.bytes()) {
+      return ProposeResult.of(
+          Status.OVERLOADED,
+          pending
+              + " requests with "
+              + pendingBytes
+              + " bytes wait; at most "
+              + limits.requests()
+              + " with "
+              + limits.bytes()
+              + " bytes");
+    }
+    pending++;
+    pendingBytes += bytes;
+    pass.run();
+    return null;
+  }
+
+  private synchronized void release(int bytes) {
+    pending--;
+    pendingBytes -= bytes;
+  }
+
+  private void begin(List<Proposal> proposals) {
+    long now = clock.nanos();
+    Set<Session<T>> changed = new LinkedHashSet<>();
+    for (Proposal proposal : proposals) {
+      Session<T> session =
+          sessions.computeIfAbsent(
+              proposal.group, key -> new Session<>(key, shared, sessionsById, this::report, now));
+      session.add(proposal, now);
+      changed.add(session);
+    }
+    changed.forEach(session -> pump(session, now));
+  }
+
+  private void begin(Query<T> query, int bytes, CompletableFuture<byte[]> answer) {
+    queries.put(query.id, query);
+    var unused =
+        query.answer.whenComplete(
+            (found, failure) -> {
+              queries.remove(query.id);
+              results.add(
+                  () -> {
+                    release(bytes);
+                    var unusedToo =
+                        failure == null
+                            ? answer.complete(found)
+                            : answer.completeExceptionally(failure);
+                  });
+            });
+    query.tick(clock.nanos());
+    tickLater();
+  }
+
+  private void report(Proposal proposal) {
+    ProposeResult result = Objects.requireNonNull(proposal.result);
+    results.add(
+        () -> {
+          release(proposal.bytes); // Before the callback, which may propose again.
+          proposal.callback.done(result);
+        });
+  }
+
+  private static void call(Runnable callback) {
+    try {
+      callback.run();
+    } catch (Throwable fault) {
+      MemoryAlarm.check(fault);
+      log.error("The callback of a proposal failed.", fault);
+    }
+  }
+
+  private void pump(Session<T> session, long now) {
+    session.pump(now);
+    if (session.isActive()) {
+      active.add(session);
+      tickLater();
+    } else {
+      active.remove(session);
+    }
+    if (session.isClosed()) {
+      sessions.remove(session.key(), session);
+      shared.preferred.remove(session.key());
+    }
+  }
+
+  /** Takes the replies of a node. */
+  public void received(T from, List<Reply> replies) {
+    long now = clock.nanos();
+    Set<Session<T>> changed = new LinkedHashSet<>();
+    for (Reply reply : replies) {
+      Session<T> session = sessionsById.get(reply.message().getSession());
+      Query<T> query = session == null ? queries.get(reply.message().getSession()) : null;
+      if (session != null) {
+        session.received(from, reply.message(), reply.output(), now);
+        changed.add(session);
+      } else if (query != null) {
+        query.received(from, reply.message(), reply.output(), now);
+      }
+    }
+    changed.forEach(session -> pump(session, now));
+  }
+
+  /** Repeats the requests that were sent to a node at other nodes. */
+  public void unreachable(T node, String why) {
+    long now = clock.nanos();
+    active.forEach(session -> session.left(node, why, now));
+    queries.values().forEach(query -> query.left(node, why, now));
+    check(now);
+  }
+
+  /**
+   * Repeats the proposals to a group at other nodes, if they were sent to a node that has left it.
+   */
+  public void left(T node, GroupKey group) {
+    Session<T> session = sessions.get(group);
+    if (session != null) {
+      session.left(node, "the group has moved", clock.nanos());
+      pump(session, clock.nanos());
+    }
+  }
+
+  private void tickLater() {
+    if (!ticks) {
+      ticks = true;
+      loop.at(
+          clock.nanos() + TICK_NANOS,
+          () -> {
+            ticks = false;
+            check(clock.nanos());
+          });
+    }
+  }
+
+  private void check(long now) {
+    for (Session<T> session : List.copyOf(active)) {
+      session.tick(now);
+      pump(session, now);
+    }
+    List.copyOf(queries.values()).forEach(query -> query.tick(now));
+    if (!queries.isEmpty()) {
+      tickLater();
+    }
+  }
+
+  /**
+   * Ends all requests, and refuses later ones. Thread: any.
+   *
+   * @return completes when all results are passed to the executor of callbacks
+   */
+  public CompletableFuture<Void> close(String why) {
+    synchronized (this) {
+      closed = why;
+    }
+    return CompletableFuture.runAsync(
+        () -> {
+          for (Session<T> session : List.copyOf(active)) {
+            session.end(
+                ProposeResult.of(Status.STOPPED, why), ProposeResult.of(Status.UNAVAILABLE, why));
+            pump(session, clock.nanos());
+          }
+          List.copyOf(queries.values()).forEach(query -> query.fail(Status.STOPPED, why));
+        },
+        loop);
+  }
+}

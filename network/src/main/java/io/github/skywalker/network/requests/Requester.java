@@ -1,0 +1,12 @@
+package io.github.skywalker.network.requests;
+
+import io.github.skywalker.proto.GroupReply;
+
+/** The sender of requests, as the node that serves them sees it. Thread: any. */
+public interface Requester {
+  /** Whether the sender is a client, which may use only the groups of the application. */
+  boolean isClient();
+
+  /** Sends a reply. Each request gets exactly one. */
+  void reply(GroupReply reply);
+}

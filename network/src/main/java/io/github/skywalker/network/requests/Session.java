@@ -1,0 +1,321 @@
+package io.github.skywalker.network.requests;
+
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.proto.GroupReply;
+import io.github.skywalker.proto.GroupRequest;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The proposals of one sender to one group. They get sequence numbers, and are repeated until the
+ * group has executed them or their cancellations. Rules E10, E12.
+ *
+ * <p>Thread: the loop of the router.
+ */
+final class Session<T> {
+  /** The most proposals that are sent and not answered. */
+  static final int MAX_WINDOW = 4_096;
+
+  private static final int MAX_SENT_BYTES = 4 << 20;
+
+  /**
+   * After this time without a reply, the next proposal opens a new session. The group's may end.
+   */
+  static final long MAX_IDLE_NANOS = TimeUnit.MINUTES.toNanos(4);
+
+  private final GroupKey key;
+  private final Attempts<T> attempts;
+  private final SplittableRandom random;
+  private final Map<Long, Session<T>> byId;
+  private final Consumer<Proposal> report;
+
+  /** The proposals whose results the user has not got yet. */
+  private final ArrayDeque<Proposal> unreported = new ArrayDeque<>();
+
+  // The unanswered proposals, in this order.
+  private final ArrayDeque<Proposal> sent = new ArrayDeque<>();
+  private final ArrayDeque<Proposal> toRepeat = new ArrayDeque<>();
+  private final ArrayDeque<Proposal> unnumbered = new ArrayDeque<>();
+
+  private enum Phase {
+    CLOSED,
+    /** The session must be opened, or the request for that must be repeated. */
+    TO_OPEN,
+    OPENING,
+    OPEN
+  }
+
+  private Phase phase = Phase.CLOSED;
+
+  /** The id of the session; while it is being opened, the random number of that request. */
+  private long id;
+
+  private int group;
+  private long answeredUpTo;
+  private long nextSequence;
+  private long repliedAt;
+  private long sentBytes;
+
+  /** The most proposals in {@link #sent}. It is 1 after a failure, and grows with each reply. */
+  private int window;
+
+  /**
+   * Creates a session that is not open yet.
+   *
+   * @param byId the sessions of the router, in which this one keeps its own entry
+   * @param report receives the proposals with their results, in order
+   */
+  Session(
+      GroupKey key,
+      Attempts.Shared<T> shared,
+      Map<Long, Session<T>> byId,
+      Consumer<Proposal> report,
+      long now) {
+    this.key = key;
+    this.attempts = new Attempts<>(shared, key, now);
+    this.random = shared.random;
+    this.byId = byId;
+    this.report = report;
+  }
+
+  GroupKey key() {
+    return key;
+  }
+
+  /** Whether any proposal or cancellation waits for its reply. */
+  boolean isActive() {
+    return oldest() != null || !unnumbered.isEmpty();
+  }
+
+  /** Whether the session has nothing to remember. */
+  boolean isClosed() {
+    return phase == Phase.CLOSED && !isActive();
+  }
+
+  private @Nullable Proposal oldest() {
+    return sent.isEmpty() ? toRepeat.peek() : sent.peek();
+  }
+
+  void add(Proposal proposal, long now) {
+    if (phase == Phase.OPEN && !isActive() && now - repliedAt > MAX_IDLE_NANOS) {
+      enter(Phase.CLOSED, 0);
+    }
+    Proposal previous = unreported.peekLast();
+    proposal.deadline = now + proposal.timeoutNanos;
+    if (previous != null
+        && previous.ifCancelled == null
+        && previous.deadline - proposal.deadline > 0) {
+      proposal.deadline = previous.deadline;
+    }
+    unreported.add(proposal);
+    unnumbered.add(proposal);
+  }
+
+  private void enter(Phase next, long nextId) {
+    byId.remove(id, this);
+    phase = next;
+    id = nextId;
+    if (next != Phase.CLOSED) {
+      byId.put(id, this);
+    }
+  }
+
+  /** Sends the proposals that the window allows, and reports the results that are known. */
+  void pump(long now) {
+    while (!unreported.isEmpty() && unreported.element().result != null) {
+      report.accept(unreported.remove());
+    }
+    if (!isActive()) {
+      attempts.end();
+      if (phase != Phase.OPEN) {
+        enter(Phase.CLOSED, 0);
+      }
+    } else if (phase != Phase.OPENING && attempts.begin(now)) {
+      if (phase == Phase.OPEN) {
+        sendProposals();
+      } else {
+        enter(Phase.OPENING, phase == Phase.CLOSED ? random.nextLong() : id);
+        attempts.send(key.request(GroupRequest.Kind.OPEN).setAttempt(attempts.id()).setSession(id));
+      }
+    }
+  }
+
+  private void sendProposals() {
+    while (sent.size() < window && sentBytes < MAX_SENT_BYTES) {
+      Proposal next = toRepeat.isEmpty() ? unnumbered.poll() : toRepeat.poll();
+      if (next == null) {
+        return;
+      }
+      if (next.sequence == 0) {
+        next.sequence = nextSequence++;
+      }
+      sent.add(next);
+      sentBytes += next.bytes;
+      attempts.send(
+          next.request()
+              .setAttempt(attempts.id())
+              .setGroup(group)
+              .setSession(id)
+              .setAnsweredUpTo(answeredUpTo));
+    }
+  }
+
+  /** Makes the next attempt begin with the oldest unanswered request. */
+  private void rewind() {
+    attempts.end();
+    phase = phase == Phase.OPENING ? Phase.TO_OPEN : phase;
+    while (!sent.isEmpty()) {
+      toRepeat.addFirst(sent.removeLast());
+    }
+    sentBytes = 0;
+    window = 1;
+  }
+
+  /* Replies. */
+
+  void received(T from, GroupReply reply, @Nullable Object output, long now) {
+    switch (reply.getKind()) {
+      case OPENED -> opened(from, reply, now);
+      case DONE, OUTPUT_LOST, CANCELLED, FORGOTTEN, UNKNOWN -> answered(from, reply, output, now);
+      case EXPIRED ->
+          close(
+              ProposeResult.of(
+                  Status.TIMEOUT,
+                  "the session with "
+                      + key
+                      + " has expired, so it is unknown whether the proposal was executed"));
+      case NO_GROUP ->
+          end(
+              ProposeResult.of(Status.STOPPED, key + " was deleted"),
+              ProposeResult.of(Status.INVALID_NODE, reply.getDetail()));
+      case REFUSED -> refused(reply, now);
+      case RETRY, UNRECOGNIZED -> {
+        if (attempts.isPresent(reply)) {
+          attempts.refused(reply, now);
+          rewind();
+        }
+      }
+    }
+  }
+
+  private void opened(T from, GroupReply reply, long now) {
+    if (phase != Phase.OPEN) {
+      var unused = attempts.succeeded(from, reply, now);
+      attempts.end();
+      enter(Phase.OPEN, reply.getOpened());
+      group = reply.getGroup();
+      answeredUpTo = 0;
+      nextSequence = 1;
+      repliedAt = now;
+      window = MAX_WINDOW;
+    }
+  }
+
+  private void answered(T from, GroupReply reply, @Nullable Object output, long now) {
+    Proposal oldest = oldest();
+    boolean isPresent = attempts.isPresent(reply);
+    if (oldest == null || reply.getSequence() > oldest.sequence) {
+      if (isPresent) { // An earlier reply is lost.
+        rewind();
+      }
+      return;
+    }
+    window = isPresent ? Math.min(MAX_WINDOW, window + 1) : window;
+    if (reply.getSequence() < oldest.sequence) {
+      return;
+    }
+    if (sent.poll() != null) {
+      sentBytes -= oldest.bytes;
+    } else {
+      toRepeat.remove();
+    }
+    oldest.end(oldest.resultOf(reply, output));
+    answeredUpTo = oldest.sequence;
+    repliedAt = now;
+    if (attempts.succeeded(from, reply, now)) {
+      rewind();
+    }
+  }
+
+  /** Cancels a refused proposal. An earlier attempt may have been accepted by another node. */
+  private void refused(GroupReply reply, long now) {
+    if (attempts.isPresent(reply)) {
+      for (Proposal each : sent) {
+        if (each.sequence == reply.getSequence() && each.ifCancelled == null) {
+          each.cancel(ProposeResult.of(Replies.statusOf(reply), reply.getDetail()), now);
+        }
+      }
+      rewind();
+    }
+  }
+
+  /** Repeats the requests elsewhere if they were sent to a node that cannot serve them any more. */
+  void left(T node, String why, long now) {
+    if (attempts.isAt(node)) {
+      attempts.fail(why, now);
+      rewind();
+    }
+  }
+
+  /* Time and the end. */
+
+  /** Repeats requests without replies, and cancels the proposals whose time is over. */
+  void tick(long now) {
+    boolean repeats = attempts.endIfSilent(now);
+    for (ArrayDeque<Proposal> numbered : List.of(sent, toRepeat)) {
+      for (Proposal each : numbered) {
+        if (each.deadline - now > 0 && each.ifCancelled == null) {
+          break; // Later proposals have no earlier deadlines.
+        }
+        repeats |= each.deadline - now <= 0 && timeOut(each, now);
+      }
+    }
+    while (!unnumbered.isEmpty() && unnumbered.element().deadline - now <= 0) {
+      unnumbered.remove().end(cancelled());
+    }
+    if (repeats) {
+      rewind();
+    }
+  }
+
+  /** Returns whether a cancellation must be sent now. */
+  private boolean timeOut(Proposal late, long now) {
+    if (late.ifCancelled == null) {
+      late.cancel(cancelled(), now);
+      return true;
+    }
+    if (late.result == null) {
+      late.end(
+          ProposeResult.of(
+              Status.TIMEOUT,
+              attempts.explain("it is unknown whether the proposal will be executed")));
+    }
+    return false;
+  }
+
+  private ProposeResult cancelled() {
+    return ProposeResult.of(
+        Status.CANCELLED, attempts.explain("not executed before its deadline, and never will be"));
+  }
+
+  /** Ends the proposals with a number. The others get a new session. */
+  private void close(ProposeResult ofNumbered) {
+    rewind();
+    toRepeat.forEach(each -> each.end(ofNumbered));
+    toRepeat.clear();
+    enter(Phase.CLOSED, 0);
+  }
+
+  /** Ends all proposals. */
+  void end(ProposeResult ofNumbered, ProposeResult ofUnsent) {
+    close(ofNumbered);
+    unnumbered.forEach(each -> each.end(ofUnsent));
+    unnumbered.clear();
+  }
+}

@@ -1,0 +1,263 @@
+package io.github.skywalker.paxos.managed;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.proto.CatalogCommand;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogMove;
+import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.proto.CatalogPlan;
+import io.github.skywalker.proto.CatalogResult;
+import io.github.skywalker.proto.CreateGroup;
+import io.github.skywalker.proto.PlacedNode;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/** Executes the commands of the catalog. Deterministic. Thread: apply loop. */
+final class CatalogCommands {
+  /** The most nodes that are not removed. */
+  static final int MAX_NODES = 1_000;
+
+  private static final CatalogResult DONE = CatalogResult.getDefaultInstance();
+
+  private final CatalogState state;
+
+  CatalogCommands(CatalogState state) {
+    this.state = state;
+  }
+
+  CatalogResult execute(CatalogCommand command) {
+    return switch (command.getCommandCase()) {
+      case REGISTER -> register(command.getRegister());
+      case CREATE -> create(command.getCreate());
+      case DELETE -> delete(command.getDelete());
+      case SET_REPLICAS -> setReplicas(command.getSetReplicas());
+      case ADOPT -> adopt(command.getAdopt());
+      case REPORT -> report(command.getReport());
+      case DRAIN -> drain(command.getDrain(), CatalogNode.State.DRAINING);
+      case UNDRAIN -> drain(command.getUndrain(), CatalogNode.State.ACTIVE);
+      case PAUSE -> pause(command.getPause());
+      case PLAN -> plan(command.getPlan());
+      // A command of a later version must not take effect on some nodes only.
+      case COMMAND_NOT_SET ->
+          throw new IllegalStateException(
+              "this version does not know the command; upgrade the node");
+    };
+  }
+
+  private static CatalogResult refusal(Status status, String detail) {
+    return CatalogResult.newBuilder().setRefusal(status.name()).setDetail(detail).build();
+  }
+
+  private static CatalogResult done(CatalogGroup group) {
+    return CatalogResult.newBuilder().setGroup(group.getId()).build();
+  }
+
+  static String noGroup(String name) {
+    return "the cluster has no group with the name \"" + name + "\"";
+  }
+
+  /* Nodes. */
+
+  private CatalogResult register(PlacedNode node) {
+    int id = node.getMember().getNode();
+    CatalogNode before = state.node(id);
+    if (before == null && state.nodes().count() >= MAX_NODES) {
+      return refusal(
+          Status.UNAVAILABLE, "the cluster has " + MAX_NODES + " nodes, which is the limit");
+    }
+    if (before == null) { // Rule J4.
+      state
+          .nodes()
+          .filter(old -> isAt(old, node))
+          .toList()
+          .forEach(
+              old ->
+                  state.put(
+                      old.toBuilder().setState(CatalogNode.State.LOST).setSuccessor(id).build()));
+    }
+    boolean drains = before != null && before.getState() == CatalogNode.State.DRAINING;
+    state.put(
+        CatalogNode.newBuilder()
+            .setMember(node.getMember())
+            .setZone(node.getZone())
+            .setState(drains ? CatalogNode.State.DRAINING : CatalogNode.State.ACTIVE)
+            .build());
+    return DONE;
+  }
+
+  private static boolean isAt(CatalogNode old, PlacedNode node) {
+    return old.getMember().getPort() == node.getMember().getPort()
+        && old.getMember().getHost().equalsIgnoreCase(node.getMember().getHost());
+  }
+
+  private CatalogResult drain(int id, CatalogNode.State next) {
+    CatalogNode node = state.node(id);
+    if (node == null || node.getState() == CatalogNode.State.REMOVED) {
+      return refusal(Status.INVALID_NODE, "the cluster has no node with the id " + id);
+    }
+    if (node.getState() != CatalogNode.State.LOST) {
+      state.put(node.toBuilder().setState(next).build());
+    }
+    return DONE;
+  }
+
+  /* Groups. */
+
+  private CatalogResult create(CreateGroup asked) {
+    CatalogGroup existing = state.group(asked.getName());
+    if (existing != null) {
+      return existing.getType().equals(asked.getType())
+          ? done(existing)
+          : refusal(
+              Status.CONFLICT,
+              "the group \""
+                  + asked.getName()
+                  + "\" exists with the type \""
+                  + existing.getType()
+                  + "\"");
+    }
+    if (state.namedGroups() >= Catalog.MAX_GROUPS || state.nextGroup() == Integer.MAX_VALUE) {
+      return refusal(
+          Status.UNAVAILABLE,
+          "the cluster has " + state.namedGroups() + " groups, and cannot have more");
+    }
+    Set<Integer> down = new HashSet<>(asked.getDownList());
+    List<Placement.Site> sites =
+        state
+            .nodes()
+            .filter(node -> node.getState() == CatalogNode.State.ACTIVE)
+            .map(node -> Placement.Site.of(node, !down.contains(node.getMember().getNode()), false))
+            .toList();
+    if (sites.size() < asked.getReplicas()) {
+      return refusal(
+          Status.UNAVAILABLE,
+          "a group with "
+              + asked.getReplicas()
+              + " replicas needs as many nodes, and the cluster has "
+              + sites.size()
+              + " that take replicas. Start more nodes, or ask for fewer replicas");
+    }
+    CatalogGroup catalog = Objects.requireNonNull(state.group(Catalog.GROUP));
+    List<Integer> members =
+        Placement.ofNewGroup(
+            state.nextGroup(),
+            asked.getReplicas(),
+            sites,
+            node -> state.replicasOn(node) - (CatalogState.holds(catalog, node) ? 1 : 0));
+    CatalogGroup group =
+        CatalogGroup.newBuilder()
+            .setId(state.nextGroup())
+            .setName(asked.getName())
+            .setType(asked.getType())
+            .setReplicas(asked.getReplicas())
+            .addAllFounders(members)
+            .addAllMembers(members)
+            .build();
+    state.add(group);
+    return done(group);
+  }
+
+  private CatalogResult adopt(CatalogGroup group) {
+    CatalogGroup named = state.group(group.getName());
+    if (named != null
+        && named.getId() == group.getId()
+        && named.getType().equals(group.getType())) {
+      return done(named);
+    }
+    if (named != null || state.isManaged(group.getId())) {
+      return refusal(
+          Status.CONFLICT,
+          named != null
+              ? "the name \""
+                  + group.getName()
+                  + "\" belongs to group "
+                  + named.getId()
+                  + " of the type \""
+                  + named.getType()
+                  + "\""
+              : "group " + group.getId() + " was converted before, with another name");
+    }
+    List<Integer> unknown =
+        group.getMembersList().stream().filter(member -> state.node(member) == null).toList();
+    if (!unknown.isEmpty()) {
+      return refusal(
+          Status.UNAVAILABLE,
+          "the members "
+              + unknown
+              + " of group "
+              + group.getId()
+              + " have not joined the cluster. Start them with NodeOptions.managed, or remove them"
+              + " from the group");
+    }
+    state.add(group);
+    return done(group);
+  }
+
+  private CatalogResult delete(String name) {
+    CatalogGroup group = state.group(name);
+    if (group == null) {
+      return refusal(Status.INVALID_NODE, noGroup(name));
+    }
+    state.remove(group);
+    return done(group);
+  }
+
+  private CatalogResult setReplicas(CatalogGroup asked) {
+    CatalogGroup group = state.group(asked.getName());
+    if (group == null) {
+      return refusal(Status.INVALID_NODE, noGroup(asked.getName()));
+    }
+    state.put(group.toBuilder().setReplicas(asked.getReplicas()).build());
+    return done(group);
+  }
+
+  /* Moves. */
+
+  /** A newer membership ends the move, whether it is the intended one or not. Rule G1. */
+  private CatalogResult report(CatalogGroup reported) {
+    CatalogGroup group = state.group(reported.getId());
+    if (group != null && reported.getVersion() > group.getVersion()) {
+      state.put(
+          group.toBuilder()
+              .clearMove()
+              .clearMembers()
+              .addAllMembers(reported.getMembersList())
+              .setVersion(reported.getVersion())
+              .build());
+    }
+    return DONE;
+  }
+
+  private CatalogResult pause(boolean paused) {
+    state.setPaused(paused);
+    return DONE;
+  }
+
+  private CatalogResult plan(CatalogPlan plan) {
+    for (CatalogMove move : plan.getCancelledList()) {
+      CatalogGroup group = state.group(move.getGroup());
+      if (group != null && group.getMove().equals(move)) {
+        state.put(group.toBuilder().clearMove().build());
+      }
+    }
+    for (CatalogMove move : plan.getStartedList()) {
+      CatalogGroup group = state.group(move.getGroup());
+      if (group != null
+          && !group.hasMove()
+          && group.getVersion() == move.getVersion()
+          && !state.isPaused()) {
+        state.put(group.toBuilder().setMove(move).build());
+      }
+    }
+    for (int id : plan.getRemovedNodesList()) {
+      CatalogNode node = state.node(id);
+      if (node != null && state.replicasOn(id) == 0) {
+        state.put(node.toBuilder().setState(CatalogNode.State.REMOVED).build());
+      }
+    }
+    return DONE;
+  }
+}

@@ -1,0 +1,179 @@
+package io.github.skywalker.paxos.managed;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogImage;
+import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.proto.PlacedNode;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The nodes and groups in the catalog, with indexes.
+ *
+ * <p>Thread: apply loop for changes, any for reading. Each row is immutable, but a reader may see
+ * rows of different instances.
+ */
+final class CatalogState {
+  private final int self;
+  private final NavigableMap<Integer, CatalogNode> nodes = new ConcurrentSkipListMap<>();
+  private final NavigableMap<Integer, CatalogGroup> groups = new ConcurrentSkipListMap<>();
+  private final Map<String, Integer> ids = new ConcurrentHashMap<>();
+  private final Set<Integer> adopted = new ConcurrentSkipListSet<>();
+
+  /** The groups in which this node is a member, or the target of a move. */
+  private final Set<Integer> own = new ConcurrentSkipListSet<>();
+
+  /** For each node, the number of groups in which it is a member, or the target of a move. */
+  private final Map<Integer, Integer> replicas = new ConcurrentHashMap<>();
+
+  private volatile int nextGroup;
+  private volatile boolean isPaused;
+
+  CatalogState(int self, CatalogImage image) {
+    this.self = self;
+    image.getNodesList().forEach(this::put);
+    image.getGroupsList().forEach(this::put);
+    adopted.addAll(image.getAdoptedList());
+    nextGroup = image.getNextGroup();
+    isPaused = image.getPaused();
+  }
+
+  /** Returns the state before the first command. */
+  static CatalogImage founded(List<PlacedNode> founders) {
+    CatalogImage.Builder image = CatalogImage.newBuilder().setNextGroup(Catalog.GROUP + 1);
+    CatalogGroup.Builder catalog = CatalogGroup.newBuilder().setId(Catalog.GROUP);
+    for (PlacedNode founder : founders) {
+      image.addNodes(
+          CatalogNode.newBuilder().setMember(founder.getMember()).setZone(founder.getZone()));
+      catalog.addFounders(founder.getMember().getNode()).addMembers(founder.getMember().getNode());
+    }
+    return image.addGroups(catalog).build();
+  }
+
+  CatalogImage image() {
+    return CatalogImage.newBuilder()
+        .addAllNodes(nodes.values())
+        .addAllGroups(groups.values())
+        .addAllAdopted(adopted)
+        .setNextGroup(nextGroup)
+        .setPaused(isPaused)
+        .build();
+  }
+
+  /* Nodes. */
+
+  /** Returns a node, also a removed one; null if it is unknown. */
+  @Nullable CatalogNode node(int id) {
+    return nodes.get(id);
+  }
+
+  /** Returns the nodes that are not removed. */
+  Stream<CatalogNode> nodes() {
+    return nodes.values().stream().filter(node -> node.getState() != CatalogNode.State.REMOVED);
+  }
+
+  Collection<CatalogNode> allNodes() {
+    return nodes.values();
+  }
+
+  int replicasOn(int node) {
+    return replicas.getOrDefault(node, 0);
+  }
+
+  void put(CatalogNode node) {
+    nodes.put(node.getMember().getNode(), node);
+  }
+
+  /* Groups. */
+
+  @Nullable CatalogGroup group(int id) {
+    return groups.get(id);
+  }
+
+  @Nullable CatalogGroup group(String name) {
+    Integer id = ids.get(name);
+    return id == null ? null : groups.get(id);
+  }
+
+  /** Returns all groups, with the catalog itself. */
+  Collection<CatalogGroup> groups() {
+    return groups.values();
+  }
+
+  int namedGroups() {
+    return ids.size();
+  }
+
+  Set<Integer> own() {
+    return own;
+  }
+
+  /** Whether an id belongs to a managed group, or can belong to one later. */
+  boolean isManaged(int id) {
+    return id >= Catalog.GROUP || adopted.contains(id);
+  }
+
+  /** Whether a group has existed and was deleted. No later state contradicts that. */
+  boolean isDeleted(int id) {
+    boolean hasExisted = id >= Catalog.GROUP ? id < nextGroup : adopted.contains(id);
+    return hasExisted && !groups.containsKey(id);
+  }
+
+  int nextGroup() {
+    return nextGroup;
+  }
+
+  /** Adds a new group. Its row must be visible before its id counts as used. */
+  void add(CatalogGroup group) {
+    put(group);
+    if (group.getId() >= Catalog.GROUP) {
+      nextGroup = group.getId() + 1;
+    } else {
+      adopted.add(group.getId());
+    }
+  }
+
+  void put(CatalogGroup group) {
+    count(groups.put(group.getId(), group), -1);
+    count(group, 1);
+    if (group.getId() != Catalog.GROUP) {
+      ids.put(group.getName(), group.getId());
+    }
+    var unused = holds(group, self) ? own.add(group.getId()) : own.remove(group.getId());
+  }
+
+  void remove(CatalogGroup group) {
+    ids.remove(group.getName());
+    count(groups.remove(group.getId()), -1);
+    own.remove(group.getId());
+  }
+
+  /** Whether a node should have a replica of a group. */
+  static boolean holds(CatalogGroup group, int node) {
+    return group.getMembersList().contains(node) || group.getMove().getTo() == node;
+  }
+
+  private void count(@Nullable CatalogGroup group, int change) {
+    if (group != null) {
+      group.getMembersList().forEach(node -> replicas.merge(node, change, Integer::sum));
+      replicas.merge(group.getMove().getTo(), change, Integer::sum);
+    }
+  }
+
+  boolean isPaused() {
+    return isPaused;
+  }
+
+  void setPaused(boolean paused) {
+    isPaused = paused;
+  }
+}

@@ -1,0 +1,139 @@
+package io.github.skywalker.paxos.managed;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.Layout;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.monitoring.PeerGroups;
+import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.paxos.peers.Hosting;
+import io.github.skywalker.paxos.peers.Participation;
+import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.util.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The state of the nodes and replicas of the catalog, as heartbeats have told it. Thread: any. */
+final class ClusterView {
+  private final int self;
+  private final Supplier<CatalogState> catalog;
+  private final HostedGroups groups;
+  private final PeerGroups peers;
+  private final Grants grants;
+  private final Clock clock;
+
+  ClusterView(
+      NodeResources resources,
+      Supplier<CatalogState> catalog,
+      HostedGroups groups,
+      PeerGroups peers,
+      Grants grants) {
+    this.self = resources.nodeId();
+    this.catalog = catalog;
+    this.groups = groups;
+    this.peers = peers;
+    this.grants = grants;
+    this.clock = resources.clock();
+  }
+
+  int self() {
+    return self;
+  }
+
+  CatalogState catalog() {
+    return catalog.get();
+  }
+
+  /** Returns a group; null if it is not open on this node. */
+  @Nullable Group local(int group) {
+    return groups.getUnlessClosed(group);
+  }
+
+  /** Whether a node is this one, or is connected and was heard from within the lease. */
+  boolean isUp(int node) {
+    return node == self || (peers.isConnected(node) && grants.hears(node, clock.nanos()));
+  }
+
+  Stream<CatalogNode> runningNodes() {
+    return catalog().nodes().filter(node -> isUp(node.getMember().getNode()));
+  }
+
+  /** Returns the state of a group on a node, which need not be a member. */
+  Layout.Replica replica(int node, int group) {
+    Group own = node == self ? local(group) : null;
+    if (own != null) {
+      return new Layout.Replica(
+          node, own.view().participation() == Participation.VOTES, own.view().chosenUpTo());
+    }
+    PeerGroups.Hosted hosted = peers.find(node, group);
+    return hosted == null
+        ? new Layout.Replica(node, false, 0)
+        : new Layout.Replica(
+            node, hosted.participation() == Participation.VOTES && isUp(node), hosted.chosenUpTo());
+  }
+
+  /** Whether a majority of the members of a group votes. */
+  boolean hasMajority(CatalogGroup group) {
+    return 2
+            * group.getMembersList().stream()
+                .filter(node -> replica(node, group.getId()).isVoting())
+                .count()
+        > group.getMembersCount();
+  }
+
+  /** Returns the node that leads a group; 0 if none is known. */
+  int leader(CatalogGroup group) {
+    Group own = local(group.getId());
+    if (own != null && own.view().leads()) {
+      return self;
+    }
+    // A new node does not know the present members of the catalog yet.
+    List<Integer> candidates =
+        new ArrayList<>(group.getId() == Catalog.GROUP ? peers.nodes() : group.getMembersList());
+    candidates.add(group.getMove().getTo());
+    int leader = 0;
+    long newest = -1;
+    for (int node : candidates) {
+      PeerGroups.Hosted hosted = peers.find(node, group.getId());
+      if (hosted != null
+          && hosted.hosting() == Hosting.LEADING
+          && hosted.chosenUpTo() > newest
+          && isUp(node)) {
+        leader = node;
+        newest = hosted.chosenUpTo();
+      }
+    }
+    return leader;
+  }
+
+  /** Whether this node can propose in a group itself. */
+  boolean serves(int group) {
+    Group own = local(group);
+    return own != null
+        && own.view().participation() == Participation.VOTES
+        && own.view().membership().contains(self);
+  }
+
+  /**
+   * Returns the best other node for the requests to a group: its leader, or else a member.
+   *
+   * @param avoided a node that is not returned
+   * @param turn selects one of several members
+   * @return 0 if there is none
+   */
+  int otherServer(CatalogGroup group, int avoided, int turn) {
+    int leader = leader(group);
+    if (leader != 0 && leader != avoided && leader != self) {
+      return leader;
+    }
+    List<Integer> members =
+        group.getMembersList().stream()
+            .filter(node -> node != avoided && node != self && isUp(node))
+            .toList();
+    return members.isEmpty() ? 0 : members.get(Math.floorMod(turn, members.size()));
+  }
+}

@@ -1,0 +1,34 @@
+package io.github.skywalker.paxos.managed;
+
+import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.paxos.group.Group;
+import java.util.SortedSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The groups of a node, as the managed layer opens and removes them. Thread: any. */
+public interface HostedGroups {
+  /** Returns a group; null if it is not open, or the node is being closed. */
+  @Nullable Group getUnlessClosed(int group);
+
+  /** Returns the ids of the groups that are open, or that the log contains. */
+  SortedSet<Integer> present();
+
+  /** Whether a group is among those of {@link #present}. */
+  boolean contains(int group);
+
+  /**
+   * Opens a group, also one that was removed from this node before.
+   *
+   * @param options creates the options, on a thread that may block
+   * @param cleanUp runs before that if the group was removed, to delete the files of its machines
+   */
+  CompletableFuture<Void> openManaged(int group, Callable<GroupOptions> options, Runnable cleanUp);
+
+  /** Removes a group if its members no longer need this node. Returns whether it was removed. */
+  CompletableFuture<Boolean> removeFollower(int group);
+
+  /** Removes a group that was deleted, whether it is open or not. */
+  CompletableFuture<Void> delete(int group);
+}

@@ -1,0 +1,308 @@
+package io.github.skywalker.paxos.managed;
+
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Throwables;
+import io.github.skywalker.api.Address;
+import io.github.skywalker.api.ManagedOptions;
+import io.github.skywalker.api.Membership;
+import io.github.skywalker.network.Network;
+import io.github.skywalker.network.Network.AddressSource;
+import io.github.skywalker.paxos.codec.MessageCodec;
+import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.proto.NodeCard;
+import io.github.skywalker.proto.PlacedNode;
+import io.github.skywalker.storage.node.NodeDirectory;
+import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.RunLoop;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the cluster of a node with an empty data directory, or founds it. Afterwards it calls the
+ * join addresses at which no node of the cluster is connected, so that an empty node there joins
+ * instead of founding another cluster. Rules J1 to J3.
+ *
+ * <p>Thread: management loop, unless a method says otherwise.
+ */
+final class Joining {
+  /** The oldest format whose nodes know sessions. */
+  static final int LEAST_FORMAT = 3;
+
+  private static final int CALLS_IN_FOUNDING_DELAY = 6;
+  private static final long MAX_PERIOD_NANOS = 1_000_000_000;
+  private static final long REPORT_NANOS = 10_000_000_000L;
+  private static final int MAX_CONTACTS = 8;
+  private static final Logger log = LoggerFactory.getLogger(Joining.class);
+
+  private final NodeResources resources;
+  private final List<Address> addresses;
+  private final PlacedNode self;
+  private final JoinedCluster cluster;
+  private final Network network;
+  private final ClusterView view;
+  private final RunLoop loop;
+  private final Clock clock;
+  private final Consumer<NodeCard> joined;
+  private final long delayNanos;
+  private final long startedAt;
+
+  /** The node that has last answered at each address. */
+  private final Map<Address, Integer> nodeAt = new HashMap<>();
+
+  private final Set<Address> warned = new HashSet<>();
+  private boolean isStoring;
+  private boolean isStopped;
+  private long reportedAt;
+  private volatile String waitsFor = "it has not asked the join addresses yet";
+
+  /**
+   * Creates the search of a node.
+   *
+   * @param joined called once with the card of the cluster, also after a restart
+   */
+  Joining(
+      NodeResources resources,
+      JoinedCluster cluster,
+      Network network,
+      ClusterView view,
+      Consumer<NodeCard> joined) {
+    ManagedOptions options = resources.options().managed().orElseThrow();
+    this.resources = resources;
+    this.addresses = options.join();
+    this.self =
+        PlacedNode.newBuilder()
+            .setMember(MessageCodec.write(resources.options().self()))
+            .setZone(options.zone())
+            .build();
+    this.cluster = cluster;
+    this.network = network;
+    this.view = view;
+    this.loop = resources.loops().ofManagement();
+    this.clock = resources.clock();
+    this.joined = joined;
+    this.delayNanos = options.foundingDelay().toNanos();
+    this.startedAt = clock.nanos();
+    this.reportedAt = startedAt - REPORT_NANOS + delayNanos / 2;
+  }
+
+  PlacedNode self() {
+    return self;
+  }
+
+  void start() {
+    NodeCard stored = cluster.card();
+    if (stored != null) {
+      joined.accept(stored);
+    }
+    call();
+  }
+
+  void stop() {
+    isStopped = true;
+  }
+
+  /** Returns why the node has not joined; null if it has. Thread: any. */
+  @Nullable String obstacle() {
+    return cluster.card() == null ? "this node has not joined a cluster yet: " + waitsFor : null;
+  }
+
+  /** Returns the card of this node. Thread: any. */
+  NodeCard card() {
+    NodeCard.Builder card = NodeCard.newBuilder().setNode(self);
+    NodeCard stored = cluster.card();
+    if (stored != null) {
+      card.setClusterId(stored.getClusterId()).addAllFounders(stored.getFoundersList());
+      view.runningNodes().limit(MAX_CONTACTS).forEach(node -> card.addNodes(node.getMember()));
+    } else if (awaitsUpgrade()) {
+      card.setObstacle("its upgrade to format " + LEAST_FORMAT + " is not finalized");
+    } else if (clock.nanos() - startedAt < delayNanos) {
+      card.setObstacle("it still listens for calls of an existing cluster");
+    }
+    return card.build();
+  }
+
+  /** A node with static groups must not choose a format without the other nodes of these groups. */
+  private boolean awaitsUpgrade() {
+    NodeDirectory directory = resources.storage().directory();
+    boolean isEmpty =
+        directory.awaitsFormat()
+            && directory.creatorsFormat() >= LEAST_FORMAT
+            && !directory.hasPeers()
+            && resources.options().groups().isEmpty();
+    return !isEmpty && directory.finalizedFormat() < LEAST_FORMAT;
+  }
+
+  /** Takes the card of a node that has called this one, or that this one has called. */
+  void met(NodeCard card) {
+    if (!isValid(card) || card.getClusterId().isEmpty() || isStopped) {
+      return;
+    }
+    if (cluster.card() == null) {
+      join(card);
+    } else if (card.getClusterId().equals(cluster.id())) {
+      network.know(Members.read(card.getNode().getMember()), AddressSource.SEEDS);
+    }
+  }
+
+  private static boolean isValid(NodeCard card) {
+    return Members.isValid(card.getNode().getMember())
+        && card.getNodesList().stream().allMatch(Members::isValid)
+        && card.getFoundersList().stream().allMatch(founder -> Members.isValid(founder.getMember()))
+        && card.getFoundersCount() <= Membership.MAX_MEMBERS
+        && card.getClusterId().isEmpty() == card.getFoundersList().isEmpty();
+  }
+
+  private void call() {
+    if (isStopped) {
+      return;
+    }
+    if (cluster.card() == null) {
+      askAll();
+    } else {
+      addresses.stream()
+          .filter(address -> !view.isUp(nodeAt.getOrDefault(address, 0)))
+          .forEach(this::invite);
+    }
+    loop.at(
+        clock.nanos() + Math.min(MAX_PERIOD_NANOS, delayNanos / CALLS_IN_FOUNDING_DELAY),
+        this::call);
+  }
+
+  private void invite(Address address) {
+    var unused =
+        network
+            .visit(address, card())
+            .thenAcceptAsync(
+                card -> {
+                  if (card.getClusterId().equals(cluster.id())) {
+                    nodeAt.put(address, card.getNode().getMember().getNode());
+                    met(card);
+                  } else if (!card.getClusterId().isEmpty() && warned.add(address)) {
+                    log.error(
+                        "The node at the join address {} belongs to another cluster than this node."
+                            + " The two refuse each other. Correct ManagedOptions.join, or empty"
+                            + " the data directories of the wrong cluster.",
+                        address);
+                  }
+                },
+                loop);
+  }
+
+  /** Asks all join addresses at once. A cluster is founded only from the answers of one round. */
+  private void askAll() {
+    long began = clock.nanos();
+    NodeCard own = card();
+    SortedMap<Integer, PlacedNode> empty = new TreeMap<>();
+    List<String> obstacles = new ArrayList<>();
+    CompletableFuture<?>[] visits =
+        addresses.stream()
+            .map(
+                address ->
+                    network
+                        .visit(address, own)
+                        .handleAsync(
+                            (card, failure) -> {
+                              if (failure != null) {
+                                obstacles.add(
+                                    address + ": " + Throwables.getRootCause(failure).getMessage());
+                              } else if (!isValid(card) || !card.getObstacle().isEmpty()) {
+                                obstacles.add(
+                                    address
+                                        + ": "
+                                        + CharMatcher.javaIsoControl()
+                                            .removeFrom(card.getObstacle()));
+                              } else if (card.getClusterId().isEmpty()) {
+                                empty.put(card.getNode().getMember().getNode(), card.getNode());
+                              } else {
+                                obstacles.add(
+                                    address
+                                        + " belongs to a cluster"
+                                        + (awaitsUpgrade()
+                                            ? ", but the upgrade of this node is not finalized"
+                                            : ""));
+                                met(card);
+                              }
+                              return address;
+                            },
+                            loop))
+            .toArray(CompletableFuture<?>[]::new);
+    var unused =
+        CompletableFuture.allOf(visits)
+            .thenRunAsync(
+                () -> {
+                  boolean isFresh = clock.nanos() - began < delayNanos;
+                  if (obstacles.isEmpty()
+                      && isFresh
+                      && empty.firstKey() == resources.nodeId()) { // Rule J3.
+                    found(empty.values());
+                  } else {
+                    report(
+                        obstacles.isEmpty()
+                            ? "the nodes at the join addresses are founding it"
+                            : String.join("; ", obstacles));
+                  }
+                },
+                loop);
+  }
+
+  private void report(String reason) {
+    waitsFor = reason;
+    if (cluster.card() == null && !isStoring && clock.nanos() - reportedAt >= REPORT_NANOS) {
+      reportedAt = clock.nanos();
+      log.info(
+          "Node {} waits for a node of its cluster, or for empty nodes at all join addresses: {}.",
+          resources.options().self(),
+          reason);
+    }
+  }
+
+  private void found(Collection<PlacedNode> founders) {
+    String id = HexFormat.of().formatHex(resources.world().freshDataId());
+    join(NodeCard.newBuilder().setNode(self).setClusterId(id).addAllFounders(founders).build());
+  }
+
+  private void join(NodeCard card) {
+    if (isStoring || isStopped || awaitsUpgrade()) {
+      return;
+    }
+    isStoring = true;
+    resources
+        .loops()
+        .background()
+        .execute(
+            () -> {
+              try {
+                cluster.join(card);
+                log.info(
+                    "Node {} has joined the cluster {}.",
+                    resources.options().self(),
+                    card.getClusterId());
+                loop.execute(() -> joined.accept(card));
+              } catch (IOException failed) {
+                // The file may be written, so this process must not join another cluster.
+                waitsFor =
+                    "the data directory cannot be written; repair the cause, and restart the node";
+                log.error(
+                    "Node {} cannot join its cluster: {}.",
+                    resources.options().self(),
+                    waitsFor,
+                    failed);
+                loop.execute(this::stop);
+              }
+            });
+  }
+}

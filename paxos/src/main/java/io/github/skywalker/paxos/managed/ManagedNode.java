@@ -1,0 +1,349 @@
+package io.github.skywalker.paxos.managed;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.Health;
+import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.ManagedOptions;
+import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.api.ProposeCallback;
+import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.network.Network;
+import io.github.skywalker.network.Network.AddressSource;
+import io.github.skywalker.network.Visitors;
+import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.network.requests.Requester;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.group.ReadOnlyGroup;
+import io.github.skywalker.paxos.monitoring.HealthCheck;
+import io.github.skywalker.paxos.monitoring.PeerGroups;
+import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.proto.CatalogCommand;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.proto.NodeCard;
+import io.github.skywalker.proto.PlacedNode;
+import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.RunLoop;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last stage of a node in a managed cluster. It builds the parts of this package, and runs
+ * their checks on the management loop: after each change of the catalog, and with each heartbeat
+ * period.
+ *
+ * <p>Thread: any, unless a method says otherwise.
+ */
+public final class ManagedNode implements Visitors, HealthCheck.Managed {
+  /** The timeout of requests to a group whose options this node does not have. */
+  private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final int CATALOG_CHECKPOINT_INSTANCES = 2_000;
+
+  private final RunLoop loop;
+  private final Clock clock;
+  private final long periodNanos;
+  private final Network network;
+  private final JoinedCluster cluster;
+  private final CatalogMachine machine;
+  private final ClusterView view;
+  private final RequestServer server;
+  private final NodeRoutes routes;
+  private final CatalogCalls calls;
+  private final Tasks tasks;
+  private final Outages outages;
+  private final Planner planner;
+  private final LocalReplicas replicas;
+  private final Joining joining;
+  private final AtomicBoolean isCheckDue = new AtomicBoolean();
+
+  /** The row of each node as the network was last told. Thread: management loop. */
+  private final Map<Integer, CatalogNode> told = new HashMap<>();
+
+  /** The instance up to which the catalog must be replayed; -1 before it is open. */
+  private long replayUpTo = -1;
+
+  private boolean isStopped;
+
+  /** Whether the node has registered, and has opened its replicas once. */
+  private volatile boolean isStarted;
+
+  /** Creates the stage, which does nothing before {@link #start}. */
+  public ManagedNode(
+      NodeResources resources,
+      JoinedCluster cluster,
+      Network network,
+      PeerGroups peers,
+      Grants grants,
+      HostedGroups groups) {
+    NodeOptions options = resources.options();
+    ManagedOptions managed = options.managed().orElseThrow();
+    this.loop = resources.loops().ofManagement();
+    this.clock = resources.clock();
+    this.periodNanos = options.heartbeatPeriod().toNanos() / 2;
+    this.network = network;
+    this.cluster = cluster;
+    this.machine =
+        new CatalogMachine(resources.nodeId(), resources.world().disk(), this::checkSoon);
+    this.view = new ClusterView(resources, machine::state, groups, peers, grants);
+    this.server = new RequestServer(options, view);
+    this.routes = new NodeRoutes(resources, network, view, server);
+    this.calls = new CatalogCalls(managed, view, routes.router(), this::layout);
+    this.tasks = new Tasks(loop, clock, options.lease().dividedBy(2), this::checkSoon);
+    this.outages = new Outages(view, managed);
+    this.planner = new Planner(options, view, machine, outages, tasks, calls);
+    this.replicas =
+        new LocalReplicas(
+            resources, view, groups, tasks, new Mover(options, view, tasks, calls), this::listen);
+    this.joining = new Joining(resources, cluster, network, view, this::joined);
+  }
+
+  /** Begins to look for the cluster, or opens the replicas of a node that has joined it before. */
+  public void start() {
+    loop.execute(
+        () -> {
+          joining.start();
+          checkPeriodically();
+        });
+  }
+
+  /** Begins no further steps. The future completes when that is so. */
+  public CompletableFuture<Void> stop() {
+    return CompletableFuture.runAsync(
+        () -> {
+          isStopped = true;
+          joining.stop();
+          tasks.stop();
+        },
+        loop);
+  }
+
+  /** Ends the requests of this node that wait. */
+  public CompletableFuture<Void> endRequests() {
+    return routes.router().close("the node was closed");
+  }
+
+  /* The checks. Thread: management loop. */
+
+  private void joined(NodeCard card) {
+    machine.found(card.getFoundersList());
+    Stream.concat(Stream.of(card.getNode().getMember()), card.getNodesList().stream())
+        .forEach(node -> network.know(Members.read(node), AddressSource.PEERS));
+    check();
+  }
+
+  private void listen(GroupOptions.Builder group) {
+    group
+        .onMaster((id, master) -> checkSoon())
+        .onMembership(
+            (id, membership) -> {
+              if (!membership.contains(view.self())) {
+                routes.left(id);
+              }
+              checkSoon();
+            });
+  }
+
+  private void checkSoon() {
+    if (isCheckDue.compareAndSet(false, true)) {
+      // The pause collects the changes of many groups.
+      loop.at(
+          clock.nanos() + periodNanos / 10,
+          () -> {
+            isCheckDue.set(false);
+            check();
+          });
+    }
+  }
+
+  private void checkPeriodically() {
+    if (!isStopped) {
+      loop.at(clock.nanos() + periodNanos, this::checkPeriodically);
+      check();
+    }
+  }
+
+  private void check() {
+    CatalogGroup row = view.catalog().group(Catalog.GROUP);
+    Group catalog = view.local(Catalog.GROUP);
+    if (isStopped || row == null) {
+      return;
+    }
+    if (catalog == null) {
+      tasks.run(
+          Catalog.GROUP,
+          "Opening the catalog",
+          () ->
+              replicas.open(
+                  row,
+                  group ->
+                      group
+                          .machine(machine)
+                          .checkpointInstances(CATALOG_CHECKPOINT_INSTANCES)
+                          .keptInstances(CATALOG_CHECKPOINT_INSTANCES)
+                          .balanceMaster(false)));
+      return;
+    }
+    replayUpTo = replayUpTo < 0 ? catalog.view().chosenUpTo() : replayUpTo;
+    if (catalog.applier().appliedUpTo() >= replayUpTo) {
+      long now = clock.nanos();
+      connect();
+      boolean isRegistered = register();
+      boolean areOpen = replicas.check(now);
+      planner.check(outages.check(now), now);
+      if (isRegistered && areOpen) {
+        isStarted = true;
+      }
+    }
+  }
+
+  /** Connects to all nodes of the catalog. */
+  private void connect() {
+    for (CatalogNode node : view.catalog().allNodes()) {
+      int id = node.getMember().getNode();
+      if (id == view.self() || node.equals(told.put(id, node))) {
+        continue;
+      }
+      if (node.getState() != CatalogNode.State.REMOVED) {
+        network.know(Members.read(node.getMember()), AddressSource.SEEDS);
+      } else if (!view.isUp(id)) {
+        network.forget(id);
+      }
+    }
+  }
+
+  /** Stores the address and the zone of this node in the catalog. Returns whether it holds them. */
+  private boolean register() {
+    PlacedNode self = joining.self();
+    CatalogNode row = view.catalog().node(view.self());
+    boolean isCurrent =
+        row != null
+            && row.getMember().equals(self.getMember())
+            && row.getZone().equals(self.getZone())
+            && (row.getState() == CatalogNode.State.ACTIVE
+                || row.getState() == CatalogNode.State.DRAINING);
+    if (isCurrent) {
+      tasks.settled(Tasks.REGISTER);
+    } else {
+      tasks.run(
+          Tasks.REGISTER,
+          "Registering this node in the catalog",
+          () -> calls.submit(CatalogCommand.newBuilder().setRegister(self)));
+    }
+    return row != null;
+  }
+
+  /* Requests. */
+
+  /** Whether the requests to a group are routed. The catalog takes none of users. */
+  public boolean routes(int group) {
+    return group != Catalog.GROUP && view.catalog().isManaged(group);
+  }
+
+  /** See {@link io.github.skywalker.api.Node#propose}. */
+  public void propose(int group, byte[] value, ProposeOptions how, ProposeCallback callback) {
+    routes.router().propose(GroupKey.of(group), value, how, timeoutOf(group), callback);
+  }
+
+  /** See {@link io.github.skywalker.api.Node#query}. */
+  public CompletableFuture<byte[]> query(int group, byte[] question, ReadConsistency consistency) {
+    return routes.router().query(GroupKey.of(group), question, consistency, timeoutOf(group));
+  }
+
+  private Duration timeoutOf(int id) {
+    Group group = view.local(id);
+    return group == null ? DEFAULT_TIMEOUT : Duration.ofNanos(group.readOnly().patienceNanos());
+  }
+
+  public Catalog catalog() {
+    return calls;
+  }
+
+  private Layout layout() {
+    List<String> notes = Stream.of(obstacle(), outages.held()).filter(Objects::nonNull).toList();
+    return Layouts.of(cluster.id(), view, notes);
+  }
+
+  /* The network. Thread: network loop. */
+
+  /** Takes requests or replies of another node. */
+  public void receivedFromNode(int node, Envelope message) {
+    routes.received(node, message);
+  }
+
+  public void disconnected(int node) {
+    routes.disconnected(node);
+  }
+
+  @Override
+  public NodeCard card() {
+    return joining.card();
+  }
+
+  @Override
+  public void visited(NodeCard visitor) {
+    loop.execute(() -> joining.met(visitor));
+  }
+
+  @Override
+  public void received(Requester client, List<GroupRequest> requests) {
+    server.received(client, requests);
+  }
+
+  /* Health. */
+
+  @Override
+  public @Nullable String obstacle() {
+    String unjoined = joining.obstacle();
+    return unjoined != null || isStarted
+        ? unjoined
+        : "this node has not registered in the catalog and opened its groups yet";
+  }
+
+  @Override
+  public boolean isOptional(ReadOnlyGroup group) {
+    if (!view.catalog().isManaged(group.id())) {
+      return false;
+    }
+    CatalogGroup row = view.catalog().group(group.id());
+    return group.id() == Catalog.GROUP
+        || row == null
+        || !row.getMembersList().contains(view.self())
+        || !group.membership().contains(view.self());
+  }
+
+  @Override
+  public List<Health.Problem> warnings() {
+    SortedMap<String, SortedSet<Integer>> found = new TreeMap<>();
+    tasks
+        .failures()
+        .forEach(
+            (key, why) ->
+                found
+                    .computeIfAbsent(why, none -> new TreeSet<>())
+                    .add(key < 0 ? Catalog.GROUP : key));
+    String held = outages.held();
+    if (held != null) {
+      found.put(held, new TreeSet<>(List.of(Catalog.GROUP)));
+    }
+    return found.entrySet().stream()
+        .map(each -> new Health.Problem(each.getValue(), each.getKey()))
+        .toList();
+  }
+}

@@ -1,0 +1,145 @@
+package io.github.skywalker.paxos.managed;
+
+import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Membership;
+import io.github.skywalker.api.MembershipChange;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.group.GroupView;
+import io.github.skywalker.proto.CatalogCommand;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogMove;
+import io.github.skywalker.proto.CatalogNode;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries out the moves of the groups that this node leads, and reports their memberships to the
+ * catalog. Rules G1, G2.
+ *
+ * <p>Thread: management loop.
+ */
+final class Mover {
+  /** The progress of the target of a move. All members watch it, since the master may change. */
+  private static final class Goal {
+    final CatalogMove move;
+
+    /** An instance that was chosen at {@link #setAt}. */
+    long instance;
+
+    long setAt;
+
+    /** When the last goal was set that the target has reached; null before the first one. */
+    @Nullable Long reachedOneOf;
+
+    Goal(CatalogMove move, long instance, long now) {
+      this.move = move;
+      this.instance = instance;
+      this.setAt = now;
+    }
+  }
+
+  private final ClusterView view;
+  private final Tasks tasks;
+  private final CatalogCalls calls;
+  private final long leaseNanos;
+  private final Map<Integer, Goal> goals = new HashMap<>();
+
+  Mover(NodeOptions options, ClusterView view, Tasks tasks, CatalogCalls calls) {
+    this.view = view;
+    this.tasks = tasks;
+    this.calls = calls;
+    this.leaseNanos = options.lease().toNanos();
+  }
+
+  /** Forgets the groups that have left this node. */
+  void retain(Set<Integer> groups) {
+    goals.keySet().retainAll(groups);
+  }
+
+  /** Makes the next step in a group. */
+  void check(CatalogGroup row, Group group, long now) {
+    GroupView replica = group.view();
+    Membership membership = replica.membership();
+    if (membership.version() > row.getVersion() && replica.leads()) {
+      CatalogGroup.Builder report =
+          CatalogGroup.newBuilder()
+              .setId(row.getId())
+              .setVersion(membership.version())
+              .addAllMembers(Members.idsOf(membership));
+      tasks.run(
+          row.getId(),
+          "Reporting the members to the catalog",
+          () -> calls.submit(CatalogCommand.newBuilder().setReport(report)));
+    } else if (row.hasMove()
+        && membership.version() == row.getVersion()
+        && isReady(row.getMove(), replica, now)
+        && replica.leads()) {
+      change(row.getMove(), group, membership);
+    }
+  }
+
+  /** Whether the new member has all values that were chosen a lease ago. */
+  private boolean isReady(CatalogMove move, GroupView replica, long now) {
+    if (move.getTo() == 0) {
+      return true;
+    }
+    Goal goal = goals.get(move.getGroup());
+    if (goal == null || !goal.move.equals(move)) {
+      goal = new Goal(move, replica.chosenUpTo(), now);
+      goals.put(move.getGroup(), goal);
+    }
+    Layout.Replica target = view.replica(move.getTo(), move.getGroup());
+    if (target.isVoting() && target.chosenUpTo() >= goal.instance) {
+      goal.reachedOneOf = target.chosenUpTo() >= replica.chosenUpTo() ? now : goal.setAt;
+      goal.instance = replica.chosenUpTo();
+      goal.setAt = now;
+    }
+    return target.isVoting() && goal.reachedOneOf != null && now - goal.reachedOneOf <= leaseNanos;
+  }
+
+  private void change(CatalogMove move, Group group, Membership membership) {
+    if (move.getFrom() == view.self() && membership.members().size() > 1) {
+      // A hand-over is faster than the election after the removal of a master.
+      tasks.run(
+          group.id(),
+          "Handing over the mastership",
+          () -> group.transferMaster(0).thenAccept(Mover::require));
+      return;
+    }
+    CatalogNode target = view.catalog().node(move.getTo());
+    MembershipChange change;
+    if (target == null) {
+      change = new MembershipChange.Remove(move.getFrom());
+    } else {
+      Member member = Members.read(target.getMember());
+      change =
+          move.getFrom() == 0
+              ? new MembershipChange.Add(member)
+              : new MembershipChange.Replace(move.getFrom(), member);
+    }
+    // Rule M4 asks for a lag of one window at most, which a follower of a busy group rarely has.
+    boolean force = target != null;
+    tasks.run(
+        group.id(),
+        "Changing the members",
+        () ->
+            group
+                .membershipChanges()
+                .changeMembership(move.getVersion(), List.of(change), force)
+                .thenAccept(Mover::require));
+  }
+
+  private static void require(ProposeResult result) {
+    if (result.status() != Status.OK) {
+      throw new NodeException(result.status(), result.detail());
+    }
+  }
+}

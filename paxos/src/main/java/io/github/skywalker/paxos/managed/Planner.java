@@ -1,0 +1,128 @@
+package io.github.skywalker.paxos.managed;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.proto.CatalogCommand;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogPlan;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts and cancels moves, while this node leads the catalog. Thread: management loop. */
+final class Planner {
+  /** The most moves in one command. */
+  private static final int MAX_MOVES = 1_000;
+
+  private static final Logger log = LoggerFactory.getLogger(Planner.class);
+
+  private final ClusterView view;
+  private final CatalogMachine machine;
+  private final Outages outages;
+  private final Tasks tasks;
+  private final CatalogCalls calls;
+  private final int maxMovesPerNode;
+  private final long pauseNanos;
+
+  /** The input of the last plan that had nothing to do. */
+  private List<Placement.Site> settledSites = List.of();
+
+  private long settledChanges = -1;
+  private long plannedAt;
+
+  /** Whether the last plan has left out a group without a majority. */
+  private boolean isIncomplete;
+
+  Planner(
+      NodeOptions options,
+      ClusterView view,
+      CatalogMachine machine,
+      Outages outages,
+      Tasks tasks,
+      CatalogCalls calls) {
+    this.view = view;
+    this.machine = machine;
+    this.outages = outages;
+    this.tasks = tasks;
+    this.calls = calls;
+    this.maxMovesPerNode = options.managed().orElseThrow().maxMovesPerNode();
+    this.pauseNanos = options.heartbeatPeriod().toNanos() / 2;
+  }
+
+  void check(List<Placement.Site> sites, long now) {
+    Group catalog = view.local(Catalog.GROUP);
+    long changes = machine.changes();
+    boolean isSettled = !isIncomplete && changes == settledChanges && sites.equals(settledSites);
+    if (catalog == null
+        || !catalog.readOnly().leads()
+        || isSettled
+        || tasks.isBusy(Tasks.PLAN)
+        || (settledChanges >= 0 && now - plannedAt < pauseNanos)) {
+      return;
+    }
+    plannedAt = now;
+    settledChanges = changes;
+    CatalogPlan plan = plan(sites, now);
+    if (plan.getSerializedSize() == 0 && machine.isSealed()) {
+      settledSites = sites;
+      return;
+    }
+    settledSites = List.of();
+    if (plan.getSerializedSize() > 0) {
+      log.info(
+          "The catalog starts {} moves, cancels {}, and removes the nodes {}.",
+          plan.getStartedCount(),
+          plan.getCancelledCount(),
+          plan.getRemovedNodesList());
+    }
+    tasks.run(
+        Tasks.PLAN,
+        "Planning moves",
+        () -> calls.submit(CatalogCommand.newBuilder().setPlan(plan)));
+  }
+
+  private CatalogPlan plan(List<Placement.Site> sites, long now) {
+    CatalogState state = view.catalog();
+    CatalogPlan.Builder plan = CatalogPlan.newBuilder();
+    Set<Integer> targets =
+        sites.stream()
+            .filter(site -> site.isUp() && !site.isLeaving())
+            .map(Placement.Site::id)
+            .collect(Collectors.toSet());
+    List<CatalogGroup> groups = List.copyOf(state.groups());
+    isIncomplete = false;
+    for (CatalogGroup group : groups) {
+      int to = group.getMove().getTo();
+      if (group.hasMove()
+          && plan.getCancelledCount() < MAX_MOVES
+          && (state.isPaused() || (to != 0 && !targets.contains(to)) || !view.hasMajority(group))) {
+        plan.addCancelled(group.getMove());
+      }
+    }
+    if (!state.isPaused()) {
+      Placement.plan(sites, groups, this::canChange, maxMovesPerNode).stream()
+          .limit(MAX_MOVES)
+          .forEach(plan::addStarted);
+    }
+    for (Placement.Site site : sites) {
+      boolean isGone =
+          site.isLeaving()
+              && !site.isUp()
+              && (site.successor() != 0 || outages.isDownForLong(site.id(), now));
+      if (isGone && state.replicasOn(site.id()) == 0) {
+        plan.addRemovedNodes(site.id());
+      }
+      isIncomplete |= site.isLeaving() && !site.isUp(); // Its time may end without another change.
+    }
+    return plan.build();
+  }
+
+  private boolean canChange(CatalogGroup group) {
+    boolean hasMajority = view.hasMajority(group);
+    isIncomplete |= !hasMajority;
+    return hasMajority;
+  }
+}

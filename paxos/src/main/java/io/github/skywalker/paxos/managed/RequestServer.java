@@ -1,0 +1,265 @@
+package io.github.skywalker.paxos.managed;
+
+import com.google.common.base.Enums;
+import com.google.protobuf.ByteString;
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.api.ProposeCallback;
+import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.RequestId;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.machine.SessionResult;
+import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.network.requests.Replies;
+import io.github.skywalker.network.requests.Requester;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.proto.GroupReply;
+import io.github.skywalker.proto.GroupRequest;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves the requests of clients, of other nodes and of this node to managed groups. It keeps no
+ * state: the sessions are in the log of each group.
+ *
+ * <p>Thread: any.
+ */
+final class RequestServer {
+  /** A sender in this process, which also gets outputs that are not bytes. */
+  interface LocalRequester extends Requester {
+    void reply(GroupReply reply, @Nullable Object output);
+  }
+
+  private final ClusterView view;
+  private final int maxOutputBytes;
+  private final AtomicInteger turn = new AtomicInteger();
+
+  RequestServer(NodeOptions options, ClusterView view) {
+    this.view = view;
+    this.maxOutputBytes = options.maxFrameBytes() / 2;
+  }
+
+  void received(Requester from, List<GroupRequest> requests) {
+    // After a refusal, the later proposals of the session would only fill the log.
+    AtomicReference<@Nullable GroupReply> refusal = new AtomicReference<>();
+    for (GroupRequest request : requests) {
+      GroupReply last = refusal.get();
+      if (last != null && last.getSession() == request.getSession()) {
+        from.reply(Replies.to(request, GroupReply.Kind.RETRY).setDetail(last.getDetail()).build());
+        continue;
+      }
+      try {
+        serve(from, request, refusal);
+      } catch (IllegalArgumentException invalid) {
+        from.reply(Replies.refusal(request, Status.CONFLICT, String.valueOf(invalid.getMessage())));
+      }
+    }
+  }
+
+  private @Nullable CatalogGroup find(Requester from, GroupRequest request) {
+    CatalogGroup row =
+        request.getName().isEmpty()
+            ? view.catalog().group(request.getGroup())
+            : view.catalog().group(request.getName());
+    return row != null && row.getId() == Catalog.GROUP && from.isClient() ? null : row;
+  }
+
+  private void serve(
+      Requester from, GroupRequest request, AtomicReference<@Nullable GroupReply> refusal) {
+    CatalogGroup row = find(from, request);
+    Group group = row == null ? null : view.local(row.getId());
+    if (row == null) {
+      unknown(from, request);
+    } else if (group == null || !view.serves(row.getId())) {
+      GroupReply reply =
+          retry(
+              request,
+              row,
+              "node " + view.self() + " does not serve " + GroupKey.of(request) + " at present");
+      refusal.set(reply);
+      from.reply(reply);
+    } else if (request.getKind() == GroupRequest.Kind.QUERY) {
+      query(from, request, row, group);
+    } else {
+      propose(
+          from,
+          request,
+          group,
+          result -> {
+            GroupReply reply =
+                result.fate() == Status.Fate.NEVER && result.status().retry() == Status.Retry.NEVER
+                    ? Replies.refusal(request, result.status(), result.detail())
+                    : retry(request, row, result.detail());
+            refusal.set(reply);
+            from.reply(reply);
+          });
+    }
+  }
+
+  /**
+   * Answers for a group that this node's copy of the catalog lacks. It may have been created just
+   * now.
+   */
+  private void unknown(Requester from, GroupRequest request) {
+    Group catalog = view.local(Catalog.GROUP);
+    GroupReply.Builder again = Replies.to(request, GroupReply.Kind.RETRY);
+    if (request.getName().isEmpty() && view.catalog().isDeleted(request.getGroup())) {
+      from.reply(noGroup(request));
+    } else if (catalog == null) {
+      from.reply(
+          again
+              .setDetail("node " + view.self() + " has not joined a cluster yet, or is closing")
+              .build());
+    } else {
+      var unused =
+          catalog
+              .reads()
+              .begin(ReadConsistency.LINEARIZABLE, null, null)
+              .whenComplete(
+                  (applied, failure) -> {
+                    if (failure == null && find(from, request) == null) {
+                      from.reply(noGroup(request));
+                    } else {
+                      from.reply(
+                          again
+                              .setDetail(failure == null ? "" : "the catalog does not answer")
+                              .build());
+                    }
+                  });
+    }
+  }
+
+  private static GroupReply noGroup(GroupRequest request) {
+    String name = request.getName();
+    String detail =
+        name.isEmpty()
+            ? "the cluster has no group with the id " + request.getGroup()
+            : CatalogCommands.noGroup(
+                name.substring(0, Math.min(name.length(), Catalog.MAX_NAME_CHARACTERS)));
+    return Replies.to(request, GroupReply.Kind.NO_GROUP).setDetail(detail).build();
+  }
+
+  private GroupReply retry(GroupRequest request, CatalogGroup row, String why) {
+    GroupReply.Builder reply = Replies.to(request, GroupReply.Kind.RETRY).setDetail(why);
+    boolean leads = view.leader(row) == view.self();
+    name(reply, leads ? view.self() : view.otherServer(row, 0, turn.getAndIncrement()));
+    return reply.build();
+  }
+
+  private void name(GroupReply.Builder reply, int better) {
+    CatalogNode node = view.catalog().node(better);
+    if (node != null) {
+      reply.setBetter(node.getMember());
+    }
+  }
+
+  private void propose(Requester from, GroupRequest request, Group group, ProposeCallback failed) {
+    boolean opens = request.getKind() == GroupRequest.Kind.OPEN;
+    boolean proposes = request.getKind() == GroupRequest.Kind.PROPOSE;
+    if (opens
+        ? request.getSequence() != 0
+        : request.getSequence() < 1
+            || !(proposes || request.getKind() == GroupRequest.Kind.CANCEL)) {
+      throw new IllegalArgumentException(
+          "the kind or the sequence number of the request is invalid");
+    }
+    group
+        .proposals()
+        .proposeInSession(
+            request.getSession(),
+            request.getSequence(),
+            request.getAnsweredUpTo(),
+            proposes ? request.getValue().asReadOnlyByteBuffer() : null,
+            proposes ? optionsOf(request) : ProposeOptions.DEFAULT,
+            result -> {
+              if (result.output() instanceof SessionResult outcome) {
+                answer(
+                    from, group, replyOf(request, outcome).setGroup(group.id()), outcome.output());
+              } else {
+                failed.done(result);
+              }
+            });
+  }
+
+  private static ProposeOptions optionsOf(GroupRequest request) {
+    ProposeOptions how = ProposeOptions.DEFAULT;
+    how = request.getMachine() == 0 ? how : how.withMachine(request.getMachine());
+    how = request.getMasterVersion() == 0 ? how : how.withMasterVersion(request.getMasterVersion());
+    return request.getRequestMillis() == 0
+        ? how
+        : how.withRequestId(new RequestId(request.getRequestMillis(), request.getRequestRandom()));
+  }
+
+  private static GroupReply.Builder replyOf(GroupRequest request, SessionResult outcome) {
+    return switch (outcome.kind()) {
+      case OPENED -> Replies.to(request, GroupReply.Kind.OPENED).setOpened(outcome.number());
+      case EXECUTED -> Replies.to(request, GroupReply.Kind.DONE).setInstance(outcome.number());
+      case OUTPUT_LOST ->
+          Replies.to(request, GroupReply.Kind.OUTPUT_LOST).setInstance(outcome.number());
+      case CANCELLED -> Replies.to(request, GroupReply.Kind.CANCELLED);
+      case UNKNOWN -> Replies.to(request, GroupReply.Kind.UNKNOWN);
+      case FORGOTTEN -> Replies.to(request, GroupReply.Kind.FORGOTTEN);
+      case EXPIRED -> Replies.to(request, GroupReply.Kind.EXPIRED);
+      case EARLY ->
+          Replies.to(request, GroupReply.Kind.RETRY).setDetail("an earlier proposal is missing");
+    };
+  }
+
+  private void answer(
+      Requester to, Group group, GroupReply.Builder reply, @Nullable Object output) {
+    if (to instanceof LocalRequester local) {
+      local.reply(reply.build(), output);
+      return;
+    }
+    if (output instanceof byte[] bytes && bytes.length <= maxOutputBytes) {
+      reply.addOutput(ByteString.copyFrom(bytes));
+    } else if (output != null) {
+      reply.setKind(GroupReply.Kind.OUTPUT_LOST);
+    }
+    int master = group.view().masterBallot().node();
+    if (master != view.self() && view.isUp(master)) {
+      name(reply, master);
+    }
+    to.reply(reply.build());
+  }
+
+  private void query(Requester from, GroupRequest request, CatalogGroup row, Group group) {
+    ReadConsistency consistency =
+        Enums.getIfPresent(ReadConsistency.class, request.getConsistency()).orNull();
+    if (consistency == null) {
+      throw new IllegalArgumentException("the consistency of the query is unknown");
+    }
+    var unused =
+        group
+            .reads()
+            .query(request.getValue().toByteArray(), consistency)
+            .whenComplete(
+                (bytes, failure) -> {
+                  if (failure == null && bytes.length <= maxOutputBytes) {
+                    answer(from, group, Replies.to(request, GroupReply.Kind.DONE), bytes);
+                  } else if (failure == null) {
+                    from.reply(
+                        Replies.refusal(
+                            request,
+                            Status.TOO_LARGE,
+                            "an answer has at most "
+                                + maxOutputBytes
+                                + " bytes (half of NodeOptions.maxFrameBytes); got "
+                                + bytes.length));
+                  } else if (failure instanceof NodeException why
+                      && why.status() != Status.CONFLICT) {
+                    from.reply(retry(request, row, String.valueOf(why.getMessage())));
+                  } else {
+                    from.reply(
+                        Replies.refusal(
+                            request, Status.CONFLICT, String.valueOf(failure.getMessage())));
+                  }
+                });
+  }
+}

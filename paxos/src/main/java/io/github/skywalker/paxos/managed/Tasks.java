@@ -1,0 +1,101 @@
+package io.github.skywalker.paxos.managed;
+
+import com.google.common.base.Throwables;
+import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.RunLoop;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The asynchronous steps in progress, at most one for each key. After a failure, the key stays busy
+ * for a pause, so that the step is repeated slowly.
+ *
+ * <p>Thread: management loop, unless a method says otherwise.
+ */
+final class Tasks {
+  // The keys of steps that concern no single group. Other keys are the ids of groups.
+  static final int PLAN = -1;
+  static final int REGISTER = -2;
+
+  private static final Logger log = LoggerFactory.getLogger(Tasks.class);
+
+  private final RunLoop loop;
+  private final Clock clock;
+  private final long pauseNanos;
+  private final Runnable ended;
+  private final Set<Integer> busy = new HashSet<>();
+  private final SortedMap<Integer, String> failures = new ConcurrentSkipListMap<>();
+  private boolean isStopped;
+
+  /**
+   * Creates an empty set.
+   *
+   * @param ended called when a step has succeeded
+   */
+  Tasks(RunLoop loop, Clock clock, Duration pause, Runnable ended) {
+    this.loop = loop;
+    this.clock = clock;
+    this.pauseNanos = pause.toNanos();
+    this.ended = ended;
+  }
+
+  boolean isBusy(int key) {
+    return busy.contains(key);
+  }
+
+  /** Begins a step, unless the key is busy. */
+  void run(int key, String description, Supplier<? extends CompletableFuture<?>> step) {
+    if (isStopped || !busy.add(key)) {
+      return;
+    }
+    var unused =
+        step.get()
+            .whenCompleteAsync(
+                (result, failure) -> {
+                  if (failure == null) {
+                    failures.remove(key);
+                    busy.remove(key);
+                    ended.run();
+                  } else if (!isStopped) {
+                    failed(
+                        key,
+                        description
+                            + " has failed: "
+                            + Throwables.getRootCause(failure).getMessage(),
+                        failure);
+                  }
+                },
+                loop);
+  }
+
+  private void failed(int key, String why, Throwable failure) {
+    if (failures.put(key, why) == null) {
+      log.warn("{}{}. It is tried again.", key < 0 ? "" : "Group " + key + ": ", why);
+    }
+    log.debug("The step {} has failed.", key, failure);
+    loop.at(clock.nanos() + pauseNanos, () -> busy.remove(key));
+  }
+
+  /** Forgets the failure of a step that is no longer needed. */
+  void settled(int key) {
+    if (!busy.contains(key)) {
+      failures.remove(key);
+    }
+  }
+
+  /** Returns the reason of each step whose last attempt has failed, by key. Thread: any. */
+  SortedMap<Integer, String> failures() {
+    return failures;
+  }
+
+  void stop() {
+    isStopped = true;
+  }
+}
