@@ -70,7 +70,7 @@ public final class ManagedOptions {
 
   /**
    * For how long the empty nodes at the {@link #join} addresses wait for a call of an existing
-   * cluster, before they found a new one. The nodes of a cluster call six times in this time.
+   * cluster, before they found a new one. The nodes of a cluster call up to six times in this time.
    *
    * <p>Default: 4 s. Increase it if a node can be reached by the others much later than it starts.
    */

@@ -194,6 +194,7 @@ final class InlineWork {
     runner = Thread.currentThread();
   }
 
+  @SuppressWarnings("WaitNotInLoop") // The callers have the loops.
   private void awaitChange(long millis) {
     try {
       wait(millis);

@@ -24,7 +24,6 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -130,20 +129,20 @@ final class ManagedRegistry implements HostedGroups {
   public CompletableFuture<Boolean> removeFollower(int id) {
     // On the group's loop, so that the node cannot become a member between the check and the
     // removal.
-    return CompletableFuture.supplyAsync(
-            () -> {
-              Group group = registry.getUnlessClosed(id);
-              int self = resources.nodeId();
-              if (group == null
-                  || group.view().membership().contains(self)
-                  || group.view().needs(self)
-                  || !registry.forget(group)) {
-                return CompletableFuture.completedFuture(false);
-              }
-              return group.shutdown().dropNow().thenApply(nothing -> true);
-            },
-            loops.ofGroup(id))
-        .thenCompose(Function.identity());
+    return CompletableFuture.completedFuture(id)
+        .thenComposeAsync(this::removeNow, loops.ofGroup(id));
+  }
+
+  private CompletableFuture<Boolean> removeNow(int id) {
+    Group group = registry.getUnlessClosed(id);
+    int self = resources.nodeId();
+    if (group == null
+        || group.view().membership().contains(self)
+        || group.view().needs(self)
+        || !registry.forget(group)) {
+      return CompletableFuture.completedFuture(false);
+    }
+    return group.shutdown().dropNow().thenApply(nothing -> true);
   }
 
   @Override

@@ -110,9 +110,13 @@ public final class ManagedCluster implements AutoCloseable {
             .maxClients(4)
             .groupType(
                 TYPE,
-                group ->
-                    groupOptions.apply(
-                        group.machine(new ListMachine()).maxElectionDelay(Duration.ofMillis(100))));
+                group -> {
+                  var unused =
+                      groupOptions.apply(
+                          group
+                              .machine(new ListMachine())
+                              .maxElectionDelay(Duration.ofMillis(100)));
+                });
     NodeOptions.Builder options =
         NodeOptions.builder()
             .managed(managedOptions.apply(managed).build())

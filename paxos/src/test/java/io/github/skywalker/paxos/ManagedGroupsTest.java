@@ -108,10 +108,10 @@ final class ManagedGroupsTest {
           "" + (place + 1),
           text(cluster.node(place).propose(group, bytes("v" + place)).join().output()));
     }
+    int asked = 0;
     for (ReadConsistency consistency : ReadConsistency.values()) {
       assertEquals(
-          "v0,v1,v2,v3",
-          text(cluster.node(consistency.ordinal()).query(group, new byte[0], consistency).join()));
+          "v0,v1,v2,v3", text(cluster.node(asked++).query(group, new byte[0], consistency).join()));
     }
     assertEquals(
         Status.CONFLICT, statusOf(cluster.node(2).query(group, bytes("?"), ReadConsistency.LOCAL)));

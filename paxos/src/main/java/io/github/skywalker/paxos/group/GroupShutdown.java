@@ -88,7 +88,10 @@ public final class GroupShutdown {
    * @return completed when the removal is on disk and no machine is called any more
    */
   public CompletableFuture<Void> drop() {
-    loop.execute(this::dropNow);
+    loop.execute(
+        () -> {
+          var unused = dropNow();
+        });
     return groupLoop.removal();
   }
 

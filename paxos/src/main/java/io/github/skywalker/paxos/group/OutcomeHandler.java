@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.group;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Membership;
@@ -140,7 +141,7 @@ final class OutcomeHandler implements Outcome.Handler {
   public void membershipChanged(Outcome.MembershipChanged outcome) {
     Membership membership = outcome.membership();
     boolean isMemberNow = membership.contains(node);
-    if (isMember && !isMemberNow) {
+    if (isMember && !isMemberNow && options.id() < Catalog.GROUP) { // Managed groups move often.
       log.warn(
           "Group {}: node {} is no longer a member, and only follows the group. Version {} of the"
               + " membership is {}.",

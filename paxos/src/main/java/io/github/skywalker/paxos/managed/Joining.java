@@ -2,6 +2,8 @@ package io.github.skywalker.paxos.managed;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Throwables;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Membership;
@@ -44,8 +46,13 @@ final class Joining {
 
   private static final int CALLS_IN_FOUNDING_DELAY = 6;
   private static final long MAX_PERIOD_NANOS = 1_000_000_000;
+  private static final long MAX_ROUND_NANOS = 2_000_000_000;
   private static final long REPORT_NANOS = 10_000_000_000L;
   private static final int MAX_CONTACTS = 8;
+
+  /** A second call may reach a new process while the first one waits for a host that was down. */
+  private static final int MAX_CALLS_TO_ONE_ADDRESS = 2;
+
   private static final Logger log = LoggerFactory.getLogger(Joining.class);
 
   private final NodeResources resources;
@@ -64,6 +71,8 @@ final class Joining {
   private final Map<Address, Integer> nodeAt = new HashMap<>();
 
   private final Set<Address> warned = new HashSet<>();
+  private final Multiset<Address> openCalls = HashMultiset.create();
+  private boolean isAsking;
   private boolean isStoring;
   private boolean isStopped;
   private long reportedAt;
@@ -170,9 +179,9 @@ final class Joining {
     if (isStopped) {
       return;
     }
-    if (cluster.card() == null) {
+    if (cluster.card() == null && !isAsking) {
       askAll();
-    } else {
+    } else if (cluster.card() != null) {
       addresses.stream()
           .filter(address -> !view.isUp(nodeAt.getOrDefault(address, 0)))
           .forEach(this::invite);
@@ -183,9 +192,14 @@ final class Joining {
   }
 
   private void invite(Address address) {
+    if (openCalls.count(address) == MAX_CALLS_TO_ONE_ADDRESS) {
+      return;
+    }
+    openCalls.add(address);
     var unused =
         network
             .visit(address, card())
+            .whenCompleteAsync((card, failure) -> openCalls.remove(address), loop)
             .thenAcceptAsync(
                 card -> {
                   if (card.getClusterId().equals(cluster.id())) {
@@ -204,6 +218,7 @@ final class Joining {
 
   /** Asks all join addresses at once. A cluster is founded only from the answers of one round. */
   private void askAll() {
+    isAsking = true;
     long began = clock.nanos();
     NodeCard own = card();
     SortedMap<Integer, PlacedNode> empty = new TreeMap<>();
@@ -244,7 +259,8 @@ final class Joining {
         CompletableFuture.allOf(visits)
             .thenRunAsync(
                 () -> {
-                  boolean isFresh = clock.nanos() - began < delayNanos;
+                  isAsking = false;
+                  boolean isFresh = clock.nanos() - began < Math.max(delayNanos, MAX_ROUND_NANOS);
                   if (obstacles.isEmpty()
                       && isFresh
                       && empty.firstKey() == resources.nodeId()) { // Rule J3.

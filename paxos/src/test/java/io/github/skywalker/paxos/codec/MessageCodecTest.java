@@ -56,6 +56,8 @@ class MessageCodecTest {
           Envelope.MessageCase.BULK_MARK,
           Envelope.MessageCase.BULK_RECEIPT,
           Envelope.MessageCase.FRAGMENT,
+          Envelope.MessageCase.REQUESTS,
+          Envelope.MessageCase.REPLIES,
           Envelope.MessageCase.HEARTBEAT,
           Envelope.MessageCase.GRANT,
           Envelope.MessageCase.CHECKPOINT_OFFER,

@@ -73,11 +73,12 @@ public record NodeMeta(
   }
 
   NodeMeta withNextBootCount() {
+    long next = bootCount + 1;
     return new NodeMeta(
         clusterName,
         nodeId,
         dataId,
-        bootCount + 1,
+        next,
         hasLog,
         longestLeaseNanos,
         peers,

@@ -1,0 +1,126 @@
+package io.github.skywalker.machine;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import io.github.skywalker.machine.BuiltInState.Verdict;
+import io.github.skywalker.machine.SessionResult.Kind;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Rules E10, E11. */
+final class SessionTableTest {
+  private static final int MACHINE = 1001;
+
+  private SessionTable table = new SessionTable();
+  private long instance;
+  private long time = 1;
+  private int executed;
+  private int outputBytes = 1;
+
+  /** Executes one value. The first byte of each output is the number of the execution. */
+  private List<SessionResult> execute(SessionStep... steps) {
+    List<Entry> entries =
+        Stream.of(steps)
+            .map(step -> step.encode(ByteBuffer.allocate(1)))
+            .map(bytes -> new Entry(1, 1, 1, Entry.SESSION, 0, bytes, 0, bytes.length))
+            .toList();
+    table.expire(time);
+    SessionTable.Pass pass =
+        table
+        .new Pass(++instance, time, entries, Collections.nCopies(steps.length, Verdict.EXECUTE));
+    Object[] outputs = new Object[steps.length];
+    for (int i = 0; i < steps.length; i++) {
+      if (pass.verdicts.get(i) == Verdict.EXECUTE) {
+        outputs[i] = Arrays.copyOf(new byte[] {(byte) ++executed}, outputBytes);
+      }
+    }
+    pass.finish(outputs, machine -> true);
+    return Stream.of(outputs).map(SessionResult.class::cast).toList();
+  }
+
+  private List<Kind> kinds(SessionStep... steps) {
+    return execute(steps).stream().map(SessionResult::kind).toList();
+  }
+
+  private long open() {
+    return execute(new SessionStep(7, 0, 0, Entry.TOMBSTONE)).get(0).number();
+  }
+
+  private static SessionStep proposal(long session, long sequence) {
+    return new SessionStep(session, sequence, 0, MACHINE);
+  }
+
+  private static SessionStep cancellation(long session, long sequence) {
+    return new SessionStep(session, sequence, 0, Entry.TOMBSTONE);
+  }
+
+  @Test
+  void onlyTheNextNumberIsExecutedAndTheFirstEntryDecides() {
+    long id = open();
+    assertNotEquals(id, open());
+    assertEquals(
+        List.of(
+            Kind.EARLY,
+            Kind.EXECUTED,
+            Kind.EXECUTED,
+            Kind.CANCELLED,
+            Kind.CANCELLED,
+            Kind.EXECUTED),
+        kinds(
+            proposal(id, 2),
+            proposal(id, 1),
+            cancellation(id, 1),
+            cancellation(id, 2),
+            proposal(id, 2),
+            proposal(id, 3)));
+    assertEquals(2, executed);
+  }
+
+  @Test
+  void aCheckpointKeepsTheResultsUntilTheSenderHasThem() throws IOException {
+    long id = open();
+    execute(proposal(id, 1), proposal(id, 2), new SessionStep(id, 3, 1, MACHINE));
+    byte[] checkpoint = table.encode();
+    table = new SessionTable();
+    table.restore(checkpoint);
+
+    assertEquals(List.of(Kind.FORGOTTEN), kinds(proposal(id, 1)));
+    assertArrayEquals(new byte[] {2}, (byte[]) execute(proposal(id, 2)).get(0).output());
+    assertNotEquals(id, open());
+    assertEquals(3, executed);
+  }
+
+  @Test
+  void aSessionEndsByTheTimeOfTheGroupOrForNewerOnes() {
+    long idle = open();
+    long used = open();
+    time += SessionTable.RETENTION_MILLIS;
+    execute(proposal(used, 1));
+    time++;
+    assertEquals(List.of(Kind.EXPIRED, Kind.EXECUTED), kinds(proposal(idle, 1), proposal(used, 2)));
+
+    for (int i = 0; i < SessionTable.MAX_SESSIONS; i++) {
+      open();
+    }
+    assertEquals(List.of(Kind.EXPIRED), kinds(proposal(used, 3)));
+  }
+
+  @Test
+  void resultsBeyondTheLimitAreForgottenAndNotExecutedAgain() {
+    outputBytes = SessionTable.MAX_RESULT_BYTES / 2;
+    long first = open();
+    long second = open();
+    execute(proposal(first, 1));
+    execute(proposal(second, 1));
+    assertEquals(
+        List.of(Kind.FORGOTTEN, Kind.EXECUTED), kinds(proposal(first, 1), proposal(second, 1)));
+    assertEquals(2, executed);
+  }
+}

@@ -1,0 +1,247 @@
+package io.github.skywalker.paxos;
+
+import static io.github.skywalker.paxos.ManagedCluster.TYPE;
+import static io.github.skywalker.paxos.ManagedCluster.text;
+import static io.github.skywalker.paxos.TestCluster.await;
+import static io.github.skywalker.paxos.TestCluster.bytes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import io.github.skywalker.api.Address;
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.RequestId;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.api.TestAuthority;
+import io.github.skywalker.api.TlsFiles;
+import io.github.skywalker.api.TlsOptions;
+import io.github.skywalker.client.Client;
+import io.github.skywalker.client.RemoteGroup;
+import io.github.skywalker.proto.GroupReplies;
+import io.github.skywalker.proto.GroupReply;
+import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.proto.GroupRequests;
+import io.github.skywalker.proto.Hello;
+import io.github.skywalker.proto.NodeCard;
+import io.github.skywalker.util.Checksum;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Good and bad clients of a managed cluster. */
+final class ClientTest {
+  @TempDir Path directory;
+  private ManagedCluster cluster;
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  private void startWithGroup(int nodes) throws IOException {
+    cluster.startFirst(nodes).catalog(0).createGroup("a", TYPE, nodes).join();
+  }
+
+  private Client.Builder client() {
+    return Client.builder(cluster.address(0));
+  }
+
+  private static void assertRefused(Client.Builder client, String reason) {
+    IOException refused =
+        assertThrows(IOException.class, client.timeout(Duration.ofSeconds(2))::connect);
+    assertTrue(refused.getMessage().contains(reason), refused.getMessage());
+  }
+
+  @Test
+  void wrongRequestsAreRefusedInOrderAndTheOthersAreExecuted() throws IOException {
+    cluster = new ManagedCluster(directory, 1);
+    cluster.managedOptions = managed -> managed.maxClientValueBytes(100);
+    startWithGroup(1);
+    try (Client client = client().connect()) {
+      RemoteGroup group = client.group("a");
+      ProposeOptions once = ProposeOptions.DEFAULT.withRequestId(RequestId.create());
+      List<CompletableFuture<ProposeResult>> results =
+          List.of(
+              group.propose(bytes("first")),
+              group.propose(new byte[101]),
+              group.propose(
+                  bytes("fenced"), ProposeOptions.DEFAULT.withMasterVersion(Long.MAX_VALUE)),
+              group.propose(bytes("once"), once),
+              group.propose(bytes("once"), once),
+              client.group("b").propose(bytes("lost")));
+
+      assertEquals(
+          List.of(
+              Status.OK,
+              Status.TOO_LARGE,
+              Status.CONFLICT,
+              Status.OK,
+              Status.OK,
+              Status.INVALID_NODE),
+          results.stream().map(result -> result.join().status()).toList());
+      assertEquals("first,once", text(group.query(new byte[0]).join()));
+      Throwable failure = assertThrows(CompletionException.class, group.query(bytes("?"))::join);
+      assertTrue(failure.getMessage().contains("unknown question"), failure.getMessage());
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void withoutANodeRequestsAreBoundedAndCancelled() throws IOException {
+    cluster = new ManagedCluster(directory, 1);
+    assertRefused(client(), cluster.address(0));
+    RemoteGroup group;
+    try (Client client = client().maxPendingRequests(1).timeout(Duration.ofMillis(500)).start()) {
+      group = client.group("a");
+      CompletableFuture<ProposeResult> waiting = group.propose(bytes("waits"));
+      ProposeResult second = group.propose(bytes("too many")).join();
+
+      assertTrue(second.status() == Status.OVERLOADED || waiting.isDone(), second.toString());
+      assertEquals(Status.CANCELLED, waiting.join().status());
+      assertTrue(waiting.join().detail().contains("no node is connected"), waiting.join().detail());
+    }
+    assertEquals(Status.Fate.NEVER, group.propose(bytes("closed")).join().fate());
+  }
+
+  @Test
+  @Tag("extended")
+  void aNodeAcceptsClientsOnlyIfItIsConfiguredTo() throws IOException {
+    cluster = new ManagedCluster(directory, 1);
+    cluster.managedOptions = managed -> managed.maxClients(0);
+    cluster.start(0);
+    assertRefused(client(), "ManagedOptions.maxClients");
+  }
+
+  @Test
+  @Tag("extended")
+  void nodesShareOneCertificateAndAClientCannotJoinWithItsOwn() throws IOException {
+    TestAuthority authority = new TestAuthority("test");
+    TlsOptions ofNodes =
+        authority.issue(
+            Files.createDirectory(directory.resolve("nodes")),
+            List.of(TlsOptions.nodeUri("skywalker")));
+    TlsOptions ofClient =
+        authority.issue(
+            Files.createDirectory(directory.resolve("client")),
+            List.of(TlsOptions.clientUri("skywalker")));
+    cluster = new ManagedCluster(directory, 2);
+    cluster.nodeOptions = node -> node.tls(ofNodes);
+    cluster.managedOptions = managed -> managed.foundingDelay(Duration.ofSeconds(1));
+    startWithGroup(2);
+
+    try (Client client = client().tls(ofClient).connect()) {
+      assertEquals(Status.OK, client.group("a").propose(bytes("secret")).join().status());
+    }
+    assertRefused(client(), cluster.address(0));
+    assertRefused(client().tls(ofNodes), "skywalker://skywalker/client");
+    Hello visit = hello().setCard(NodeCard.getDefaultInstance()).build();
+    for (Hello asNode :
+        List.of(
+            visit,
+            hello()
+                .setNodeId(7)
+                .setExpectedNode(cluster.id(0))
+                .setHost("127.0.0.1")
+                .setPort(1)
+                .setDataId(ByteString.copyFromUtf8("x"))
+                .build())) {
+      Address node = Address.parse(cluster.address(0));
+      try (Socket socket =
+          TlsFiles.read(ofClient)
+              .context()
+              .getSocketFactory()
+              .createSocket(node.host(), node.port())) {
+        send(socket, asNode);
+        String refusal = Hello.parseFrom(receive(socket)).getRefusal();
+        assertTrue(refusal.startsWith("its certificate does not name"), refusal);
+      }
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void badClientsAreDisconnectedAndOthersContinue() throws IOException {
+    cluster = new ManagedCluster(directory, 1);
+    cluster.nodeOptions = node -> node.maxOutgoingBytes(1 << 20);
+    startWithGroup(1);
+    try (Client good = client().connect();
+        Socket malformed = rawClient();
+        Socket oversized = rawClient();
+        Socket slow = rawClient()) {
+      good.group("a").propose(new byte[100_000]).join();
+      assertRefused(client(), "the limit of 4 clients");
+
+      GroupRequest.Builder open =
+          GroupRequest.newBuilder().setKind(GroupRequest.Kind.OPEN).setGroup(Catalog.GROUP);
+      send(malformed, GroupRequests.newBuilder().addRequests(open).build());
+      assertEquals(
+          GroupReply.Kind.NO_GROUP,
+          GroupReplies.parseFrom(receive(malformed)).getReplies(0).getKind());
+      send(malformed, new byte[] {10, 100, 1});
+      assertEquals(-1, malformed.getInputStream().read());
+
+      oversized.getOutputStream().write(ByteBuffer.allocate(4).putInt(100 << 20).array());
+      assertEquals(-1, oversized.getInputStream().read());
+
+      long refused = cluster.node(0).statistics().connections().refused();
+      GroupRequest query =
+          GroupRequest.newBuilder()
+              .setKind(GroupRequest.Kind.QUERY)
+              .setName("a")
+              .setConsistency("LOCAL")
+              .build();
+      send(
+          slow, GroupRequests.newBuilder().addAllRequests(Collections.nCopies(300, query)).build());
+      await(() -> cluster.node(0).statistics().connections().refused() > refused);
+
+      assertEquals("2", text(good.group("a").propose(bytes("next")).join().output()));
+    }
+  }
+
+  private static Hello.Builder hello() {
+    return Hello.newBuilder().setOldestVersion(1).setNewestVersion(1).setClusterName("skywalker");
+  }
+
+  private Socket rawClient() throws IOException {
+    Address node = Address.parse(cluster.address(0));
+    Socket socket = new Socket(node.host(), node.port());
+    send(socket, hello().setClient(true).build());
+    assertEquals("", Hello.parseFrom(receive(socket)).getRefusal());
+    return socket;
+  }
+
+  private static void send(Socket socket, MessageLite message) throws IOException {
+    send(socket, message.toByteArray());
+  }
+
+  private static void send(Socket socket, byte[] payload) throws IOException {
+    ByteBuffer frame =
+        ByteBuffer.allocate(12 + payload.length)
+            .putInt(payload.length)
+            .putInt(Checksum.of(payload));
+    socket
+        .getOutputStream()
+        .write(frame.putInt(Checksum.of(frame.array(), 8)).put(payload).array());
+  }
+
+  private static byte[] receive(Socket socket) throws IOException {
+    InputStream in = socket.getInputStream();
+    return in.readNBytes(ByteBuffer.wrap(in.readNBytes(12)).getInt());
+  }
+}

@@ -1,0 +1,165 @@
+package io.github.skywalker.paxos.managed;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogMove;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** Placement without a cluster: each planned move ends at once. */
+final class PlacementTest {
+  private static final int MAX_MOVES = 4;
+
+  private final Map<Integer, Placement.Site> sites = new TreeMap<>();
+  private final Map<Integer, CatalogGroup> groups = new TreeMap<>();
+
+  /** Adds nodes with the next ids, one in each of the zones that the letters name. */
+  private void addNodes(String zones) {
+    for (int i = 0; i < zones.length(); i++) {
+      int id = sites.size() + 1;
+      sites.put(id, new Placement.Site(id, zones.substring(i, i + 1), true, false, 0));
+    }
+  }
+
+  private void lose(int node, int successor) {
+    sites.put(node, new Placement.Site(node, sites.get(node).zone(), false, true, successor));
+  }
+
+  private void addGroups(int count, int replicas) {
+    for (int i = 0; i < count; i++) {
+      int id = Catalog.GROUP + 1 + groups.size();
+      List<Integer> members =
+          Placement.ofNewGroup(id, replicas, List.copyOf(sites.values()), this::load);
+      groups.put(
+          id,
+          CatalogGroup.newBuilder().setId(id).setReplicas(replicas).addAllMembers(members).build());
+    }
+  }
+
+  private int load(int node) {
+    return (int)
+        groups.values().stream().filter(group -> group.getMembersList().contains(node)).count();
+  }
+
+  private List<Integer> loads() {
+    return sites.keySet().stream().map(this::load).toList();
+  }
+
+  /** Carries out moves until none is planned, and returns their number. */
+  private int settle() {
+    int moves = 0;
+    while (true) {
+      List<CatalogMove> planned =
+          Placement.plan(sites.values(), groups.values(), group -> true, MAX_MOVES);
+      if (planned.isEmpty()) {
+        return moves;
+      }
+      for (Placement.Site site : sites.values()) {
+        assertTrue(
+            !site.isUp()
+                || planned.stream()
+                        .filter(move -> move.getFrom() == site.id() || move.getTo() == site.id())
+                        .count()
+                    <= MAX_MOVES);
+      }
+      for (CatalogMove move : planned) {
+        List<Integer> members = new ArrayList<>(groups.get(move.getGroup()).getMembersList());
+        assertTrue(move.getFrom() == 0 || members.remove((Integer) move.getFrom()));
+        assertTrue(
+            move.getTo() == 0 || (!members.contains(move.getTo()) && members.add(move.getTo())));
+        groups.compute(
+            move.getGroup(),
+            (id, group) -> group.toBuilder().clearMembers().addAllMembers(members).build());
+      }
+      moves += planned.size();
+      assertTrue(moves < 10_000, "the moves do not end");
+    }
+  }
+
+  private void assertZones(int count) {
+    groups
+        .values()
+        .forEach(
+            group ->
+                assertEquals(
+                    count,
+                    group.getMembersList().stream()
+                        .map(node -> sites.get(node).zone())
+                        .distinct()
+                        .count()));
+  }
+
+  @Test
+  void aSeventhNodeGetsItsShareFromItsZoneWithoutAWastedMove() {
+    addNodes("abcabc");
+    addGroups(60, 3);
+    assertEquals(0, settle());
+    addNodes("a");
+    assertEquals(20, settle());
+    assertEquals(List.of(20, 30, 30, 20, 30, 30, 20), loads());
+    assertZones(3);
+  }
+
+  @Test
+  void nodesInANewZoneGetTheirShareFromAllZones() {
+    addNodes("abcabc");
+    addGroups(80, 3);
+    addNodes("dd");
+    assertEquals(60, settle());
+    assertEquals(Collections.nCopies(8, 30), loads());
+    assertZones(3);
+  }
+
+  @Test
+  void groupsUseTwoZonesAfterTheLossOfOneAndSpreadAgainOverANewOne() {
+    addNodes("abcabc");
+    addGroups(20, 3);
+    lose(3, 0);
+    lose(6, 0);
+    settle();
+    assertEquals(List.of(15, 15, 0, 15, 15, 0), loads());
+    assertZones(2);
+    addNodes("d");
+    settle();
+    assertZones(3);
+  }
+
+  @Test
+  void theSuccessorGetsExactlyTheReplicasOfALostNode() {
+    addNodes("aaaaa");
+    addGroups(50, 3);
+    addNodes("a");
+    lose(2, 6);
+    assertEquals(30, settle());
+    assertEquals(List.of(30, 0, 30, 30, 30, 30), loads());
+  }
+
+  @Test
+  void noReplicaLeavesANodeThatIsOnlyDown() {
+    addNodes("abc");
+    addGroups(10, 3);
+    addNodes("a");
+    sites.put(1, new Placement.Site(1, "a", false, false, 0));
+    assertEquals(0, settle());
+  }
+
+  @Test
+  void changedNumbersOfReplicasKeepTheZonesApart() {
+    addNodes("abcabc");
+    addGroups(12, 1);
+    groups.replaceAll((id, group) -> group.toBuilder().setReplicas(5).build());
+    settle();
+    assertEquals(Collections.nCopies(6, 10), loads());
+    groups.replaceAll((id, group) -> group.toBuilder().setReplicas(3).build());
+    settle();
+    assertEquals(Collections.nCopies(6, 6), loads());
+    assertZones(3);
+  }
+}
