@@ -71,6 +71,12 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   private final Planner planner;
   private final LocalReplicas replicas;
   private final Joining joining;
+
+  /**
+   * Whether the node has started with static groups and without a cluster. It serves them at once.
+   */
+  private final boolean isConverting;
+
   private final AtomicBoolean isCheckDue = new AtomicBoolean();
 
   /** The row of each node as the network was last told. Thread: management loop. */
@@ -99,6 +105,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
     this.periodNanos = options.heartbeatPeriod().toNanos() / 2;
     this.network = network;
     this.cluster = cluster;
+    this.isConverting = cluster.card() == null && !groups.present().isEmpty();
     this.machine =
         new CatalogMachine(resources.nodeId(), resources.world().disk(), this::checkSoon);
     this.view = new ClusterView(resources, machine::state, groups, peers, grants);
@@ -276,7 +283,8 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   }
 
   private Layout layout() {
-    List<String> notes = Stream.of(obstacle(), outages.held()).filter(Objects::nonNull).toList();
+    List<String> notes =
+        Stream.of(whyNotStarted(), outages.held()).filter(Objects::nonNull).toList();
     return Layouts.of(cluster.id(), view, notes);
   }
 
@@ -310,6 +318,10 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
 
   @Override
   public @Nullable String obstacle() {
+    return isConverting ? null : whyNotStarted();
+  }
+
+  private @Nullable String whyNotStarted() {
     String unjoined = joining.obstacle();
     return unjoined != null || isStarted
         ? unjoined
@@ -338,6 +350,10 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
                 found
                     .computeIfAbsent(why, none -> new TreeSet<>())
                     .add(key < 0 ? Catalog.GROUP : key));
+    String unjoined = isConverting ? whyNotStarted() : null;
+    if (unjoined != null) {
+      found.put(unjoined, new TreeSet<>(List.of(Catalog.GROUP)));
+    }
     String held = outages.held();
     if (held != null) {
       found.put(held, new TreeSet<>(List.of(Catalog.GROUP)));
