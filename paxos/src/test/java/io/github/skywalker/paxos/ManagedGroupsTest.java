@@ -264,4 +264,31 @@ final class ManagedGroupsTest {
       cluster.awaitSettled(0, layout -> layout.group("a").orElseThrow().replicas().size() == 1);
     }
   }
+
+  /** The promise that the node has kept belongs to a master that now leaves the group. */
+  @Test
+  @Tag("extended")
+  void aReplicaThatReturnsIsNeededForTheNextElection() throws IOException {
+    cluster.groupOptions = group -> group.balanceMaster(false);
+    cluster.startFirst(3);
+    int group = cluster.catalog(0).createGroup("a", TYPE, 2).join();
+    Layout.Group first = cluster.awaitSettled(0, layout -> true).group("a").orElseThrow();
+    int master = first.master();
+    int other =
+        first.replicas().stream()
+            .map(Layout.Replica::nodeId)
+            .filter(node -> node != master)
+            .findFirst()
+            .orElseThrow();
+    cluster.node(0).propose(group, bytes("kept")).join();
+    cluster.catalog(0).drain(other).join();
+    cluster.awaitSettled(0, layout -> replicasOn(layout, other) == 0);
+    await(() -> !cluster.node(cluster.placeOf(other)).groups().contains(group));
+
+    cluster.catalog(0).undrain(other).join();
+    cluster.catalog(0).drain(master).join();
+
+    cluster.awaitSettled(0, layout -> replicasOn(layout, master) == 0);
+    assertEquals("kept", valuesOf(0, group));
+  }
 }

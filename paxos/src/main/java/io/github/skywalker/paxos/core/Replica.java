@@ -282,6 +282,16 @@ public final class Replica {
   }
 
   /**
+   * Stops protecting the promise of a replica that returns to this node. That ballot has ended with
+   * the change that removed the node, and its owner does not release it again. Rule D9.
+   */
+  public void releaseKeptPromise() {
+    if (!acceptor.promised().isZero()) {
+      acceptor.release(acceptor.promised());
+    }
+  }
+
+  /**
    * Suspends the acceptor while a disagreement is open, and resumes it when no votes are lost and
    * no disagreement is open.
    */

@@ -131,6 +131,9 @@ public final class GroupOpener {
         unreadable != null
             ? unreadable
             : fill(store, kept, returns ? 0 : hint, losses, replica, opened);
+    if (returns) {
+      replica.releaseKeptPromise();
+    }
     if (returns && hint > replica.chosenUpTo()) {
       replica.learnAgain(hint);
       opened.groupLoop().announceWhenVoting();
