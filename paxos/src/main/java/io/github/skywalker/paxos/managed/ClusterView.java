@@ -110,12 +110,23 @@ final class ClusterView {
     return leader;
   }
 
-  /** Whether this node can propose in a group itself. */
+  /** Whether this node takes the requests to a group itself. */
   boolean serves(int group) {
     Group own = local(group);
     return own != null
         && own.view().participation() == Participation.VOTES
-        && own.view().membership().contains(self);
+        && own.view().membership().contains(self)
+        && !isAboutToLeave(own);
+  }
+
+  /**
+   * Whether another master may remove this node at any time. This node would learn of that only
+   * with a later heartbeat, and its proposals would wait until then.
+   */
+  private boolean isAboutToLeave(Group own) {
+    CatalogGroup row = catalog().group(own.id());
+    int master = own.view().masterBallot().node();
+    return row != null && row.getMove().getFrom() == self && master != self && isUp(master);
   }
 
   /**
