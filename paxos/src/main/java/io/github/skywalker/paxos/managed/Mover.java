@@ -52,6 +52,9 @@ final class Mover {
   private final long leaseNanos;
   private final Map<Integer, Goal> goals = new HashMap<>();
 
+  /** Since when this node knows a newer membership of a group than the catalog. */
+  private final Map<Integer, Long> unreportedSince = new HashMap<>();
+
   Mover(NodeOptions options, ClusterView view, Tasks tasks, CatalogCalls calls) {
     this.view = view;
     this.tasks = tasks;
@@ -62,13 +65,14 @@ final class Mover {
   /** Forgets the groups that have left this node. */
   void retain(Set<Integer> groups) {
     goals.keySet().retainAll(groups);
+    unreportedSince.keySet().removeIf(group -> view.local(group) == null);
   }
 
   /** Makes the next step in a group. */
   void check(CatalogGroup row, Group group, long now) {
     GroupView replica = group.view();
     Membership membership = replica.membership();
-    if (membership.version() > row.getVersion() && replica.leads()) {
+    if (mustReport(row, replica, now)) {
       CatalogGroup.Builder report =
           CatalogGroup.newBuilder()
               .setId(row.getId())
@@ -84,6 +88,19 @@ final class Mover {
         && replica.leads()) {
       change(row.getMove(), group, membership);
     }
+  }
+
+  /**
+   * Whether this node reports a newer membership. The leader does that at once, and any other
+   * replica after a lease: a group can lack a leader until the catalog makes a new member open it.
+   */
+  private boolean mustReport(CatalogGroup row, GroupView replica, long now) {
+    if (replica.membership().version() <= row.getVersion()) {
+      unreportedSince.remove(row.getId());
+      return false;
+    }
+    return replica.leads()
+        || now - unreportedSince.computeIfAbsent(row.getId(), id -> now) >= leaseNanos;
   }
 
   /** Whether the new member has all values that were chosen a lease ago. */
