@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.core;
 
 import io.github.skywalker.machine.Ballot;
+import io.github.skywalker.machine.BuiltInState;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
@@ -15,12 +16,14 @@ final class BallotReleases {
   /** The most ballots that are remembered for one member. The oldest are forgotten first. */
   private static final int MAX_BALLOTS = 64;
 
+  private final BuiltInState state;
   private final StepOutput out;
   private final RetryTimer retry;
   private final Map<Integer, TreeSet<Ballot>> unacknowledged = new TreeMap<>();
   private final Map<Integer, Ballot> last = new TreeMap<>();
 
-  BallotReleases(long retryNanos, StepOutput out) {
+  BallotReleases(long retryNanos, BuiltInState state, StepOutput out) {
+    this.state = state;
     this.out = out;
     this.retry =
         new RetryTimer(
@@ -72,6 +75,11 @@ final class BallotReleases {
 
   void due(long now) {
     if (retry.due(now)) {
+      // A former member may have removed the group, and then never answers.
+      unacknowledged.keySet().removeIf(node -> !state.membership().contains(node));
+      if (unacknowledged.isEmpty()) {
+        retry.stop();
+      }
       unacknowledged.forEach(
           (node, ballots) -> {
             if (retry.mayRepeat(node)) {

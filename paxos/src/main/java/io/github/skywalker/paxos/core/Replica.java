@@ -183,7 +183,7 @@ public final class Replica {
         new Acceptor(
             self, options.election(), promised, grants, state, instances, lease, failover, out);
     this.learner = new Learner(self, retry, grants, state, instances, disagreement, out, execution);
-    this.releases = new BallotReleases(retry, out);
+    this.releases = new BallotReleases(retry, state, out);
     this.time = new GroupTime(self, clocks, state);
     this.electionTimer =
         new ElectionTimer(options, promised, state, instances, learner, electionLimit);
