@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos;
 
+import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.machine.Value;
@@ -44,7 +45,8 @@ public final class SimulatedNode {
      */
     int segmentBytes();
 
-    Network network(byte[] dataId, int boot, Admission admission, Network.Receiver receiver)
+    Network network(
+        Member self, byte[] dataId, int boot, Admission admission, Network.Receiver receiver)
         throws IOException;
 
     byte[] freshDataId();
@@ -150,7 +152,11 @@ public final class SimulatedNode {
 
       @Override
       public BoundAddress bind(RunLoop loop, NodeOptions options) {
-        return FlowControl.over(new SimulatedAddress(under::network), loop, clock(), options);
+        SimulatedAddress address =
+            new SimulatedAddress(
+                (dataId, boot, admission, receiver) ->
+                    under.network(options.self(), dataId, boot, admission, receiver));
+        return FlowControl.over(address, loop, clock(), options);
       }
 
       @Override

@@ -34,6 +34,11 @@ final class AdmittedStarts {
     }
   }
 
+  /** Forgets the reports to a process that has ended. */
+  void closed(SimNetwork network) {
+    reported.keySet().removeIf(report -> report.to() == network);
+  }
+
   /** Returns the last batch that a node has reported to this process, or 0. */
   long reportedTo(SimNetwork by, int node) {
     return reported.getOrDefault(new Report(by, node), 0L);

@@ -72,13 +72,13 @@ final class Ballots {
   }
 
   private void checkOwner(Ballot ballot, SimProcess by) {
-    if (ballot.node() != by.host().id() || ballot.boot() != by.boot()) {
+    if (ballot.node() != by.nodeId() || ballot.boot() != by.boot()) {
       judge.fail(
           "no ballot is used twice",
           "group %d: %s is used by node %d.%d",
           group,
           ballot,
-          by.host().id(),
+          by.nodeId(),
           by.boot());
     }
   }
@@ -92,7 +92,7 @@ final class Ballots {
   void leads(Ballot ballot, SimProcess by) {
     checkOwner(ballot, by);
     TreeSet<Integer> promisers = new TreeSet<>(state(ballot).promisers);
-    promisers.add(by.host().id());
+    promisers.add(by.nodeId());
     if (!isMajority(promisers, ballot)) {
       judge.fail(
           "quorums contain only members",

@@ -30,6 +30,11 @@ final class Bias {
     return odds(0.5, faults);
   }
 
+  /** Includes each of these kinds of faults in one of five runs. */
+  Bias sometimes(Fault... faults) {
+    return odds(0.2, faults);
+  }
+
   private Bias odds(double odd, Fault... faults) {
     for (Fault fault : faults) {
       odds.put(fault, odd);

@@ -4,6 +4,7 @@ import io.github.skywalker.paxos.SimulatedNode;
 import io.github.skywalker.paxos.core.HeldInstances;
 import io.github.skywalker.paxos.core.Ready;
 import io.github.skywalker.paxos.core.Replica;
+import io.github.skywalker.proto.Envelope;
 
 /**
  * Checks the limits on the proposals, reads and bytes that wait in one process of a node, after
@@ -142,8 +143,14 @@ final class Bounds {
   }
 
   /** Checks the bytes that wait for the log when a group handles a message of a peer. */
-  void heard(SimulatedNode node, int group) {
-    checkLimit(node.unwrittenBytes(), swarm.maxIncoming, group, "bytes wait for the log");
+  void heard(SimulatedNode node, Envelope message) {
+    if (node.unwrittenBytes() > swarm.maxIncoming) {
+      checkLimit(
+          node.unwrittenBytes(),
+          swarm.maxIncoming,
+          message.getGroup(),
+          "bytes wait for the log at " + message.getMessageCase());
+    }
   }
 
   private void checkLimit(long value, long limit, int group, String what) {

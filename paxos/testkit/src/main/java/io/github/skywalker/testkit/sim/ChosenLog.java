@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Status;
@@ -54,6 +55,14 @@ final class ChosenLog {
     this.operations = operations;
     this.figures = figures;
     memberships.put(0L, founders);
+  }
+
+  /**
+   * In a managed group, the nodes request the changes, and {@link GroupHistory} checks the
+   * proposals.
+   */
+  private boolean isManaged() {
+    return group >= Catalog.GROUP;
   }
 
   /** Returns the number of chosen instances, which have no gap. */
@@ -177,7 +186,7 @@ final class ChosenLog {
   }
 
   private void change(long instance, Value.Change change) {
-    if (operations.all().stream().noneMatch(each -> isRequestedBy(each, change))) {
+    if (!isManaged() && operations.all().stream().noneMatch(each -> isRequestedBy(each, change))) {
       judge.fail(
           "only proposed values are chosen",
           "group %d, instance %d is a change that no client requested: %s",
@@ -227,7 +236,7 @@ final class ChosenLog {
 
   private Verdict execute(long instance, Entry entry) {
     Operation operation = null;
-    if (!entry.isTombstone()) {
+    if (!entry.isTombstone() && !isManaged()) {
       operation = operations.find(Payload.operation(entry.payload()));
       if (operation == null
           || operation.group != group
@@ -254,7 +263,7 @@ final class ChosenLog {
       return Verdict.SKIP;
     }
     origins.put(entry.node(), new OriginRow(entry.boot(), entry.sequence()));
-    if (operation == null) {
+    if (entry.isTombstone()) {
       figures.count("entries cancelled");
       return Verdict.CANCEL;
     }
@@ -262,7 +271,9 @@ final class ChosenLog {
       figures.count("entries fenced off");
       return Verdict.FENCED;
     }
-    execute(instance, operation);
+    if (operation != null) {
+      execute(instance, operation);
+    }
     return Verdict.EXECUTE;
   }
 

@@ -165,7 +165,12 @@ final class DiskFaults {
                 group ->
                     group.chosen().memberships().values().stream()
                         .allMatch(members -> members.size() >= 3));
-    boolean isAllowed = !diskLost && hasMajority && mayDamage(host) && !swarm.has(Fault.CHANGES);
+    boolean isAllowed =
+        !diskLost
+            && hasMajority
+            && mayDamage(host)
+            && !swarm.has(Fault.CHANGES)
+            && !swarm.seed.scenario().isManaged();
     if (isAllowed && fabric.knowsAll(host, hosts)) {
       diskLost = true;
       figures.count("lost disks");

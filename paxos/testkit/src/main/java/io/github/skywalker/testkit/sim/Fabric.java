@@ -36,6 +36,8 @@ final class Fabric {
   /** Replaces some of the learned values that nodes send; null if no value is replaced. */
   private WrongValues wrongValues;
 
+  private long sentBytes;
+
   Fabric(
       Scheduler scheduler,
       NetworkConditions conditions,
@@ -96,20 +98,21 @@ final class Fabric {
   }
 
   /**
-   * Makes a process reachable under its node id. If another process has this id already, the new
+   * Makes a process reachable at its host. If another process is reachable there already, the new
    * one can only open connections itself.
    */
   void listen(SimNetwork network) {
-    listening.putIfAbsent(network.id(), network);
+    listening.putIfAbsent(network.host(), network);
   }
 
   void leave(SimNetwork network) {
-    listening.remove(network.id(), network);
+    listening.remove(network.host(), network);
+    starts.closed(network);
   }
 
-  /** Returns the network of the process that is reachable under this id, or null. */
-  SimNetwork at(int node) {
-    return listening.get(node);
+  /** Returns the network of the process that is reachable at a host, or null. */
+  SimNetwork at(int host) {
+    return listening.get(host);
   }
 
   /** Fails the run because too many bytes of received messages wait for a loop. */
@@ -170,6 +173,11 @@ final class Fabric {
     return wrongValues == null ? forged : wrongValues.instead(by.id(), to, forged);
   }
 
+  /** Returns the size of all messages that have left their senders. */
+  long sentBytes() {
+    return sentBytes;
+  }
+
   /** Returns the open connections. */
   List<SimConnection> connections() {
     connections.removeIf(SimConnection::hasEnded);
@@ -191,8 +199,8 @@ final class Fabric {
 
   /** Sends a message over a connection. The message may be lost, delayed, corrupted or repeated. */
   void send(SimConnection connection, Envelope message) {
-    int from = connection.from().id();
-    int to = connection.toNode();
+    int from = connection.from().host();
+    int to = connection.toHost();
     if (message.getMessageCase() == Envelope.MessageCase.MESSAGE_NOT_SET) {
       judge.fail("messages arrive intact", "node %d sends node %d an empty message", from, to);
     }
@@ -215,6 +223,7 @@ final class Fabric {
     }
     byte[] bytes = message.toByteArray();
     figures.count("messages");
+    sentBytes += bytes.length;
     idleGroups.sent(from, to, message);
     long stalled = conditions.stalledUntil(from, to);
     if (stalled > scheduler.now()) {
@@ -263,7 +272,7 @@ final class Fabric {
     connection.arrived();
     if (connection.hasEnded()) {
       figures.count("messages lost in a reset");
-    } else if (conditions.isCut(connection.from().id(), connection.toNode())) {
+    } else if (conditions.isCut(connection.from().host(), connection.toHost())) {
       figures.count("messages cut off");
     } else {
       taking.run();
@@ -274,7 +283,7 @@ final class Fabric {
   private void refuse(SimConnection connection, byte[] frame) {
     if (!FrameStream.isRefused(frame, MAX_FRAME_BYTES)) {
       judge.fail(
-          "messages arrive intact", "node %d accepts a corrupted frame", connection.toNode());
+          "messages arrive intact", "node %d accepts a corrupted frame", connection.toHost());
     }
     figures.count("messages corrupted");
     connection.end();
@@ -290,10 +299,12 @@ final class Fabric {
 
   /** Delivers a repeated message to the process that has the node id by then. */
   private void deliverLate(SimConnection connection, byte[] bytes) {
-    SimNetwork to = listening.get(connection.toNode());
-    if (to != null && !conditions.isCut(connection.from().id(), connection.toNode())) {
+    SimNetwork to = listening.get(connection.toHost());
+    if (to != null
+        && to.id() == connection.toNode()
+        && !conditions.isCut(connection.from().host(), connection.toHost())) {
       boolean otherProcess =
-          to != connection.to() || listening.get(connection.from().id()) != connection.from();
+          to != connection.to() || listening.get(connection.from().host()) != connection.from();
       figures.count(otherProcess ? "messages repeated in another life" : "messages repeated late");
       to.receive(connection.from(), parse(bytes));
     }

@@ -90,6 +90,10 @@ final class FaultInjector {
     schedule(Fault.WRONG_VALUES, 1, (random, host) -> wrongValues.inject(random));
   }
 
+  Crashes crashes() {
+    return crashes;
+  }
+
   /** Ends the second processes of nodes. Called when the faults stop. */
   void end() {
     secondProcesses.end();
@@ -116,7 +120,9 @@ final class FaultInjector {
 
   /** Picks the leader of a random group, or a random host if the group has no leader. */
   private Host pickLeader(SplittableRandom random) {
-    List<Host> leaders = oracle.group(random.nextInt(swarm.groups)).leaders();
+    int groups = swarm.seed.scenario().isManaged() ? oracle.groups().size() : swarm.groups;
+    List<Host> leaders =
+        groups == 0 ? List.of() : oracle.groups().get(random.nextInt(groups)).leaders();
     int last = leaders.size() - 1; // The leader in the highest ballot.
     return leaders.isEmpty() ? hosts.get(random.nextInt(hosts.size())) : leaders.get(last);
   }

@@ -1,5 +1,7 @@
 package io.github.skywalker.testkit.sim;
 
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Ballot;
@@ -28,12 +30,15 @@ final class GroupOracle {
 
   private final int group;
   private final Swarm swarm;
+  private final int window;
+  private final int maxPending;
   private final Judge judge;
   private final Operations operations;
   private final Figures figures;
   private final ChosenLog chosen;
   private final Ballots ballots;
   private final Leases leases;
+  private final Moves moves;
   private final Map<Integer, ObservedReplica> observedReplicas = new TreeMap<>();
   private final Map<Integer, List<Long>> states = new TreeMap<>();
   private long appliedAnywhere;
@@ -46,15 +51,20 @@ final class GroupOracle {
       SortedSet<Integer> founders,
       Judge judge,
       Operations operations,
-      Figures figures) {
+      Figures figures,
+      Scheduler scheduler) {
     this.group = group;
     this.swarm = swarm;
+    GroupOptions defaults = GroupOptions.builder(group).machine(execution -> null).build();
+    this.window = group == Catalog.GROUP ? defaults.windowInstances() : swarm.window;
+    this.maxPending = group == Catalog.GROUP ? defaults.maxPendingProposals() : swarm.maxPending;
     this.judge = judge;
     this.operations = operations;
     this.figures = figures;
     this.chosen = new ChosenLog(group, founders, judge, operations, figures);
     this.ballots = new Ballots(group, judge, chosen);
     this.leases = new Leases(group, judge, figures, swarm);
+    this.moves = new Moves(group, swarm, scheduler, chosen, judge, figures);
   }
 
   int group() {
@@ -69,6 +79,9 @@ final class GroupOracle {
   /** Notes that the group is being removed from all nodes. */
   void end() {
     leaving = true;
+    if (group >= Catalog.GROUP) {
+      observedReplicas.values().forEach(ObservedReplica::mayLeave);
+    }
   }
 
   /** Returns whether the group exists and is not being removed. */
@@ -124,7 +137,7 @@ final class GroupOracle {
 
   ObservedReplica observed(Host host) {
     return observedReplicas.computeIfAbsent(
-        host.id(), id -> new ObservedReplica(group, host, judge));
+        host.nodeId(), id -> new ObservedReplica(group, host, judge));
   }
 
   RecordingMachine machine(int id, Host host, MachineDisk held) {
@@ -251,6 +264,7 @@ final class GroupOracle {
 
   /** Checks a replica that was recovered from the log. */
   void recovered(ObservedReplica observed, SimProcess process, Replica replica) {
+    noteReturn(observed, process);
     observed.recovered(process, replica);
     checkServes(observed, 0);
     leases.recovered(observed);
@@ -261,11 +275,14 @@ final class GroupOracle {
 
   /** Notes that a node has found damage in its log that concerns this group. */
   void damaged(ObservedReplica observed, SimProcess process, String what) {
-    figures.count("groups found damaged");
+    boolean returns = noteReturn(observed, process);
+    figures.count(returns ? "groups learned again after a return" : "groups found damaged");
     observed.damaged(process);
     leases.recovered(observed);
     // A node whose directory was put back notes the loss when others refuse it.
-    if (!observed.host().storage().mayReturnWrongData() && !observed.host().isPutBack()) {
+    if (!returns
+        && !observed.host().storage().mayReturnWrongData()
+        && !observed.host().isPutBack()) {
       judge.fail(
           "no vote is lost",
           "group %d, node %d finds damage on a disk that has none: %s",
@@ -273,6 +290,19 @@ final class GroupOracle {
           observed.host().id(),
           what);
     }
+  }
+
+  /** Returns whether a replica that is being opened may follow one that the node has dropped. */
+  private boolean noteReturn(ObservedReplica observed, SimProcess process) {
+    if (leaving && group >= Catalog.GROUP) {
+      observed.mayLeave();
+    }
+    boolean returns = observed.opens();
+    if (returns && !leaving) {
+      figures.count(
+          process == observed.process() ? "returns within a boot" : "returns after a restart");
+    }
+    return returns;
   }
 
   /** Checks that all instances that a replica takes as chosen are chosen. */
@@ -310,6 +340,17 @@ final class GroupOracle {
 
   /** Checks a step of a replica, before its writes and messages are carried out. */
   void stepped(ObservedReplica observed, Replica replica, Event event, Ready ready) {
+    if (group >= Catalog.GROUP) {
+      if (observed.hasDropped(replica)) {
+        checkSilent(observed, event, ready);
+        return;
+      }
+      moves.stepped(observed, replica, event, leaving);
+      if (event instanceof Event.Drop) {
+        observed.drops(replica, leaving);
+      }
+    }
+
     if (observed.isDamaged()
         && !observed.isRemoved()
         && replica.haltReason() == null
@@ -322,20 +363,7 @@ final class GroupOracle {
       return;
     }
     if (observed.isRemoved()) {
-      boolean writes = ready.writes.stream().anyMatch(write -> !isRemoval(write));
-      // A node that was removed may still say that it does not lead.
-      boolean says = ready.sends.stream().anyMatch(send -> !(send.message() instanceof Release));
-      if (writes || says || !ready.afterSync.isEmpty()) {
-        judge.fail(
-            "no vote after earlier votes were lost",
-            "group %d, node %d was removed, and at %s sends %s and %s, and writes %s",
-            group,
-            observed.host().id(),
-            event,
-            ready.sends,
-            ready.afterSync,
-            ready.writes);
-      }
+      checkSilent(observed, event, ready);
       return;
     }
     if (event instanceof Event.ChangeMembership asked) {
@@ -355,7 +383,7 @@ final class GroupOracle {
       }
     }
     for (Write write : ready.writes) {
-      if (write instanceof Write.Accepted vote && vote.ballot().node() == observed.host().id()) {
+      if (write instanceof Write.Accepted vote && vote.ballot().node() == observed.nodeId()) {
         ballots.proposed(vote.ballot(), vote.instance(), vote.value(), observed.process());
       }
     }
@@ -364,6 +392,24 @@ final class GroupOracle {
     }
     checkKnown(observed, replica);
     checkBounds(observed, replica);
+  }
+
+  /** Checks a step of a replica that was removed from its node. */
+  private void checkSilent(ObservedReplica observed, Event event, Ready ready) {
+    boolean writes = ready.writes.stream().anyMatch(write -> !isRemoval(write));
+    // A node that was removed may still say that it does not lead.
+    boolean says = ready.sends.stream().anyMatch(send -> !(send.message() instanceof Release));
+    if (writes || says || !ready.afterSync.isEmpty()) {
+      judge.fail(
+          "no vote after earlier votes were lost",
+          "group %d, node %d was removed, and at %s sends %s and %s, and writes %s",
+          group,
+          observed.host().id(),
+          event,
+          ready.sends,
+          ready.afterSync,
+          ready.writes);
+    }
   }
 
   /**
@@ -429,7 +475,7 @@ final class GroupOracle {
         long at = learned.first() + i;
         if (HeldInstances.holdsChosen(replica, at)) {
           boolean isRight = learned.values().get(i).equals(chosen.value(at));
-          if (dispute.told(observed.host().id(), received.from(), at, isRight, members)) {
+          if (dispute.told(observed.nodeId(), received.from(), at, isRight, members)) {
             figures.count("differences settled");
           }
         }
@@ -518,7 +564,7 @@ final class GroupOracle {
       checkServes(observed, 0);
     }
     for (Write write : ready.writes) {
-      if (write instanceof Write.Accepted vote && vote.ballot().node() == observed.host().id()) {
+      if (write instanceof Write.Accepted vote && vote.ballot().node() == observed.nodeId()) {
         voted(vote.ballot(), vote.instance(), observed);
       }
     }
@@ -532,7 +578,7 @@ final class GroupOracle {
       observed.bound(prepare.ballot(), prepare);
     } else if (message instanceof Message.Promise promise) {
       observed.bound(promise.ballot(), promise);
-      ballots.promised(promise.ballot(), observed.host().id());
+      ballots.promised(promise.ballot(), observed.nodeId());
     } else if (message instanceof Message.Accept accept) {
       proposed(observed, accept, ready);
     } else if (message instanceof Message.Accepted accepted) {
@@ -559,7 +605,7 @@ final class GroupOracle {
       voted(accept.ballot(), accept.instance(), observed);
     }
     ballots.announced(accept.ballot(), accept.upTo());
-    if (isNew && accept.instance() > observed.replica().chosenUpTo() + swarm.window) {
+    if (isNew && accept.instance() > observed.replica().chosenUpTo() + window) {
       judge.fail(
           "queues within their limits",
           "group %d, node %d opens %d, knows %d chosen, and has a window of %d",
@@ -567,13 +613,14 @@ final class GroupOracle {
           observed.host().id(),
           accept.instance(),
           observed.replica().chosenUpTo(),
-          swarm.window);
+          window);
     }
   }
 
   private void voted(Ballot ballot, long instance, ObservedReplica observed) {
-    if (ballots.voted(ballot, instance, observed.host().id())) {
+    if (ballots.voted(ballot, instance, observed.nodeId())) {
       leases.chosen(ballot);
+      moves.chosen();
     }
   }
 
@@ -642,14 +689,14 @@ final class GroupOracle {
    * sequence numbers are not filled yet.
    */
   private void checkBounds(ObservedReplica observed, Replica replica) {
-    if (replica.pendingProposals() > 2 * swarm.maxPending) {
+    if (replica.pendingProposals() > 2 * maxPending) {
       judge.fail(
           "queues within their limits",
           "group %d, node %d has %d pending proposals, with a limit of %d",
           group,
           observed.host().id(),
           replica.pendingProposals(),
-          swarm.maxPending);
+          maxPending);
     }
   }
 }

@@ -28,6 +28,8 @@ final class Host {
   /** A number that exceeds the starts of a host in one run. */
   private static final int MAX_STARTS = 100_000;
 
+  private static final int BASE_PORT = 7000;
+
   private final int id;
   private final Swarm swarm;
   private final Fabric fabric;
@@ -62,6 +64,7 @@ final class Host {
   }
 
   private HostDisk disk;
+  private int nodeId;
   private Directory directory = Directory.OWN;
   private Runnable onWrite = () -> {};
   private HostDisk.Deletion onDeletion = (group, instance) -> {};
@@ -75,6 +78,7 @@ final class Host {
   /** Whether no process is started on this host any more. */
   private boolean givenUp;
 
+  private long resumedAt;
   private boolean refused;
   private boolean setAside;
   private int starts;
@@ -90,6 +94,7 @@ final class Host {
       Function<SimProcess, NodeOptions> options,
       Function<SimProcess, Probe> watchers) {
     this.id = id;
+    this.nodeId = id;
     this.swarm = swarm;
     this.fabric = fabric;
     this.judge = judge;
@@ -135,6 +140,18 @@ final class Host {
     return id;
   }
 
+  /**
+   * Returns the id of the last node on this host. Only in managed clusters, it differs from {@link
+   * #id}.
+   */
+  int nodeId() {
+    return nodeId;
+  }
+
+  void setNodeId(int id) {
+    nodeId = id;
+  }
+
   /** Returns the groups that the options of the node name. */
   SortedSet<Integer> groups() {
     return groups;
@@ -145,7 +162,12 @@ final class Host {
   }
 
   static Member member(int id) {
-    return new Member(id, "node" + id, 7000 + id);
+    return new Member(id, "node" + id, BASE_PORT + id);
+  }
+
+  /** Returns the id of the host that has a port. */
+  static int withPort(int port) {
+    return port - BASE_PORT;
   }
 
   Swarm swarm() {
@@ -208,6 +230,11 @@ final class Host {
 
   boolean isPaused() {
     return paused;
+  }
+
+  /** Returns the true time at which the last pause has ended. */
+  long resumedAt() {
+    return resumedAt;
   }
 
   /**
@@ -358,6 +385,14 @@ final class Host {
     directory = Directory.EMPTY;
   }
 
+  /** Replaces the disk by an empty one, with which a managed node gets a new id. */
+  void renewDisk() {
+    kill();
+    disk = newDisk(new CrashDisk(0));
+    disk.onWrite(onWrite);
+    givenUp = false;
+  }
+
   /** Copies all files. The copy is consistent only if no process runs. */
   CrashDisk copyFiles() {
     return disk.disk().copy(0);
@@ -407,6 +442,7 @@ final class Host {
       return;
     }
     fabric.trace().event(id, "resumes");
+    resumedAt = fabric.scheduler().now();
     paused = false;
     clock.goOn();
     boolean callersFirst = resumeOrder.nextBoolean();

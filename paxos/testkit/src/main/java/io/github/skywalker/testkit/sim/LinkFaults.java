@@ -211,7 +211,7 @@ final class LinkFaults {
   }
 
   private void endIfCut(SimConnection connection) {
-    if (fabric.conditions().isCut(connection.from().id(), connection.toNode())) {
+    if (fabric.conditions().isCut(connection.from().host(), connection.toHost())) {
       connection.end();
     }
   }

@@ -5,9 +5,11 @@ import io.github.skywalker.paxos.core.HeldInstances;
 import io.github.skywalker.paxos.core.Ready;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.core.Write;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 
 /**
@@ -19,6 +21,7 @@ final class ObservedReplica {
 
   private final int group;
   private final Host host;
+  private final int nodeId;
   private final Judge judge;
   private final ValueDispute dispute = new ValueDispute();
   private final Map<Long, Ballot> votes = new HashMap<>();
@@ -33,6 +36,12 @@ final class ObservedReplica {
   private boolean removed;
   private boolean dropped;
 
+  /** The replicas of a managed group that the node has dropped. */
+  private final Set<Replica> formerReplicas = Collections.newSetFromMap(new IdentityHashMap<>());
+
+  /** Whether the log may mark a managed group as dropped, so that the next replica begins empty. */
+  private boolean mayHaveLeft;
+
   /**
    * Whether the log of the present process has stalled, so that its machines did not wait for it.
    */
@@ -41,11 +50,16 @@ final class ObservedReplica {
   ObservedReplica(int group, Host host, Judge judge) {
     this.group = group;
     this.host = host;
+    this.nodeId = host.nodeId();
     this.judge = judge;
   }
 
   Host host() {
     return host;
+  }
+
+  int nodeId() {
+    return nodeId;
   }
 
   /** The values that other nodes have reported for instances that this node knows. */
@@ -55,7 +69,9 @@ final class ObservedReplica {
 
   /** The replica in the running process; null if there is none. */
   Replica replica() {
-    return process != null && process.isAlive() && !removed ? replica : null;
+    return process != null && process.isAlive() && !removed && !hasDropped(replica)
+        ? replica
+        : null;
   }
 
   SimProcess process() {
@@ -140,6 +156,38 @@ final class ObservedReplica {
 
   boolean isRemoved() {
     return removed;
+  }
+
+  /**
+   * The node drops a managed group. If the group returns, the promise and the votes are expected
+   * again. Rule D9.
+   *
+   * @param isDeleted false if the node is no member, so that its votes above the chosen values do
+   *     not count
+   */
+  void drops(Replica leaving, boolean isDeleted) {
+    formerReplicas.add(leaving);
+    mayLeave();
+    if (!isDeleted) {
+      votes.keySet().removeIf(instance -> instance > leaving.chosenUpTo());
+    }
+  }
+
+  boolean hasDropped(Replica former) {
+    return !formerReplicas.isEmpty() && formerReplicas.contains(former);
+  }
+
+  /** The node may delete its log of a managed group from now on. */
+  void mayLeave() {
+    mayHaveLeft = true;
+  }
+
+  /** The node opens a replica. Returns whether it may have dropped the group before. */
+  boolean opens() {
+    if (mayHaveLeft) {
+      cleanedUpTo = 0;
+    }
+    return mayHaveLeft;
   }
 
   /** Whether the removal of the group is on disk. It may not be reported as complete yet. */
@@ -275,6 +323,7 @@ final class ObservedReplica {
       }
       durable = promised.ballot();
       dropped |= promised.dropped();
+      mayHaveLeft &= promised.dropped() || hasDropped(replica);
     } else if (write instanceof Write.Covered covered) {
       cleaned(covered.instance());
     } else if (write instanceof Write.Accepted vote) {

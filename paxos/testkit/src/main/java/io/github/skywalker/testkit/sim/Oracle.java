@@ -6,13 +6,19 @@ import io.github.skywalker.paxos.core.Ready;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.group.Probe;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.BiFunction;
 
 /** Observes the groups on all nodes, and checks the invariants after each event. */
 final class Oracle {
 
   private final List<GroupOracle> groups = new ArrayList<>();
+  private final Map<Integer, GroupOracle> byId = new HashMap<>();
+  private final BiFunction<Integer, SortedSet<Integer>, GroupOracle> create;
   private final Figures figures;
   private final Trace trace;
 
@@ -22,14 +28,34 @@ final class Oracle {
       Judge judge,
       Operations operations,
       Figures figures,
-      Trace trace) {
+      Trace trace,
+      Scheduler scheduler) {
     this.figures = figures;
     this.trace = trace;
-    for (int group = 0; group < swarm.allGroups(); group++) {
-      groups.add(new GroupOracle(group, swarm, founders, judge, operations, figures));
+    this.create =
+        (group, members) ->
+            new GroupOracle(group, swarm, members, judge, operations, figures, scheduler);
+    for (int group = 0; group < swarm.allGroups() && !swarm.seed.scenario().isManaged(); group++) {
+      add(group, founders);
       if (group < swarm.groups) {
         group(group).begin();
       }
+    }
+  }
+
+  private GroupOracle add(int group, SortedSet<Integer> founders) {
+    GroupOracle added = create.apply(group, founders);
+    groups.add(added);
+    byId.put(group, added);
+    return added;
+  }
+
+  /** Begins to observe a managed group when its first replica is opened. */
+  private void opened(int group, Replica replica) {
+    if (!byId.containsKey(group)) {
+      TreeSet<Integer> founders = new TreeSet<>();
+      replica.state().founding().members().forEach(member -> founders.add(member.nodeId()));
+      add(group, founders).begin();
     }
   }
 
@@ -37,8 +63,9 @@ final class Oracle {
     return groups;
   }
 
+  /** Returns a group; null for a managed one that no node has opened yet. */
   GroupOracle group(int group) {
-    return groups.get(group);
+    return byId.get(group);
   }
 
   /** Checks the invariants that must hold after every event. */
@@ -70,6 +97,7 @@ final class Oracle {
       @Override
       public void recovered(int group, Replica replica) {
         if (isChecked) {
+          opened(group, replica);
           trace.line(
               host.id(),
               "[%d] recovered: promised %s, chosen up to %d",

@@ -62,7 +62,11 @@ enum Scenario {
   NAMESAKES,
 
   /** A member catches up over a slow link, with the default options; see {@link SlowLink}. */
-  LINKS;
+  LINKS,
+  /** A managed cluster whose nodes and groups come and go; see {@link ManagedRun}. */
+  MANAGED,
+  /** A managed cluster in which groups often return to nodes that have removed them. */
+  RETURNS;
 
   /** Finds a scenario by its name in lower case. */
   static Scenario named(String name) {
@@ -76,6 +80,11 @@ enum Scenario {
 
   boolean isSwarm() {
     return this == SWARM;
+  }
+
+  /** Whether the cluster places its groups itself. */
+  boolean isManaged() {
+    return this == MANAGED || this == RETURNS;
   }
 
   /** Whether a {@link Script} drives the run, in place of random clients and faults. */
@@ -233,6 +242,44 @@ enum Scenario {
               .part("disk", 0.5, 1)
               .part("strikes of KILLS", 0.5, 1)
               .part("writes that attract a crash", 0.5, 1);
+      case MANAGED ->
+          managed()
+              .often(Fault.KILLS, Fault.LOST_DISKS, Fault.RETIREMENTS)
+              .sometimes(
+                  Fault.LOSS,
+                  Fault.REPETITION,
+                  Fault.LATE_REPETITION,
+                  Fault.REORDERING,
+                  Fault.ECHOES)
+              .sometimes(
+                  Fault.FULL_QUEUES,
+                  Fault.RESETS,
+                  Fault.CORRUPTION,
+                  Fault.STALLS,
+                  Fault.FORGED_NAMES)
+              .sometimes(Fault.PARTITIONS, Fault.WANDERING_CUTS, Fault.PARTED_PAIRS)
+              .sometimes(Fault.POWER_CUTS, Fault.RESTARTS, Fault.BLACKOUTS, Fault.SLOW_MACHINES)
+              .sometimes(Fault.PAUSES, Fault.SUSPENSIONS, Fault.HOSTILE_CLOCKS)
+              .sometimes(Fault.DISK_ERRORS, Fault.FULL_DISKS, Fault.SCARCE_SPACE, Fault.SLOW_DISKS)
+              .sometimes(
+                  Fault.ROT,
+                  Fault.MISDIRECTED_WRITES,
+                  Fault.SHORT_WRITES,
+                  Fault.MISREADS,
+                  Fault.CUT_LOGS);
+      case RETURNS ->
+          managed()
+              .often(Fault.KILLS, Fault.POWER_CUTS, Fault.RESTARTS, Fault.LATE_REPETITION)
+              .sometimes(
+                  Fault.WANDERING_CUTS,
+                  Fault.PARTED_PAIRS,
+                  Fault.STALLS,
+                  Fault.PAUSES,
+                  Fault.REORDERING)
+              .part("cluster", 0, 0.3)
+              .part("groups", 0, 0.5)
+              .part("distance", 0, 0.5)
+              .no("long ways");
       case FOUNDERS ->
           scripted()
               .always(Fault.CHANGES)
@@ -278,6 +325,21 @@ enum Scenario {
         .part("retry", 0, 0.5)
         .part("election", 0, 0.4)
         .part("disk", 0, 0.5);
+  }
+
+  private static Bias managed() {
+    return small()
+        .always(Fault.CHANGES)
+        .part("cluster", 0, 0.5)
+        .yes("many groups")
+        .without("few")
+        .yes("fast failover")
+        .no("a node without fast failover")
+        .no("no forwarding")
+        .part("lease", 0.45, 0.65)
+        .part("load", 0, 0.6)
+        .part("fill", 0, 0.2)
+        .part("writes that attract a crash", 0.4, 1);
   }
 
   private static Bias severalMasters() {
@@ -328,6 +390,9 @@ enum Scenario {
       case FORKS -> List.of("acknowledged values lost");
       case NAMESAKES -> List.of("values in groups with one id");
       case LINKS -> List.of("kilobytes caught up over slow links");
+      case MANAGED ->
+          List.of("membership changes", "replicas dropped", "routed proposal: OK", "query: OK");
+      case RETURNS -> List.of("returns within a boot", "checkpoints loaded");
     };
   }
 }

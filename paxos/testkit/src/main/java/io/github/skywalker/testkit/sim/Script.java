@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a cluster step by step, for scenarios that measure, or in which Paxos loses votes. The
@@ -82,12 +84,22 @@ final class Script {
 
   /** Lets time pass until a condition holds, and fails the run if that takes too long. */
   void await(String goal, BooleanSupplier condition) {
+    await(() -> condition.getAsBoolean() ? null : goal);
+  }
+
+  /**
+   * Lets time pass until a goal is reached, and fails the run if that takes too long.
+   *
+   * @param goal describes what is missing; returns null when the goal is reached
+   */
+  void await(Supplier<@Nullable String> goal) {
     long end = fabric.scheduler().now() + LIMIT_FACTOR * swarm.longestNanos();
-    while (!hasFailed() && !condition.getAsBoolean()) {
+    String missing;
+    while (!hasFailed() && (missing = goal.get()) != null) {
       if (fabric.scheduler().now() > end) {
-        fabric.judge().fail("liveness", "still missing: %s; %s", goal, healths());
+        fabric.judge().fail("liveness", "still missing: %s; %s", missing, healths());
       }
-      pass(swarm.retryNanos / 2);
+      pass(swarm.seed.scenario().isManaged() ? swarm.leaseNanos / 4 : swarm.retryNanos / 2);
     }
   }
 

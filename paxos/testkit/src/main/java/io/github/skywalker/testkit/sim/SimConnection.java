@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim;
 
+import io.github.skywalker.api.Member;
 import io.github.skywalker.network.Network.Lane;
 import io.github.skywalker.proto.Envelope;
 import java.util.ArrayDeque;
@@ -10,7 +11,7 @@ import java.util.ArrayDeque;
  */
 final class SimConnection {
 
-  private static final long HANDSHAKE_NANOS = 3 * Scheduler.SECONDS;
+  static final long HANDSHAKE_NANOS = 3 * Scheduler.SECONDS;
 
   private enum State {
     DIALLING,
@@ -21,6 +22,7 @@ final class SimConnection {
   private final Fabric fabric;
   private final SimNetwork from;
   private final int toNode;
+  private final int toHost;
   private final Lane lane;
   private final ArrayDeque<Envelope> waiting = new ArrayDeque<>();
   private SimNetwork to;
@@ -28,10 +30,11 @@ final class SimConnection {
   private long lastArrival;
   private int inFlight;
 
-  SimConnection(Fabric fabric, SimNetwork from, int toNode, Lane lane) {
+  SimConnection(Fabric fabric, SimNetwork from, Member to, Lane lane) {
     this.fabric = fabric;
     this.from = from;
-    this.toNode = toNode;
+    this.toNode = to.nodeId();
+    this.toHost = Host.withPort(to.port());
     this.lane = lane;
   }
 
@@ -41,6 +44,10 @@ final class SimConnection {
 
   int toNode() {
     return toNode;
+  }
+
+  int toHost() {
+    return toHost;
   }
 
   /** Returns the other end, or null until it has admitted this connection. */
@@ -92,12 +99,12 @@ final class SimConnection {
                 end();
               }
             });
-    fabric.hop(from.id(), toNode, this::requestAdmission, this::end);
+    fabric.hop(from.host(), toHost, this::requestAdmission, this::end);
   }
 
   private void requestAdmission() {
-    SimNetwork there = fabric.at(toNode);
-    if (hasEnded() || there == null || !from.isUp()) {
+    SimNetwork there = fabric.at(toHost);
+    if (hasEnded() || there == null || there.id() != toNode || !from.isUp()) {
       end();
       return;
     }
@@ -113,7 +120,7 @@ final class SimConnection {
             fabric.admitted(there, from);
             to = there;
             there.arrived(this);
-            fabric.hop(toNode, from.id(), this::answered, this::end);
+            fabric.hop(toHost, from.host(), this::answered, this::end);
           } else {
             end();
           }
@@ -170,7 +177,7 @@ final class SimConnection {
 
   private void tell(SimNetwork end, Runnable news) {
     if (end.isUp()) {
-      long delay = fabric.conditions().delay(from.id(), toNode);
+      long delay = fabric.conditions().delay(from.host(), toHost);
       fabric.scheduler().after(delay, () -> end.run(news));
     }
   }

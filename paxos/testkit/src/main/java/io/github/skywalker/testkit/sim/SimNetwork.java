@@ -2,12 +2,15 @@ package io.github.skywalker.testkit.sim;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.network.Admission;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.network.Reassembly;
+import io.github.skywalker.network.Visitors;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Hello;
+import io.github.skywalker.proto.NodeCard;
 import io.github.skywalker.proto.RefusalKind;
 import java.util.Arrays;
 import java.util.Collection;
@@ -17,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -95,6 +99,11 @@ final class SimNetwork implements Network {
 
   int id() {
     return self.nodeId();
+  }
+
+  /** The id of the host, by which the {@link Fabric} knows this end. */
+  int host() {
+    return process.host().id();
   }
 
   /** The id of the data directory, in hexadecimal digits. */
@@ -210,6 +219,16 @@ final class SimNetwork implements Network {
     }
   }
 
+  @Override
+  public CompletableFuture<NodeCard> visit(Address address, NodeCard own) {
+    return new SimVisit(fabric, this, Host.withPort(address.port()), own).begin();
+  }
+
+  /** Returns the handler of visits; null if the node has none. */
+  Visitors visitors() {
+    return admission.visitors();
+  }
+
   private void endAll(Peer peer) {
     List.copyOf(peer.out.values()).forEach(SimConnection::end);
     List.copyOf(peer.in.values()).forEach(SimConnection::end);
@@ -224,7 +243,7 @@ final class SimNetwork implements Network {
   }
 
   private SimConnection dial(Peer peer, Lane lane) {
-    SimConnection connection = new SimConnection(fabric, this, peer.member.nodeId(), lane);
+    SimConnection connection = new SimConnection(fabric, this, peer.member, lane);
     peer.out.put(lane, connection);
     connection.dial();
     return connection;
@@ -307,7 +326,7 @@ final class SimNetwork implements Network {
    * message and may be lost.
    */
   void refusedBy(SimNetwork by, Hello refusal) {
-    fabric.hop(by.id(), id(), () -> run(() -> hearRefusal(by, refusal)), () -> {});
+    fabric.hop(by.host(), host(), () -> run(() -> hearRefusal(by, refusal)), () -> {});
   }
 
   private void hearRefusal(SimNetwork by, Hello refusal) {
@@ -410,7 +429,7 @@ final class SimNetwork implements Network {
   /** Called when a message arrives. */
   void receive(SimNetwork from, Envelope message) {
     if (message.hasPiece()) {
-      fabric.transfers().piece(id(), message.getGroup(), from.id());
+      fabric.transfers().piece(host(), message.getGroup(), from.host());
     }
     Envelope forged = fabric.forger().answer(this, message);
     if (forged != null) {

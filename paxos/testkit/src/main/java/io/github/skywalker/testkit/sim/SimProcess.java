@@ -1,5 +1,7 @@
 package io.github.skywalker.testkit.sim;
 
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.network.Admission;
@@ -51,6 +53,11 @@ final class SimProcess implements SimulatedNode.Surroundings {
 
   Host host() {
     return host;
+  }
+
+  /** Returns the id of the node. It is known once the node has asked for its network. */
+  int nodeId() {
+    return network.id();
   }
 
   /** Returns the boot count. It is known once the node has asked for its network. */
@@ -148,7 +155,9 @@ final class SimProcess implements SimulatedNode.Surroundings {
   void stepped(int group, Replica replica, Event event, Ready ready, boolean installs) {
     fabric.idleGroups().stepped(host.id(), group, event, ready);
     sentAccepts.stepped(group, ready);
-    bounds.stepped(node, group, replica, ready, installs);
+    if (group != Catalog.GROUP) { // The catalog has its own limits.
+      bounds.stepped(node, group, replica, ready, installs);
+    }
   }
 
   /** Returns whether records wait for the log. */
@@ -177,9 +186,12 @@ final class SimProcess implements SimulatedNode.Surroundings {
     receiving = null;
   }
 
-  /** Returns the size of the message that is being received, or 0. */
+  /**
+   * Returns the size of the message that is being received, or 0. Requests count as proposals and
+   * reads.
+   */
   int receivingBytes() {
-    return receiving == null ? 0 : receiving.getSerializedSize();
+    return receiving == null || receiving.hasRequests() ? 0 : receiving.getSerializedSize();
   }
 
   /**
@@ -197,7 +209,7 @@ final class SimProcess implements SimulatedNode.Surroundings {
       fabric.overflows(host, loop, bytes, host.swarm().maxIncoming);
     }
     if (node != null && !receiving.hasHeartbeat() && !receiving.hasGrant()) {
-      bounds.heard(node, receiving.getGroup());
+      bounds.heard(node, receiving);
     }
   }
 
@@ -241,18 +253,12 @@ final class SimProcess implements SimulatedNode.Surroundings {
 
   @Override
   public Network network(
-      byte[] dataId, int bootCount, Admission admission, Network.Receiver receiver) {
+      Member self, byte[] dataId, int bootCount, Admission admission, Network.Receiver receiver) {
     boot = bootCount;
+    host.setNodeId(self.nodeId());
     network =
         new SimNetwork(
-            fabric,
-            this,
-            host.member(),
-            dataId,
-            bootCount,
-            host.swarm().retryNanos,
-            admission,
-            receiver);
+            fabric, this, self, dataId, bootCount, host.swarm().retryNanos, admission, receiver);
     fabric.listen(network);
     return network;
   }

@@ -73,6 +73,9 @@ public final class SimulatedRun {
   private final Agenda agenda;
   private final Script script;
 
+  /** Null unless the cluster is managed. */
+  private final ManagedRun managed;
+
   private SimulatedRun(Seed seed, boolean keepsLines, Reduction reduction, Experiment experiment) {
     draws = new Draws(seed.number());
     swarm = new Swarm(draws, seed, reduction, experiment);
@@ -87,14 +90,14 @@ public final class SimulatedRun {
     for (int id = 1; id <= swarm.founders; id++) {
       founders.add(id);
     }
-    oracle = new Oracle(swarm, founders, judge, operations, figures, trace);
+    oracle = new Oracle(swarm, founders, judge, operations, figures, trace, scheduler);
     hosted =
         experiment == null ? null : new HostedMachines(experiment, oracle, machines, judge, trace);
     for (int id = 1; id <= swarm.allNodes(); id++) {
       hosts.add(new Host(id, swarm, fabric, judge, draws, this::options, oracle::watch));
     }
     script = new Script(swarm, fabric, hosts, draws.of("script"), this::step);
-    if (!seed.scenario().isScripted()) {
+    if (!seed.scenario().isScripted() && !seed.scenario().isManaged()) {
       hosts.forEach(oracle::watchDisk);
     }
     latencyCheck =
@@ -114,6 +117,8 @@ public final class SimulatedRun {
             figures);
     faultInjector =
         new FaultInjector(swarm, scheduler, agenda, fabric, hosts, oracle, figures, trace);
+    managed =
+        seed.scenario().isManaged() ? new ManagedRun(script, agenda, oracle, faultInjector) : null;
   }
 
   /**
@@ -188,6 +193,7 @@ public final class SimulatedRun {
       case FORKS -> new Fork(script).play();
       case NAMESAKES -> new Namesakes(script).play();
       case LINKS -> new SlowLink(script).play();
+      case MANAGED, RETURNS -> managed.play();
       default -> playRandomly();
     }
     figures.count("seeds");
@@ -279,9 +285,7 @@ public final class SimulatedRun {
   private NodeOptions options(SimProcess process) {
     NodeOptions.Builder node =
         NodeOptions.builder()
-            .self(process.host().member())
             .dataDirectory(Path.of("/data"))
-            .seeds(seeds(process.host().id()))
             .lease(Duration.ofNanos(swarm.leaseNanos))
             .groupLoops(swarm.groupLoops)
             .maxIncomingBytes(swarm.maxIncoming)
@@ -290,6 +294,10 @@ public final class SimulatedRun {
             .catchUpPieceBytes(swarm.pieceBytes)
             .catchUpBytesPerSecond(swarm.catchUpBytesPerSecond)
             .diskReserveBytes(1 << 20);
+    if (managed != null) {
+      return node.managed(managed.options(process, this::limit)).build();
+    }
+    node.self(process.host().member()).seeds(seeds(process.host().id()));
     for (int group : process.host().groups()) {
       node.group(options(process, group));
     }
@@ -319,26 +327,31 @@ public final class SimulatedRun {
         : hostsUpTo(swarm.allMembers());
   }
 
+  /** Sets the limits and periods of the run in the options of a group. */
+  private GroupOptions.Builder limit(GroupOptions.Builder group) {
+    return group
+        .windowInstances(swarm.window)
+        .maxValueBytes(swarm.maxValueBytes)
+        .maxProposalBytes(swarm.maxProposalBytes())
+        .maxPendingProposals(swarm.maxPending)
+        .maxPendingBytes(swarm.maxPendingBytes)
+        .maxPendingReads(swarm.maxReads)
+        .maxUnappliedBytes(swarm.maxUnapplied)
+        .proposeTimeout(Duration.ofNanos(swarm.timeoutNanos))
+        .checkpointInstances(swarm.checkpointInstances)
+        .keptCheckpoints(swarm.keptCheckpoints)
+        .keptInstances(swarm.keptInstances)
+        .digestInstances(DIGEST_INSTANCES)
+        .retryPeriod(Duration.ofNanos(swarm.retryNanos))
+        .maxElectionDelay(Duration.ofNanos(swarm.electionNanos));
+  }
+
   private GroupOptions options(SimProcess process, int group) {
     GroupOptions.Builder options =
-        GroupOptions.builder(group)
+        limit(GroupOptions.builder(group))
             .useMaster(group >= swarm.groupsWithoutMaster)
             .forwardToMaster(swarm.forwards)
-            .fastFailover(swarm.hasFastFailover(process.host().id()))
-            .windowInstances(swarm.window)
-            .maxValueBytes(swarm.maxValueBytes)
-            .maxProposalBytes(swarm.maxProposalBytes())
-            .maxPendingProposals(swarm.maxPending)
-            .maxPendingBytes(swarm.maxPendingBytes)
-            .maxPendingReads(swarm.maxReads)
-            .maxUnappliedBytes(swarm.maxUnapplied)
-            .proposeTimeout(Duration.ofNanos(swarm.timeoutNanos))
-            .checkpointInstances(swarm.checkpointInstances)
-            .keptCheckpoints(swarm.keptCheckpoints)
-            .keptInstances(swarm.keptInstances)
-            .digestInstances(DIGEST_INSTANCES)
-            .retryPeriod(Duration.ofNanos(swarm.retryNanos))
-            .maxElectionDelay(Duration.ofNanos(swarm.electionNanos));
+            .fastFailover(swarm.hasFastFailover(process.host().id()));
     if (swarm.seed.scenario() == Scenario.NAMESAKES) {
       options.membership(Membership.founding(List.of(process.host().member())));
     } else if (process.host().id() <= swarm.founders) {

@@ -1,0 +1,218 @@
+package io.github.skywalker.testkit.sim;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.ManagedOptions;
+import java.util.IntSummaryStatistics;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.UnaryOperator;
+
+/**
+ * The run of a managed cluster. Nodes join, and groups are created, moved and deleted, while
+ * clients send requests and faults occur. Then the faults end, and the cluster must converge.
+ * Finally it gets one more task, for a rule that holds only in a working network.
+ */
+final class ManagedRun {
+
+  /** The longest time that most runs give the founders before the faults begin, in leases. */
+  private static final int FOUNDING_LEASES = 6;
+
+  private final Script script;
+  private final Swarm swarm;
+  private final Fabric fabric;
+  private final List<Host> hosts;
+  private final SplittableRandom random;
+  private final Agenda agenda;
+  private final FaultInjector faults;
+  private final ManagedHosts managed;
+  private final RoutedClients clients;
+  private final CatalogOperator operator;
+  private final Convergence convergence;
+
+  ManagedRun(Script script, Agenda agenda, Oracle oracle, FaultInjector faults) {
+    this.script = script;
+    this.swarm = script.swarm;
+    this.fabric = script.fabric;
+    this.hosts = script.hosts;
+    this.random = script.random;
+    this.agenda = agenda;
+    this.faults = faults;
+    this.managed = new ManagedHosts(script);
+    this.clients = new RoutedClients(script, agenda);
+    this.operator = new CatalogOperator(script, agenda, oracle, faults.crashes(), managed);
+    this.convergence = new Convergence(script, oracle, managed, operator, clients);
+  }
+
+  /** Returns the options of a process, whose groups get some limits. */
+  ManagedOptions options(SimProcess process, UnaryOperator<GroupOptions.Builder> limits) {
+    Host host = process.host();
+    return managed.options(
+        host,
+        group ->
+            limits
+                .apply(group)
+                .machine(
+                    new CountingMachine(
+                        group.id(), host, clients.history(group.id()), fabric.judge())));
+  }
+
+  void play() {
+    for (Host host : hosts) {
+      boolean isLate = host.id() > 3 && random.nextBoolean();
+      fabric
+          .scheduler()
+          .after(random.nextLong(isLate ? swarm.runNanos / 2 : swarm.leaseNanos), host::start);
+    }
+    managed.watch();
+    if (random.nextInt(4) != 0) {
+      for (int left = FOUNDING_LEASES; left > 0 && !managed.hasJoined(hosts.get(0)); left--) {
+        script.pass(swarm.leaseNanos);
+      }
+    }
+    operator.begin();
+    clients.begin(operator);
+    faults.begin();
+    script.pass(swarm.runNanos);
+    agenda.stop();
+    if (endFaults() && convergence.await(0)) {
+      fabric.figures().count("managed clusters converged");
+      awaitSilence();
+      playLastTask();
+    }
+  }
+
+  /**
+   * Restarts only the nodes that need it. Returns false if the disks of the join addresses are
+   * lost.
+   */
+  private boolean endFaults() {
+    fabric.conditions().calm();
+    fabric.conditions().healAll();
+    fabric.trace().event(0, "has no more faults");
+    for (Host host : hosts) {
+      host.resume();
+      host.storage().calm();
+      if (host.isUp() && (!host.process().isOpen() || host.mayHalt())) {
+        host.kill();
+      }
+    }
+    for (Host host : hosts) {
+      if (!host.isSound() && !managed.mayLoseDisk(host)) {
+        fabric.figures().count("runs that no majority survived");
+        return false;
+      } else if (!host.isSound()) {
+        managed.emptyDisk(host);
+      }
+      host.start();
+    }
+    script.await("running nodes", () -> hosts.stream().allMatch(Host::isOpen));
+    return true;
+  }
+
+  private void awaitSilence() {
+    IdleGroups idle = fabric.idleGroups();
+    idle.watch((node, group) -> true);
+    script.await(
+        () ->
+            idle.silentNanos() > 2 * swarm.leaseNanos
+                ? null
+                : "silence, after " + idle.lastActivity());
+    idle.watch((node, group) -> false);
+  }
+
+  /* The last tasks. */
+
+  private void playLastTask() {
+    Host host = hosts.get(random.nextInt(hosts.size()));
+    Host last = hosts.get(hosts.size() - 1);
+    IntSummaryStatistics sizes =
+        ManagedHosts.layout(host).groups().stream()
+            .filter(group -> group.id() != Catalog.GROUP)
+            .mapToInt(Layout.Group::wantedReplicas)
+            .summaryStatistics();
+    boolean hasRoom = sizes.getMax() < hosts.size() && hosts.size() > 3;
+    boolean keepsMajorities = sizes.getMin() >= 3;
+    int task = random.nextInt(3);
+    if (hasRoom
+        && keepsMajorities
+        && managed.replacesSoon()
+        && managed.areTwoMany()
+        && hosts.size() >= 5) {
+      stopTwo(hosts.get(random.nextInt(hosts.size() - 1)), last);
+    } else if (task == 0 && keepsMajorities && managed.mayLoseDisk(host)) {
+      replaceAtAddress(host);
+    } else if (task == 1 && hasRoom) {
+      fabric.figures().count("last task: drain");
+      convergence.await(host.nodeId());
+    } else if (managed.joinHosts().contains(last)) {
+      fabric.figures().count("last task: none");
+    } else if (random.nextBoolean()) {
+      emptyJoinHosts();
+    } else {
+      addStranger(last);
+    }
+  }
+
+  /**
+   * Two nodes that are down keep their replicas. When one returns, the other is replaced. Rule G5.
+   */
+  private void stopTwo(Host returning, Host lost) {
+    fabric.figures().count("last task: two nodes down");
+    Host witness =
+        hosts.stream().filter(host -> host != returning && host != lost).findFirst().orElseThrow();
+    List<List<Integer>> before = members(witness);
+    returning.kill();
+    lost.kill();
+    script.pass(2 * managed.replaceNanos());
+    if (!before.equals(members(witness))) {
+      fabric
+          .judge()
+          .fail("no moves while many nodes are down", "%s became %s", before, members(witness));
+    }
+    returning.start();
+    convergence.await(0);
+  }
+
+  private static List<List<Integer>> members(Host witness) {
+    return ManagedHosts.layout(witness).groups().stream().map(Evenness::members).toList();
+  }
+
+  /** An empty node takes the place of the node that had its address. Rule J4. */
+  private void replaceAtAddress(Host host) {
+    fabric.figures().count("last task: empty disk");
+    managed.emptyDisk(host);
+    host.start();
+    convergence.await(0);
+  }
+
+  /**
+   * The other nodes call the empty nodes at all join addresses before these found a cluster. Rule
+   * J3.
+   */
+  private void emptyJoinHosts() {
+    fabric.figures().count("last task: empty join addresses");
+    managed.joinHosts().forEach(managed::emptyDisk);
+    managed.joinHosts().forEach(Host::start);
+    script.await("nodes that join again", () -> hosts.stream().allMatch(managed::hasJoined));
+  }
+
+  /** A node of another cluster gets the join addresses of this one, and stays outside. Rule J2. */
+  private void addStranger(Host host) {
+    fabric.figures().count("last task: node of another cluster");
+    host.loseDisk(); // The oracle ignores the host from now on.
+    managed.setStranger(host, true);
+    host.start();
+    script.await("a second cluster", () -> Script.node(host).health().isReady());
+    host.kill();
+    managed.setStranger(host, false);
+    host.start();
+    script.pass(3 * swarm.leaseNanos);
+    if (host.process().network().isConnectedWithAny()) {
+      fabric
+          .judge()
+          .fail("one cluster", "host %d is connected with a node of another cluster", host.id());
+    }
+  }
+}

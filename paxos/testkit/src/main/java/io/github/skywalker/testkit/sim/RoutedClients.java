@@ -1,0 +1,154 @@
+package io.github.skywalker.testkit.sim;
+
+import com.google.common.primitives.Ints;
+import io.github.skywalker.api.ProposeCallback;
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntConsumer;
+
+/** Proposes to managed groups and queries them, on any nodes. */
+final class RoutedClients {
+
+  private static final int MAX_BURST = 6;
+
+  private final Script script;
+  private final Agenda agenda;
+  private final Judge judge;
+  private final Figures figures;
+  private final Map<Integer, GroupHistory> histories = new TreeMap<>();
+
+  /** The process of each query that waits. */
+  private final List<SimProcess> asking = new ArrayList<>();
+
+  RoutedClients(Script script, Agenda agenda) {
+    this.script = script;
+    this.agenda = agenda;
+    this.judge = script.fabric.judge();
+    this.figures = script.fabric.figures();
+  }
+
+  GroupHistory history(int group) {
+    return histories.computeIfAbsent(group, id -> new GroupHistory(id, judge));
+  }
+
+  /** Begins to send requests to the groups that an operator has created. */
+  void begin(CatalogOperator operator) {
+    recur(
+        "propose",
+        script.swarm.proposeEveryNanos,
+        operator,
+        (random, host, group) -> {
+          for (int left = 1 + random.nextInt(MAX_BURST); left > 0; left--) {
+            propose(
+                host,
+                group.id,
+                random.nextInt(script.swarm.maxPayloadBytes),
+                result -> checkExists(group, host, result));
+          }
+        });
+    recur(
+        "query",
+        2 * script.swarm.proposeEveryNanos,
+        operator,
+        (random, host, group) ->
+            query(
+                host,
+                group.id,
+                ReadConsistency.values()[random.nextInt(ReadConsistency.values().length)],
+                count -> {}));
+  }
+
+  private interface Request {
+    void send(SplittableRandom random, Host host, CatalogOperator.Created group);
+  }
+
+  private void recur(String name, long meanNanos, CatalogOperator operator, Request request) {
+    agenda.recur(
+        name,
+        meanNanos,
+        random -> {
+          Host host = script.hosts.get(random.nextInt(script.hosts.size()));
+          CatalogOperator.Created group = operator.anyGroup(random);
+          if (group != null) {
+            agenda.note("host %d, group %d", host.id(), group.id);
+            host.call(() -> request.send(random, host, group));
+          }
+        });
+  }
+
+  private void checkExists(CatalogOperator.Created group, Host host, ProposeResult result) {
+    if (result.status() == Status.INVALID_NODE && !group.isDeleted && host.isOpen()) {
+      judge.fail(
+          "correct results",
+          "group %d exists, and host %d answers %s",
+          group.id,
+          host.id(),
+          result);
+    }
+  }
+
+  void propose(Host host, int group, int bytes, ProposeCallback callback) {
+    GroupHistory history = history(group);
+    int number = history.proposed(host.process());
+    AtomicBoolean hasReturned = new AtomicBoolean();
+    Script.node(host)
+        .propose(
+            group,
+            Payload.of(number, bytes),
+            result -> {
+              figures.count("routed proposal: " + result.status());
+              history.answered(number, result, !hasReturned.get());
+              callback.done(result);
+            });
+    hasReturned.set(true);
+  }
+
+  /** Asks for the number of executions. The consumer gets -1 if the query fails. */
+  void query(Host host, int group, ReadConsistency consistency, IntConsumer answered) {
+    GroupHistory history = history(group);
+    int least = consistency == ReadConsistency.LOCAL ? 0 : history.executions();
+    SimProcess process = host.process();
+    asking.add(process);
+    var unused =
+        process
+            .api()
+            .query(group, new byte[0], consistency)
+            .whenComplete(
+                (answer, failure) -> {
+                  asking.remove(process);
+                  figures.count(failure == null ? "query: OK" : "query: failed");
+                  int count = failure == null ? Ints.fromByteArray(answer) : -1;
+                  if (failure == null && (count < least || count > history.executions())) {
+                    judge.fail(
+                        "no read misses a value",
+                        "group %d, host %d: a query with %s sees %d executions, and began after %d",
+                        group,
+                        host.id(),
+                        consistency,
+                        count,
+                        least);
+                  }
+                  answered.accept(count);
+                });
+  }
+
+  /** Describes a request of a running process that has no result; null if there is none. */
+  String unanswered() {
+    if (asking.stream().anyMatch(SimProcess::isAlive)) {
+      return "the answer to a query";
+    }
+    return histories.values().stream()
+        .map(GroupHistory::unanswered)
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
+  }
+}
