@@ -46,8 +46,9 @@ public interface ClusterControl {
   }
 
   /**
-   * Returns the members and followers of all groups of this node, including this node itself. Reads
-   * all groups, so it takes some milliseconds if there are thousands.
+   * Returns the members and followers of all groups of this node, including this node itself. In a
+   * managed cluster, these are all its nodes, except those that were drained and stopped. Reads all
+   * groups, so it takes some milliseconds if there are thousands.
    */
   SortedSet<Member> nodes();
 
@@ -116,9 +117,9 @@ public interface ClusterControl {
   }
 
   /**
-   * Makes the same membership change in all groups of this node. In each group, it makes only the
-   * part that is still missing. So the call can be repeated, on this node or another one, until all
-   * groups are changed.
+   * Makes the same membership change in all static groups of this node. In each group, it makes
+   * only the part that is still missing. So the call can be repeated, on this node or another one,
+   * until all groups are changed.
    *
    * <ul>
    *   <li>A new member must have caught up: it must hold all values that were chosen when the

@@ -104,7 +104,7 @@ final class LocalControl implements NodeControl {
   }
 
   /**
-   * Changes all groups of this node.
+   * Changes all static groups of this node.
    *
    * @param cluster asked for the groups that are open only on other nodes
    */
@@ -115,7 +115,9 @@ final class LocalControl implements NodeControl {
             bulkChange
                 .change(all, change)
                 .thenCompose(
-                    own -> new OtherGroups(cluster, loops.callbacks()).addResults(own, change)));
+                    own ->
+                        new OtherGroups(cluster, loops.callbacks(), this::isManaged)
+                            .addResults(own, change)));
   }
 
   @Override
@@ -219,12 +221,16 @@ final class LocalControl implements NodeControl {
     return found == null ? completedFuture(refusal(group)) : call.apply(found);
   }
 
-  /** Makes a call with all groups, ordered by id, or refuses it for each if the node is closed. */
+  /**
+   * Makes a call with all static groups, ordered by id, or refuses it for each if the node is
+   * closed.
+   */
   private CompletableFuture<SortedMap<Integer, ControlResult>> inAllGroups(
       Function<List<ReconfigurableGroup>, CompletableFuture<SortedMap<Integer, ControlResult>>>
           call) {
     List<ReconfigurableGroup> all =
         groups.all().stream()
+            .filter(group -> !isManaged(group.id()))
             .sorted(Comparator.comparingInt(Group::id))
             .map(Group::membershipChanges)
             .toList();

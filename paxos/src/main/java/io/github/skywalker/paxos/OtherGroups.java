@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 
 /**
  * Completes the result of {@code changeEverywhere} with the groups that are open only on connected
@@ -23,19 +25,22 @@ final class OtherGroups {
 
   private final ClusterControl control;
   private final Executor callbacks;
+  private final IntPredicate isManaged;
 
   /** The ids of the members of each group, as the first node that hosts it has reported them. */
   private final Map<Integer, List<Integer>> members = new HashMap<>();
 
-  OtherGroups(ClusterControl control, Executor callbacks) {
+  OtherGroups(ClusterControl control, Executor callbacks, IntPredicate isManaged) {
     this.control = control;
     this.callbacks = callbacks;
+    this.isManaged = isManaged;
   }
 
   /** Returns the results of this node's groups together with one for each other group. */
   CompletableFuture<SortedMap<Integer, ControlResult>> addResults(
       SortedMap<Integer, ControlResult> own, MembershipChange change) {
-    SortedMap<Integer, SortedSet<Integer>> hosts = control.otherGroups();
+    SortedMap<Integer, SortedSet<Integer>> hosts = new TreeMap<>(control.otherGroups());
+    hosts.keySet().removeIf(isManaged::test);
     boolean isClosed = own.values().stream().anyMatch(result -> result.status() == Status.STOPPED);
     if (hosts.isEmpty() || isClosed) {
       return CompletableFuture.completedFuture(own);

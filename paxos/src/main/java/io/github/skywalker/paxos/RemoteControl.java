@@ -7,6 +7,7 @@ import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Formats;
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Node;
@@ -144,6 +145,16 @@ final class RemoteControl implements ClusterControl {
   @Override
   public SortedSet<Member> nodes() {
     SortedSet<Member> nodes = known.get();
+    Catalog catalog = local.catalog();
+    if (catalog != null) {
+      for (Layout.Host host : catalog.layout().nodes()) {
+        nodes.removeIf(member -> member.nodeId() == host.member().nodeId());
+        // A node may be stopped for good when it is drained.
+        if (host.isUp() || host.state() == Layout.State.ACTIVE || host.replicas() > 0) {
+          nodes.add(host.member());
+        }
+      }
+    }
     nodes.add(node.self());
     return nodes;
   }

@@ -7,7 +7,9 @@ import io.github.skywalker.api.Formats;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Member;
+import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeReport;
 import io.github.skywalker.api.Status;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The longer effects of the table {@link Operations}: they call a node, and make rows. */
 final class Effects {
@@ -112,6 +115,23 @@ final class Effects {
     return row;
   }
 
+  static List<Row> fetches(Node node) {
+    List<Row> rows = new ArrayList<>();
+    for (int group : node.groups()) {
+      node.report(group)
+          .fetching()
+          .ifPresent(
+              fetching ->
+                  rows.add(
+                      of(node)
+                          .with("group", group)
+                          .with("fetchingFrom", fetching.fromNode())
+                          .with("fetchedBytes", fetching.doneBytes())
+                          .with("totalBytes", fetching.totalBytes())));
+    }
+    return rows;
+  }
+
   static Row formats(Node node, Formats formats) {
     return of(node)
         .with("format", formats.used())
@@ -153,6 +173,27 @@ final class Effects {
 
   /* Changes. */
 
+  /** Changes the members of all static groups. */
+  static CompletableFuture<List<Row>> changeMembers(Node node, MembershipChange change) {
+    return node.control()
+        .changeEverywhere(change)
+        .thenApply(
+            results -> {
+              List<Row> rows = changes(results, Row::new);
+              if (LayoutRows.of(node).isEmpty()) {
+                return rows;
+              }
+              String advice =
+                  "The cluster chooses the members of managed groups itself: start a node to add"
+                      + " it, and use \"drain\" to remove one.";
+              if (rows.isEmpty()) {
+                throw new NodeException(
+                    Status.CONFLICT, "This node has no static groups. " + advice);
+              }
+              return withNotes(rows, List.of("This concerns only the static groups. " + advice));
+            });
+  }
+
   static CompletableFuture<List<Row>> checkpoints(Node node, Request request) {
     List<CompletableFuture<Row>> rows = new ArrayList<>();
     for (int group : request.groupsOf(node)) {
@@ -173,7 +214,10 @@ final class Effects {
   /** Removes a group from a node that is no member. A member may hold the last copy of the data. */
   static CompletableFuture<ControlResult> removeGroup(Node node, int group) {
     int self = node.self().nodeId();
-    if (node.groups().contains(group) && node.membership(group).contains(self)) {
+    // The node refuses a managed group itself, with other advice.
+    if (CatalogEffects.group(node, group).isEmpty()
+        && node.groups().contains(group)
+        && node.membership(group).contains(self)) {
       return CompletableFuture.completedFuture(
           ControlResult.of(
               Status.CONFLICT,
@@ -231,6 +275,12 @@ final class Effects {
   static Row add(Row row, ControlResult result) {
     row.with("status", result.status()).with("detail", result.detail());
     return result.master().map(master -> row.with("address", master)).orElse(row);
+  }
+
+  /** Appends a row for each sentence that concerns a result as a whole. */
+  static List<Row> withNotes(List<Row> rows, List<String> notes) {
+    return Stream.concat(rows.stream(), notes.stream().map(note -> new Row().with("note", note)))
+        .toList();
   }
 
   private static Row of(Node node) {

@@ -19,7 +19,7 @@ public final class Operation {
   public enum Scope {
     /** The node that receives the request. */
     ANY_NODE,
-    /** All members and followers. */
+    /** All members and followers; for a managed group, its members. */
     EACH_NODE,
     /** The operator must name a node. */
     NAMED_NODE
@@ -33,6 +33,8 @@ public final class Operation {
   private List<Parameter> parameters = List.of();
   private Scope scope = Scope.ANY_NODE;
   private String warning = "";
+  private boolean needsCatalog;
+  private boolean drains;
   private BiFunction<Request, List<Row>, String> view =
       (request, rows) -> Views.table(rows, "group", "status", "detail");
   private BiFunction<Request, List<Row>, String> complaint = (request, rows) -> "";
@@ -78,6 +80,21 @@ public final class Operation {
     return this;
   }
 
+  Operation onlyManaged() {
+    needsCatalog = true;
+    return this;
+  }
+
+  Operation draining() {
+    drains = true;
+    return this;
+  }
+
+  /** Shows each row as a sentence. The text may contain fields in braces. */
+  Operation says(String sentence) {
+    return shows((request, rows) -> Views.sentences(sentence, rows));
+  }
+
   Operation shows(String... columns) {
     return shows((request, rows) -> Views.table(rows, columns));
   }
@@ -111,6 +128,16 @@ public final class Operation {
   /** Whether the operation changes nothing, and so needs no token. */
   public boolean isReadOnly() {
     return isReadOnly;
+  }
+
+  /** Whether only the nodes of a managed cluster run the operation. */
+  public boolean needsCatalog() {
+    return needsCatalog;
+  }
+
+  /** Whether the node in the result is emptied afterwards. Command lines wait for that. */
+  public boolean drains() {
+    return drains;
   }
 
   /** One sentence on the effect. */

@@ -5,9 +5,16 @@ import static io.github.skywalker.paxos.operations.Operation.Scope.NAMED_NODE;
 import static io.github.skywalker.paxos.operations.Parameter.ANY_GROUP;
 import static io.github.skywalker.paxos.operations.Parameter.GROUP;
 import static io.github.skywalker.paxos.operations.Parameter.ID;
+import static io.github.skywalker.paxos.operations.Parameter.LACKING;
 import static io.github.skywalker.paxos.operations.Parameter.MEMBER;
+import static io.github.skywalker.paxos.operations.Parameter.NAME;
+import static io.github.skywalker.paxos.operations.Parameter.REPLICAS;
+import static io.github.skywalker.paxos.operations.Parameter.SEARCH;
+import static io.github.skywalker.paxos.operations.Parameter.TARGET;
+import static io.github.skywalker.paxos.operations.Parameter.TYPE;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Node;
@@ -24,7 +31,9 @@ public final class Operations {
 
   /** The operations, in the order of a help text. */
   public static final List<Operation> ALL =
-      Stream.of(reports(), members(), masters(), storage()).flatMap(List::stream).toList();
+      Stream.of(reports(), members(), masters(), storage(), layout(), catalog())
+          .flatMap(List::stream)
+          .toList();
 
   private Operations() {}
 
@@ -67,7 +76,7 @@ public final class Operations {
         reads(
                 "groups",
                 "Prints the master, the members and the problem of each group.",
-                Effects::groups)
+                node -> CatalogEffects.notingOwnGroups(node, Effects.groups(node)))
             .shows("group", "master", "members", "chosenUpTo", "checkpoint", "problem"),
         reads(
                 "report",
@@ -76,6 +85,12 @@ public final class Operations {
             .runsOn(EACH_NODE)
             .shows((request, rows) -> Views.progress(rows))
             .succeedsIf(report -> true),
+        reads(
+                "fetches",
+                "Prints the checkpoints that nodes are fetching from others.",
+                Effects::fetches)
+            .runsOn(EACH_NODE)
+            .shows("group", "node", "fetchingFrom", "fetchedBytes", "totalBytes"),
         reads(
                 "formats",
                 "Prints the data format that each node uses, and its newest one.",
@@ -97,7 +112,7 @@ public final class Operations {
         reads(
                 "members",
                 "Prints the members and followers of each group.",
-                perGroup(Effects::members))
+                ownGroups(Effects::members))
             .shows("group", "version", "member:members", "follower:followers"),
         changesMembers(
                 "add-member",
@@ -133,7 +148,7 @@ public final class Operations {
 
   private static List<Operation> masters() {
     return List.of(
-        reads("masters", "Prints the master of each group.", perGroup(Effects::master))
+        reads("masters", "Prints the master of each group.", ownGroups(Effects::master))
             .alias("master")
             .shows((request, rows) -> Views.masters(rows)),
         changes(
@@ -220,11 +235,148 @@ public final class Operations {
                 "reset-time",
                 "Sets the time of groups to the clocks, after the clocks were wrong.",
                 (node, request) ->
-                    Effects.inGroups(request.groupsOf(node), node.control()::resetTime))
+                    Effects.inGroups(request.groupsOf(node), node.control()::resetTime)
+                        .thenApply(
+                            rows ->
+                                request.arguments().isEmpty()
+                                    ? CatalogEffects.notingOwnGroups(node, rows)
+                                    : rows))
             .takes(ANY_GROUP)
             .warns(
                 "The time of the groups ({group}) will be set to the clocks, and may go back. The"
                     + " clocks must be right."));
+  }
+
+  private static List<Operation> layout() {
+    return List.of(
+        readsLayout(
+                "zones",
+                "Prints the nodes of a managed cluster by zone, with their replicas.",
+                (node, layout, request) -> completedFuture(layout.nodes()))
+            .shows((request, rows) -> LayoutViews.nodes(rows)),
+        readsLayout(
+                "placement",
+                "Prints the nodes of each managed group, and the replicas that it lacks.",
+                (node, layout, request) ->
+                    completedFuture(
+                        layout
+                            .find(request.text(SEARCH), request.text(LACKING).equals("true"))
+                            .map(layout::placement)
+                            .toList()))
+            .takes(SEARCH, LACKING)
+            .shows(LayoutViews::placement),
+        readsLayout(
+                "moves",
+                "Prints the moves of replicas that are in progress.",
+                (node, layout, request) -> layout.moves(node.control(), Integer.MAX_VALUE))
+            .shows((request, rows) -> LayoutViews.moves(rows)));
+  }
+
+  private static List<Operation> catalog() {
+    return List.of(
+        changesCatalog(
+                "create-group",
+                "Creates a managed group.",
+                (catalog, request) ->
+                    catalog
+                        .createGroup(
+                            request.text(NAME), request.text(TYPE), request.number(REPLICAS))
+                        .thenApply(id -> CatalogEffects.named(request).with("group", id)))
+            .says("Group \"{name}\" has the number {group}.")
+            .takes(NAME, TYPE, REPLICAS),
+        changesCatalog(
+                "delete-group",
+                "Deletes a managed group with all its data.",
+                (catalog, request) ->
+                    catalog
+                        .deleteGroup(request.text(NAME))
+                        .thenApply(done -> CatalogEffects.named(request)))
+            .says("Group \"{name}\" is deleted.")
+            .takes(NAME)
+            .warns(
+                "All nodes will delete the log and the checkpoints of group \"{name}\" for good."),
+        changesCatalog(
+                "set-replicas",
+                "Sets the number of replicas of a managed group.",
+                (catalog, request) ->
+                    catalog
+                        .setReplicas(request.text(NAME), request.number(REPLICAS))
+                        .thenApply(
+                            done ->
+                                CatalogEffects.named(request)
+                                    .with("wanted", request.number(REPLICAS))))
+            .says(
+                "The number of replicas of group \"{name}\" is set to {wanted}. \"placement\" shows"
+                    + " the present ones.")
+            .takes(NAME, REPLICAS),
+        changesCatalog(
+                "adopt-group",
+                "Converts a static group to a managed one.",
+                (catalog, request) ->
+                    catalog
+                        .adoptGroup(request.number(GROUP), request.text(NAME), request.text(TYPE))
+                        .thenApply(
+                            done ->
+                                CatalogEffects.named(request).with("group", request.number(GROUP))))
+            .says("Group {group} is managed, and has the name \"{name}\".")
+            .takes(GROUP, NAME, TYPE),
+        changesCatalog(
+                "drain",
+                "Moves all replicas away from a node of a managed cluster.",
+                (catalog, request) ->
+                    CatalogEffects.onNode(catalog, request.text(TARGET), catalog::drain))
+            .shows((request, rows) -> LayoutViews.drain(rows))
+            .takes(TARGET)
+            .draining(),
+        changesCatalog(
+                "undrain",
+                "Gives a drained node its share of the replicas again.",
+                (catalog, request) ->
+                    CatalogEffects.onNode(catalog, request.text(TARGET), catalog::undrain))
+            .says("Node {node} at {address} takes replicas again.")
+            .takes(TARGET),
+        changesCatalog(
+                "pause-moves",
+                "Cancels the moves of replicas, and starts no others.",
+                (catalog, request) ->
+                    catalog.pauseMoves().thenApply(done -> new Row().with("paused", true)))
+            .says("Moves are paused. Lost replicas are not replaced before \"resume-moves\"."),
+        changesCatalog(
+                "resume-moves",
+                "Lets the cluster move replicas again.",
+                (catalog, request) ->
+                    catalog.resumeMoves().thenApply(done -> new Row().with("paused", false)))
+            .says("Replicas are moved again."));
+  }
+
+  /** Makes the rows of an operation from the layout of a managed cluster. */
+  private interface LayoutReader {
+    CompletableFuture<List<Row>> read(Node node, LayoutRows layout, Request request);
+  }
+
+  private static Operation readsLayout(String name, String help, LayoutReader reader) {
+    return new Operation(
+            name,
+            true,
+            help,
+            (node, request) -> {
+              LayoutRows layout = new LayoutRows(CatalogEffects.joinedCatalog(node).layout());
+              return reader
+                  .read(node, layout, request)
+                  .thenApply(rows -> Effects.withNotes(rows, layout.notes()));
+            })
+        .onlyManaged();
+  }
+
+  /** Creates an operation that makes one call of the catalog. */
+  private static Operation changesCatalog(
+      String name, String help, BiFunction<Catalog, Request, CompletableFuture<Row>> call) {
+    return changes(
+            name,
+            help,
+            (node, request) ->
+                call.apply(CatalogEffects.joinedCatalog(node), request).thenApply(List::of))
+        .onlyManaged();
   }
 
   private static Operation reads(String name, String help, Function<Node, List<Row>> rows) {
@@ -235,6 +387,10 @@ public final class Operations {
     return node -> node.groups().stream().map(group -> row.apply(node, group)).toList();
   }
 
+  private static Function<Node, List<Row>> ownGroups(BiFunction<Node, Integer, Row> row) {
+    return node -> CatalogEffects.notingOwnGroups(node, perGroup(row).apply(node));
+  }
+
   private static Operation changes(
       String name, String help, BiFunction<Node, Request, CompletableFuture<List<Row>>> effect) {
     return new Operation(name, false, help, effect);
@@ -243,12 +399,7 @@ public final class Operations {
   private static Operation changesMembers(
       String name, String help, Function<Request, MembershipChange> change) {
     return changes(
-            name,
-            help,
-            (node, request) ->
-                node.control()
-                    .changeEverywhere(change.apply(request))
-                    .thenApply(results -> Effects.changes(results, Row::new)))
+            name, help, (node, request) -> Effects.changeMembers(node, change.apply(request)))
         .shows("group", "status", "version", "detail")
         .complains(
             (request, rows) -> "Some groups were not changed. It is safe to repeat the command.\n");

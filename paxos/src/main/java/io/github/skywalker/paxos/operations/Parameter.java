@@ -1,6 +1,8 @@
 package io.github.skywalker.paxos.operations;
 
 import com.google.common.primitives.Ints;
+import io.github.skywalker.api.Address;
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Member;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -10,16 +12,25 @@ import java.util.function.Consumer;
  *
  * @param name the name in the address of a request; in capitals, the name on a command line
  * @param help what to give
- * @param isNumber whether the value is an {@code int}
- * @param isOptional whether it may be left out; such a parameter is the last one
+ * @param kind the type of the value
+ * @param isOptional whether it may be left out; such parameters come last
  * @param check throws {@link IllegalArgumentException} for a word that is no valid value
  */
 public record Parameter(
-    String name, String help, boolean isNumber, boolean isOptional, Consumer<String> check) {
+    String name, String help, Kind kind, boolean isOptional, Consumer<String> check) {
+
+  /** The type of a value. */
+  public enum Kind {
+    /** An {@code int}. */
+    NUMBER,
+    TEXT,
+    /** "true" or "false". On a command line, it is an option without a value. */
+    FLAG
+  }
 
   static final Parameter GROUP = number("group", "the number of a group", 0);
   static final Parameter ANY_GROUP =
-      new Parameter("group", GROUP.help + "; default: all groups", true, true, GROUP.check);
+      new Parameter("group", GROUP.help + "; default: all groups", Kind.NUMBER, true, GROUP.check);
 
   /** A node that is an argument of an operation, or the node on which an operation runs. */
   public static final Parameter ID = number("id", "the id of a node", 1);
@@ -29,21 +40,72 @@ public record Parameter(
       new Parameter(
           "member",
           "id=host:port, with the port for other nodes",
-          false,
+          Kind.TEXT,
           false,
           word -> {
             var unused = Member.parse(word);
           });
 
+  /** A node of a managed cluster. */
+  static final Parameter TARGET =
+      new Parameter(
+          "target",
+          "the id of a node, or its host:port for other nodes",
+          Kind.TEXT,
+          false,
+          word -> {
+            if (word.contains(":")) {
+              var unused = Address.parse(word);
+            } else {
+              number("target", "the id of a node, or its host:port", 1).check.accept(word);
+            }
+          });
+
+  static final Parameter NAME = name("name", "the name of a group");
+  static final Parameter TYPE = name("type", "the type of a group");
+  static final Parameter REPLICAS =
+      number(
+          "replicas",
+          "a number of replicas from 1 to " + Catalog.MAX_REPLICAS,
+          1,
+          Catalog.MAX_REPLICAS);
+  static final Parameter SEARCH =
+      new Parameter(
+          "search",
+          "a part of the name of a group, or its number; default: all groups",
+          Kind.TEXT,
+          true,
+          word -> {});
+  static final Parameter LACKING =
+      new Parameter(
+          "lacking",
+          "only the groups that lack replicas",
+          Kind.FLAG,
+          true,
+          word -> {
+            if (!word.equals("true") && !word.equals("false")) {
+              throw new IllegalArgumentException(
+                  "The parameter \"lacking\" is true or false; got " + word);
+            }
+          });
+
+  private static Parameter name(String name, String help) {
+    return new Parameter(name, help, Kind.TEXT, false, word -> Catalog.checkName(help, word));
+  }
+
   private static Parameter number(String name, String help, int least) {
+    return number(name, help, least, Integer.MAX_VALUE);
+  }
+
+  private static Parameter number(String name, String help, int least, int most) {
     return new Parameter(
         name,
         help,
-        true,
+        Kind.NUMBER,
         false,
         word -> {
           Integer number = Ints.tryParse(word);
-          if (number == null || number < least) {
+          if (number == null || number < least || number > most) {
             throw new IllegalArgumentException("Expected " + help + "; got " + word);
           }
         });
@@ -51,7 +113,7 @@ public record Parameter(
 
   /** Returns the name for a command line, in brackets if the parameter is optional. */
   public String label() {
-    String capitals = name.toUpperCase(Locale.ROOT);
-    return isOptional ? "[" + capitals + "]" : capitals;
+    String word = kind == Kind.FLAG ? "--" + name : name.toUpperCase(Locale.ROOT);
+    return isOptional ? "[" + word + "]" : word;
   }
 }

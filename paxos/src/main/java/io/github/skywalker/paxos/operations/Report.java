@@ -17,6 +17,16 @@ public record Report(List<Row> rows, List<String> missing) {
     this(rows, List.of());
   }
 
+  /** Returns the rows without those that only hold a note. */
+  public List<Row> results() {
+    return rows.stream().filter(row -> !row.has("note")).toList();
+  }
+
+  /** Returns the sentences that concern the result as a whole. */
+  public List<String> notes() {
+    return rows.stream().flatMap(row -> row.all("note").stream()).toList();
+  }
+
   /** Whether any row has a status. */
   public boolean has(Status status) {
     return rows.stream().anyMatch(row -> row.is("status", status));
@@ -24,6 +34,6 @@ public record Report(List<Row> rows, List<String> missing) {
 
   /** Whether all nodes have answered, and all rows meet a condition. */
   boolean all(Predicate<Row> condition) {
-    return missing.isEmpty() && rows.stream().allMatch(condition);
+    return missing.isEmpty() && results().stream().allMatch(condition);
   }
 }

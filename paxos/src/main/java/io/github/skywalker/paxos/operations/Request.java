@@ -2,7 +2,9 @@ package io.github.skywalker.paxos.operations;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ControlResult;
+import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import java.util.ArrayList;
@@ -11,13 +13,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * An operation with valid arguments.
  *
- * @param arguments a word for each parameter; optional ones may be missing
+ * @param arguments a word for each parameter; optional ones may be missing at the end
  * @param node the id of the node that runs the operation; 0 for the default of its {@link
  *     Operation#scope}
  */
@@ -56,6 +59,10 @@ public record Request(Operation operation, List<String> arguments, int node) {
     return Integer.parseInt(argument(parameter).orElseThrow());
   }
 
+  String text(Parameter parameter) {
+    return argument(parameter).orElse("");
+  }
+
   Member member() {
     return Member.parse(argument(Parameter.MEMBER).orElseThrow());
   }
@@ -76,15 +83,17 @@ public record Request(Operation operation, List<String> arguments, int node) {
     return text;
   }
 
-  /** Returns the rows for a person, and then the nodes that have not answered. */
+  /** Returns the rows for a person, then the notes and the nodes that have not answered. */
   public String show(Report report) {
-    return operation.view().apply(this, report.rows())
-        + report.missing().stream().map(line -> line + "\n").collect(Collectors.joining());
+    return operation.view().apply(this, report.results())
+        + Stream.concat(report.notes().stream(), report.missing().stream())
+            .map(line -> line + "\n")
+            .collect(Collectors.joining());
   }
 
   /** Returns further lines on a failure, for standard error; empty if {@link #show} says it all. */
   public String complaint(Report report) {
-    return operation.isSuccess(report) ? "" : operation.complaint().apply(this, report.rows());
+    return operation.isSuccess(report) ? "" : operation.complaint().apply(this, report.results());
   }
 
   /** Runs the effect on a node of this process. The future fails if the node refuses as a whole. */
@@ -107,11 +116,25 @@ public record Request(Operation operation, List<String> arguments, int node) {
 
   /** Runs the operation on the nodes that it concerns, and reaches them through one node. */
   public CompletableFuture<Report> runThrough(Node door) {
-    if (node != 0 || operation.scope() != Operation.Scope.EACH_NODE) {
-      return runAt(door, node == 0 ? door.self().nodeId() : node).thenApply(Report::new);
+    if (node != 0) {
+      return runAt(door, node).thenApply(Report::new);
     }
+    Optional<Layout.Group> managed = managedGroup(door);
+    if (operation.scope() != Operation.Scope.EACH_NODE) {
+      int target =
+          managed
+              .map(Layout.Group::master)
+              .filter(master -> master != 0)
+              .orElse(door.self().nodeId());
+      return runAt(door, target).thenApply(Report::new);
+    }
+    Collection<Member> targets = new ArrayList<>(door.control().nodes());
+    // All nodes follow the catalog.
+    managed
+        .filter(group -> group.id() != Catalog.GROUP)
+        .ifPresent(group -> targets.removeIf(each -> !LayoutRows.isMember(group, each.nodeId())));
     List<CompletableFuture<Report>> answers = new ArrayList<>();
-    for (Member each : door.control().nodes()) {
+    for (Member each : targets) {
       answers.add(
           runAt(door, each.nodeId())
               .thenApply(Report::new)
@@ -126,6 +149,14 @@ public record Request(Operation operation, List<String> arguments, int node) {
                 new Report(
                     all.stream().flatMap(one -> one.rows().stream()).toList(),
                     all.stream().flatMap(one -> one.missing().stream()).toList()));
+  }
+
+  /** Returns the group that the arguments name, if it is a managed one. */
+  private Optional<Layout.Group> managedGroup(Node door) {
+    return argument(Parameter.GROUP)
+        .or(() -> argument(Parameter.ANY_GROUP))
+        .map(Integer::valueOf)
+        .flatMap(id -> CatalogEffects.group(door, id));
   }
 
   private CompletableFuture<List<Row>> runAt(Node door, int target) {

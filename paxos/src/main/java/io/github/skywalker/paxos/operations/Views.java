@@ -11,11 +11,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Turns the rows of operations into texts for people. */
 public final class Views {
+
+  private static final Pattern FIELD = Pattern.compile("\\{(\\w+)}");
 
   private Views() {}
 
@@ -87,6 +91,18 @@ public final class Views {
     return obstacles.isEmpty()
         ? "Node " + id + " can be stopped.\n"
         : "Do not stop node " + id + " now:\n" + String.join("\n", obstacles) + "\n";
+  }
+
+  /** Returns a line for each row, in which its values replace the names of fields in braces. */
+  static String sentences(String pattern, List<Row> rows) {
+    return rows.stream()
+        .map(
+            row ->
+                FIELD
+                        .matcher(pattern)
+                        .replaceAll(field -> Matcher.quoteReplacement(row.text(field.group(1))))
+                    + "\n")
+        .collect(Collectors.joining());
   }
 
   /** Returns a line if all rows are OK. */

@@ -10,6 +10,7 @@ import io.github.skywalker.paxos.operations.Operations;
 import io.github.skywalker.paxos.operations.Parameter;
 import io.github.skywalker.paxos.operations.Request;
 import io.github.skywalker.paxos.operations.Row;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,8 @@ record OperationRoutes(Node node) {
                             each.name(),
                             "help",
                             each.help(),
+                            "kind",
+                            each.kind(),
                             "optional",
                             each.isOptional()))
                 .toList());
@@ -63,7 +66,14 @@ record OperationRoutes(Node node) {
                 + " and node");
       }
     }
-    List<String> arguments = names.stream().takeWhile(given::has).map(given::text).toList();
+    List<String> arguments = new ArrayList<>();
+    for (Parameter each : operation.parameters()) {
+      boolean isLaterGiven = names.stream().skip(arguments.size()).anyMatch(given::has);
+      if (!given.has(each.name()) && !(each.isOptional() && isLaterGiven)) {
+        break;
+      }
+      arguments.add(given.text(each.name()));
+    }
     Request request = new Request(operation, arguments, given.has(NODE) ? given.node() : 0);
     return request
         .runThrough(node)

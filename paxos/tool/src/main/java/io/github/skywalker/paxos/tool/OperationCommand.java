@@ -41,7 +41,7 @@ final class OperationCommand {
     Map<String, Object> result = new LinkedHashMap<>(Map.of("ok", false));
     try {
       confirm(request.warning(), err);
-      Report report = runner.call(request, err);
+      Report report = runner.call(request, command, err);
       if (!json) {
         return runner.show(request, report);
       }

@@ -11,6 +11,8 @@ import io.github.skywalker.paxos.operations.Row;
 import io.github.skywalker.paxos.operations.Views;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -24,6 +26,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 public final class OperationRunner {
 
   private static final String NODE = "--node";
+  private static final String NO_WAIT = "--no-wait";
 
   /** The code behind the command of an operation. */
   interface Action {
@@ -52,7 +55,7 @@ public final class OperationRunner {
                   err.println(request.warning());
                   err.flush();
                 }
-                return show(request, call(request, out));
+                return show(request, call(request, command, out));
               }));
     }
   }
@@ -60,7 +63,7 @@ public final class OperationRunner {
   /** Returns a line for each operation, for the help of a shell. */
   public static String help() {
     return Operations.ALL.stream()
-            .map(each -> String.format("%-27s%s\n", each.usage(), each.help()))
+            .map(each -> String.format("%-32s%s\n", each.usage(), each.help()))
             .collect(Collectors.joining())
         + "MEMBER is id=host:port, with the port for other nodes. --node ID runs a command on one"
         + " node.\n";
@@ -73,6 +76,10 @@ public final class OperationRunner {
         call.spec.name(operation.name()).aliases(operation.aliases().toArray(String[]::new));
     spec.usageMessage().description(operation.help());
     for (Parameter each : operation.parameters()) {
+      if (each.kind() == Parameter.Kind.FLAG) {
+        spec.addOption(flag("--" + each.name(), each.help()));
+        continue;
+      }
       spec.addPositional(
           PositionalParamSpec.builder()
               .index(Integer.toString(spec.positionalParameters().size()))
@@ -80,8 +87,11 @@ public final class OperationRunner {
               .required(!each.isOptional())
               .paramLabel(each.name().toUpperCase(Locale.ROOT))
               .description(each.help())
-              .type(each.isNumber() ? Integer.class : String.class)
+              .type(each.kind() == Parameter.Kind.NUMBER ? Integer.class : String.class)
               .build());
+    }
+    if (operation.drains()) {
+      spec.addOption(flag(NO_WAIT, "ends at once, without waiting until the node is empty"));
     }
     return spec.addOption(
         OptionSpec.builder(NODE)
@@ -98,6 +108,10 @@ public final class OperationRunner {
             .build());
   }
 
+  private static OptionSpec flag(String name, String help) {
+    return OptionSpec.builder(name).arity("0").type(boolean.class).description(help).build();
+  }
+
   /** Makes a request of the parsed words. */
   private static final class Call implements Callable<Integer> {
     private final CommandSpec spec = CommandSpec.wrapWithoutInspection(this);
@@ -112,8 +126,15 @@ public final class OperationRunner {
     @Override
     public Integer call() throws IOException {
       CommandLine.ParseResult parsed = spec.commandLine().getParseResult();
-      List<String> words =
-          parsed.matchedPositionals().stream().map(each -> each.stringValues().get(0)).toList();
+      List<String> words = new ArrayList<>();
+      parsed.matchedPositionals().forEach(each -> words.add(each.stringValues().get(0)));
+      for (Parameter each : operation.parameters()) {
+        if (each.kind() == Parameter.Kind.FLAG && parsed.hasMatchedOption("--" + each.name())) {
+          words.addAll(
+              Collections.nCopies(operation.parameters().indexOf(each) - words.size(), ""));
+          words.add("true");
+        }
+      }
       int node = parsed.matchedOptionValue(NODE, 0);
       if (parsed.hasMatchedOption(NODE)) {
         Parameter.ID.check().accept(Integer.toString(node));
@@ -123,11 +144,24 @@ public final class OperationRunner {
   }
 
   /**
-   * Runs an operation. Repeats it as long as a node that joins is catching up.
+   * Runs an operation, and waits for a node that is drained or joins.
    *
-   * @param progress receives a line before each repetition
+   * @param progress receives lines on the progress of that node
    */
-  Report call(Request request, PrintWriter progress) throws IOException {
+  Report call(Request request, CommandLine command, PrintWriter progress) throws IOException {
+    Report report = repeat(request, progress);
+    if (request.operation().drains() && !command.getParseResult().hasMatchedOption(NO_WAIT)) {
+      progress.print(request.show(report));
+      progress.flush();
+      Row node = report.rows().get(0);
+      new DrainWait(transport, progress).untilEmpty(node.number("node"), request.node());
+      return new Report(List.of(node.with("replicas", 0)));
+    }
+    return report;
+  }
+
+  /** Repeats an operation as long as a node that joins is catching up. */
+  private Report repeat(Request request, PrintWriter progress) throws IOException {
     Member joining = request.argument(Parameter.MEMBER).map(Member::parse).orElse(null);
     long before = -1;
     while (true) {

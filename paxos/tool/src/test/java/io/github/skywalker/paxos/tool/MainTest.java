@@ -194,6 +194,25 @@ class MainTest {
     expect(1, "remove-group 0 --node 1 --yes", "node 1 is a member of the group");
     expect(2, "report --node 0", "Expected the id of a node; got 0");
     expect(2, "backup --to x --rate 0", "--rate must be between");
+    expect(2, "create-group a list 10", "Expected a number of replicas from 1 to 9; got 10");
+    expect(2, "delete-group a\tb --yes", "the name of a group must have no control characters");
+    expect(2, "drain db4", "Expected the id of a node, or its host:port; got db4");
+    expect(2, "drain db4:x", "An address is written host:port");
+    for (String managed :
+        List.of(
+            "zones",
+            "placement --lacking",
+            "moves",
+            "create-group a list 1",
+            "delete-group a --yes",
+            "set-replicas a 1",
+            "adopt-group 0 a list",
+            "drain 1",
+            "undrain 1",
+            "pause-moves",
+            "resume-moves")) {
+      expect(1, managed, "This node is not part of a managed cluster");
+    }
     Files.writeString(directory.resolve("token"), "another token");
     expect(1, "balance", "printable ASCII characters without blanks");
     Files.writeString(directory.resolve("token"), "wrong");

@@ -67,6 +67,13 @@ final class JourneyCommands {
         OperationWords.find(what)
             .filter(found -> found.accepts(words.size()))
             .orElseThrow(JourneyCommands::unknown);
+    if (operation.needsCatalog()) {
+      return now(
+          Reply.error(
+              "ERR "
+                  + operation.name()
+                  + " needs a managed cluster, and journey has static groups"));
+    }
     return new Request(operation, words, node.self().nodeId())
         .runOn(node)
         .handle(
@@ -86,6 +93,7 @@ final class JourneyCommands {
     return new IllegalArgumentException(
         "unknown JOURNEY command; the commands are NODE, RESHARD, "
             + Operations.ALL.stream()
+                .filter(each -> !each.needsCatalog())
                 .map(each -> each.usage().replace(each.name(), OperationWords.of(each)))
                 .collect(Collectors.joining(", ")));
   }

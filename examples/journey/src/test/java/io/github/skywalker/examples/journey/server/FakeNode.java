@@ -17,6 +17,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeControl;
+import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
@@ -106,6 +107,7 @@ public final class FakeNode implements Node {
             switch (method.getName()) {
               case "nodes" -> new TreeSet<>(List.of(self));
               case "local" -> local;
+              case "catalog" -> throw new NodeException(Status.INVALID_NODE, "not managed");
               case "changeEverywhere" -> results(Status.NOT_CAUGHT_UP, arguments[0].toString());
               default -> throw new AssertionError(method);
             });

@@ -1,0 +1,106 @@
+package io.github.skywalker.paxos.operations;
+
+import io.github.skywalker.api.Address;
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.Status;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+
+/** The parts of the table {@link Operations} that call the catalog of a managed cluster. */
+final class CatalogEffects {
+
+  private CatalogEffects() {}
+
+  /**
+   * Returns the catalog of a node.
+   *
+   * @throws NodeException if the node is not managed, or does not know its cluster yet
+   */
+  static Catalog joinedCatalog(Node node) {
+    Catalog catalog = node.control().catalog();
+    if (!node.groups().contains(Catalog.GROUP)) {
+      throw new NodeException(
+          Status.UNAVAILABLE,
+          "This node has not opened the catalog: "
+              + String.join("; ", catalog.layout().notes())
+              + ". Wait, or use the admin port of another node");
+    }
+    return catalog;
+  }
+
+  /** Returns a managed group; empty if the node is not managed, or knows no such group. */
+  static Optional<Layout.Group> group(Node node, int id) {
+    return LayoutRows.of(node)
+        .flatMap(
+            rows -> rows.layout().groups().stream().filter(group -> group.id() == id).findFirst());
+  }
+
+  /** On a managed node, adds a note that the rows cover only the groups of that node. */
+  static List<Row> notingOwnGroups(Node node, List<Row> rows) {
+    return LayoutRows.of(node).isEmpty()
+        ? rows
+        : Effects.withNotes(
+            rows,
+            List.of(
+                "These are only the groups of node "
+                    + node.self().nodeId()
+                    + ". \"placement\" lists all managed groups, and --node selects another"
+                    + " node."));
+  }
+
+  static Row named(Request request) {
+    return new Row().with("name", request.text(Parameter.NAME));
+  }
+
+  /** Makes a call for the node with an id or an address, and returns a row that names it. */
+  static CompletableFuture<Row> onNode(
+      Catalog catalog, String target, IntFunction<CompletableFuture<Void>> call) {
+    Layout.Host host = find(catalog.layout(), target);
+    return call.apply(host.member().nodeId())
+        .thenApply(
+            done ->
+                new Row()
+                    .with("node", host.member().nodeId())
+                    .with("address", Address.of(host.member())));
+  }
+
+  private static Layout.Host find(Layout layout, String target) {
+    // A lost node has the address of its successor.
+    Layout.Host found =
+        layout.nodes().stream()
+            .filter(host -> isNamed(host.member(), target))
+            .min(Comparator.comparing(host -> host.state() == Layout.State.LOST))
+            .orElseThrow(
+                () ->
+                    new NodeException(
+                        Status.INVALID_NODE,
+                        "The cluster has no node "
+                            + target
+                            + ". \"zones\" lists the ids and addresses of its nodes"));
+    if (found.state() == Layout.State.LOST) {
+      throw new NodeException(
+          Status.CONFLICT,
+          "Node "
+              + found.member().nodeId()
+              + " is lost: a new node was started at "
+              + Address.of(found.member())
+              + ", and takes over its replicas");
+    }
+    return found;
+  }
+
+  private static boolean isNamed(Member node, String target) {
+    if (!target.contains(":")) {
+      return node.nodeId() == Integer.parseInt(target);
+    }
+    Address address = Address.parse(target);
+    return address.port() == node.port() && address.host().equalsIgnoreCase(node.host());
+  }
+}

@@ -1,0 +1,161 @@
+package io.github.skywalker.paxos.operations;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.Layout;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Turns the rows of {@link LayoutRows} into texts for people. */
+public final class LayoutViews {
+
+  private LayoutViews() {}
+
+  static String nodes(List<Row> rows) {
+    TextTable table =
+        new TextTable(
+            "zone", "node", "address", "state", "replicas", "masters", "arriving", "leaving", "");
+    for (Row row : rows) {
+      table.add(
+          row.text("zone"),
+          row.text("node"),
+          row.text("address"),
+          state(row),
+          row.text("replicas"),
+          row.text("masters"),
+          row.text("arriving"),
+          row.text("leaving"),
+          String.join("; ", row.all("obstacle")));
+    }
+    return table.toString();
+  }
+
+  private static String state(Row node) {
+    String life = node.is("up", true) ? "up" : "down";
+    if (node.is("state", Layout.State.DRAINING)) {
+      return life + (node.number("replicas") == 0 ? ", drained" : ", draining");
+    }
+    return node.is("state", Layout.State.LOST) ? "lost" : life;
+  }
+
+  static String placement(Request request, List<Row> rows) {
+    if (rows.isEmpty()) {
+      String which =
+          request.text(Parameter.SEARCH).isEmpty() ? "No group" : "No group with this name";
+      return which
+          + (request.text(Parameter.LACKING).equals("true") ? " lacks replicas.\n" : " exists.\n");
+    }
+    TextTable table = new TextTable("group", "name", "type", "replicas", "nodes", "");
+    for (Row row : rows) {
+      table.add(
+          row.text("group"),
+          name(row),
+          row.text("type"),
+          row.text("voting") + " of " + row.text("wanted"),
+          IntStream.range(0, row.all("members").size())
+              .mapToObj(i -> member(row, i))
+              .collect(Collectors.joining("  ")),
+          remarks(row));
+    }
+    return table.toString();
+  }
+
+  private static String name(Row group) {
+    return group.is("group", Catalog.GROUP) ? "(catalog)" : group.text("name");
+  }
+
+  private static String member(Row group, int position) {
+    String id = group.all("members").get(position);
+    String role =
+        group.all("absent").contains(id) ? ", absent" : group.is("master", id) ? ", master" : "";
+    return group.all("addresses").get(position)
+        + " ("
+        + group.all("zones").get(position)
+        + role
+        + ")";
+  }
+
+  private static String remarks(Row group) {
+    List<String> remarks = new ArrayList<>();
+    long lacking = group.number("wanted") - group.number("voting");
+    if (lacking > 0) {
+      remarks.add("lacks " + lacking);
+    }
+    if (group.is("majority", false)) {
+      remarks.add("no majority");
+    }
+    if (group.has("from")) {
+      remarks.add("leaves " + group.text("fromAddress"));
+    }
+    if (group.has("to")) {
+      remarks.add("moves to " + group.text("toAddress"));
+    }
+    return String.join(", ", remarks);
+  }
+
+  static String drain(List<Row> rows) {
+    boolean isEmpty = rows.stream().allMatch(row -> row.is("replicas", 0));
+    return Views.sentences(
+        "Node {node} at {address} is "
+            + (isEmpty ? "empty, and can be stopped for good." : "draining."),
+        rows);
+  }
+
+  static String moves(List<Row> rows) {
+    if (rows.isEmpty()) {
+      return "No move is in progress.\n";
+    }
+    TextTable table = new TextTable("group", "name", "from", "to", "progress");
+    for (Row row : rows) {
+      table.add(
+          row.text("group"),
+          name(row),
+          row.has("from") ? row.text("fromAddress") : "-",
+          row.has("to") ? row.text("toAddress") : "-",
+          progress(row));
+    }
+    return table.toString();
+  }
+
+  private static String progress(Row move) {
+    return switch (move.text("step")) {
+      case "CHECKPOINT" ->
+          String.format(
+              Locale.ROOT,
+              "%d%% of a checkpoint of %,d KiB",
+              move.number("percent"),
+              move.number("totalBytes") >> 10);
+      case "LOG" ->
+          String.format(
+              Locale.ROOT,
+              "%d%% of %,d instances",
+              move.number("percent"),
+              move.number("chosenUpTo"));
+      default -> "changing the members";
+    };
+  }
+
+  /**
+   * Describes in one line how far a node is drained.
+   *
+   * @param node its row of {@code zones}
+   * @param moves the rows of {@code moves}
+   */
+  public static String draining(Row node, List<Row> moves) {
+    List<Row> own = moves.stream().filter(move -> move.is("from", node.text("node"))).toList();
+    return "replicas left: "
+        + node.text("replicas")
+        + ", moving: "
+        + own.size()
+        + own.stream()
+            .min(Comparator.comparing(move -> move.number("percent")))
+            .map(move -> "; slowest: " + name(move) + ", " + progress(move))
+            .orElse("")
+        + node.all("obstacle").stream()
+            .map(obstacle -> "; " + obstacle)
+            .collect(Collectors.joining());
+  }
+}

@@ -1,0 +1,244 @@
+package io.github.skywalker.paxos.tool;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.ManagedCluster;
+import io.github.skywalker.paxos.admin.AdminOptions;
+import io.github.skywalker.paxos.admin.AdminServer;
+import io.github.skywalker.util.Await;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the command in this process, against a managed cluster with an admin port on its first node.
+ */
+@Tag("extended")
+class ManagedCommandsTest {
+  private static final String TOKEN = "0123456789abcdef";
+
+  @TempDir Path directory;
+
+  private ManagedCluster cluster;
+  private AdminServer server;
+  private volatile StringWriter out = new StringWriter();
+  private volatile StringWriter err = new StringWriter();
+
+  @BeforeEach
+  void create() throws IOException {
+    cluster = new ManagedCluster(directory, 5);
+    Files.writeString(directory.resolve("token"), TOKEN);
+  }
+
+  private void start(int nodes) throws IOException {
+    cluster.startFirst(nodes);
+    server = AdminServer.start(cluster.node(0), AdminOptions.onLoopback(0).withToken(TOKEN));
+    cluster.awaitSettled(0, layout -> true);
+  }
+
+  @AfterEach
+  void close() {
+    if (server != null) {
+      server.close();
+    }
+    cluster.close();
+  }
+
+  /** Runs a command. An underscore stands for a blank within a word. */
+  private int run(String line) {
+    out = new StringWriter();
+    err = new StringWriter();
+    Stream<String> access =
+        Stream.of(
+            "--admin",
+            "127.0.0.1:" + server.address().getPort(),
+            "--admin-token-file",
+            directory.resolve("token").toString());
+    return Main.program(null)
+        .setOut(new PrintWriter(out))
+        .setErr(new PrintWriter(err))
+        .execute(
+            Stream.concat(Stream.of(line.split(" ")).map(word -> word.replace('_', ' ')), access)
+                .toArray(String[]::new));
+  }
+
+  private String printed() {
+    return out.toString() + err;
+  }
+
+  private void expect(int code, String line, String text) {
+    assertEquals(code, run(line), this::printed);
+    assertTrue(printed().contains(text), this::printed);
+  }
+
+  /** Repeats a command whose result depends on elections or heartbeats. */
+  private void await(int code, String line, String text) {
+    Await.slowly(30, line).untilAsserted(() -> expect(code, line, text));
+  }
+
+  private List<JsonObject> rows(String line) {
+    expect(0, line + " --json", "");
+    return JsonParser.parseString(out.toString())
+        .getAsJsonObject()
+        .getAsJsonArray("rows")
+        .asList()
+        .stream()
+        .map(JsonElement::getAsJsonObject)
+        .toList();
+  }
+
+  private List<String> column(String line, String field) {
+    return rows(line).stream().map(row -> row.get(field).getAsString()).toList();
+  }
+
+  @Test
+  void groupsAreCreatedFoundResizedAndDeleted() throws Exception {
+    start(3);
+    String name = "Tenant $1 & {name}=ü?";
+    String word = name.replace(' ', '_');
+    expect(0, "create-group " + word + " list 3", "Group \"" + name + "\" has the number 1000001.");
+    expect(0, "create-group other list 2", "1000002");
+    expect(1, "create-group x lost 3", "no group type \"lost\"; its types are [list]");
+    expect(1, "create-group x list 4", "Start more nodes");
+    await(0, "placement --lacking", "No group lacks replicas.");
+    assertEquals(List.of("", name, "other"), column("placement", "name"));
+    assertEquals(List.of(name), column("placement tenant", "name"));
+    assertEquals(List.of("other"), column("placement 1000002", "name"));
+    expect(0, "placement nothing", "No group with this name exists.");
+    assertEquals(List.of("zone-0", "zone-1", "zone-2"), column("zones", "zone"));
+
+    expect(0, "set-replicas other 3", "is set to 3");
+    Await.slowly(30, "three masters and nine replicas")
+        .untilAsserted(
+            () -> {
+              assertEquals(List.of("3", "3", "3"), column("placement", "voting"));
+              assertEquals(
+                  3, column("zones", "masters").stream().mapToInt(Integer::parseInt).sum());
+            });
+    assertEquals(List.of("3", "3", "3"), column("zones", "replicas"));
+    expect(0, "moves", "No move is in progress.");
+
+    expect(1, "delete-group " + word, "the checkpoints of group \"" + name + "\" for good");
+    expect(0, "delete-group " + word + " --yes", "is deleted");
+    expect(1, "delete-group " + word + " --yes", "no group with the name");
+
+    cluster.stop(2);
+    await(0, "placement oth --lacking", cluster.address(2) + " (zone-2, absent)");
+    assertTrue(printed().contains("2 of 3") && printed().contains("lacks 1"), this::printed);
+    assertEquals(List.of("true", "true", "false"), column("zones", "up"));
+    cluster.stop(1);
+    await(0, "placement other", "lacks 2, no majority");
+  }
+
+  @Test
+  void drainShowsTheProgressUntilTheNodeIsEmpty() throws Exception {
+    cluster.nodeOptions = node -> node.catchUpBytesPerSecond(128 << 10);
+    cluster.groupOptions = group -> group.keptInstances(0).keptCheckpoints(1);
+    start(3);
+    int group =
+        cluster.catalog(0).createGroup("large", ManagedCluster.TYPE, 3).get(30, TimeUnit.SECONDS);
+    for (int i = 0; i < 6; i++) {
+      byte[] value = "x".repeat(64 << 10).getBytes(StandardCharsets.UTF_8);
+      assertEquals(
+          Status.OK, cluster.node(0).propose(group, value).get(30, TimeUnit.SECONDS).status());
+    }
+    String drain = "drain " + cluster.address(2);
+    expect(1, "drain 127.0.0.1:1", "The cluster has no node 127.0.0.1:1");
+    expect(1, drain, "no other node can take 1 of the replicas");
+    expect(0, "undrain " + cluster.id(2), "takes replicas again");
+    cluster.awaitSettled(0, layout -> true);
+
+    expect(0, "pause-moves", "Moves are paused");
+    expect(0, "moves", "Moves are paused");
+    cluster.start(3);
+    cluster.awaitLayout(0, layout -> layout.nodes().size() == 4);
+    expect(0, drain + " --no-wait", "is draining.");
+    expect(1, drain, "Moves are paused");
+    await(0, "checkpoint " + group, "");
+    expect(0, "resume-moves", "moved again");
+    expect(0, drain, "is empty, and can be stopped for good.");
+    assertTrue(err.toString().contains("moving: "), this::printed);
+    assertTrue(err.toString().contains("slowest: large, "), this::printed);
+    assertEquals(0, ManagedCluster.replicasOn(cluster.catalog(0).layout(), cluster.id(2)));
+
+    await(0, "can-stop " + cluster.id(2), "can be stopped");
+    cluster.stop(2);
+    await(0, "zones", "down, drained");
+    await(0, "status", "READY");
+    assertEquals(3, rows("status").size());
+  }
+
+  @Test
+  void theOtherCommandsFindTheNodesOfAGroup() throws Exception {
+    cluster.groupOptions = group -> group.balanceMaster(false);
+    start(5);
+    for (int i = 0; i < 3; i++) {
+      expect(0, "create-group g" + i + " list 2", "");
+    }
+    Layout.Group far =
+        cluster.awaitSettled(0, layout -> true).groups().stream()
+            .filter(
+                group ->
+                    group.replicas().stream()
+                        .noneMatch(replica -> replica.nodeId() == cluster.id(0)))
+            .findFirst()
+            .orElseThrow();
+    List<Integer> members = far.replicas().stream().map(Layout.Replica::nodeId).toList();
+    int other = members.get(members.get(0) == far.master() ? 1 : 0);
+
+    await(0, "status", "READY");
+    assertEquals(5, rows("status").size());
+    assertEquals(5, rows("formats").size());
+    await(0, "transfer-master " + far.id() + " " + other, "takes over");
+    cluster.awaitLayout(0, layout -> layout.group(far.name()).orElseThrow().master() == other);
+    await(0, "checkpoint " + far.id(), "");
+    assertEquals(
+        members.stream().map(String::valueOf).toList(),
+        column("pause-log-cleaner " + far.id(), "node"));
+    await(0, "reset-time --yes " + far.id(), "OK");
+    await(0, "report", "master");
+    await(0, "balance", "");
+    expect(0, "update-addresses", "");
+    for (String partial : List.of("groups", "members", "masters")) {
+      expect(0, partial, "These are only the groups of node " + cluster.id(0));
+    }
+    expect(1, "remove-member --yes " + other, "use \"drain\"");
+    expect(
+        1, "remove-group --yes " + far.id() + " --node " + other, "delete it, or drain the node");
+
+    List<Member> founders = List.of(cluster.node(0).self(), cluster.node(1).self());
+    for (int place = 0; place < 2; place++) {
+      GroupOptions options =
+          GroupOptions.builder(7)
+              .foundingMembers(founders)
+              .machine(new ManagedCluster.ListMachine())
+              .forwardToMaster(true)
+              .build();
+      cluster.node(place).control().createGroup(options).get(30, TimeUnit.SECONDS);
+    }
+    await(0, "remove-member --yes " + cluster.id(4), "This concerns only the static groups");
+    assertTrue(cluster.node(0).membership(Catalog.GROUP).contains(cluster.id(4)));
+    expect(0, "adopt-group 7 old list", "Group 7 is managed");
+    assertEquals(List.of("7"), column("placement old", "group"));
+  }
+}
