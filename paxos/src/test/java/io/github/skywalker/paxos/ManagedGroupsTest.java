@@ -10,22 +10,28 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.client.Client;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -290,5 +296,69 @@ final class ManagedGroupsTest {
 
     cluster.awaitSettled(0, layout -> replicasOn(layout, master) == 0);
     assertEquals("kept", valuesOf(0, group));
+  }
+
+  @Test
+  void theCatalogFitsIntoTheSmallestSegments() throws IOException {
+    cluster.nodeOptions = node -> node.segmentBytes(1 << 20);
+    cluster.groupOptions = group -> group.maxProposalBytes(1 << 10);
+    int group = cluster.startFirst(3).catalog(0).createGroup("small", TYPE, 3).join();
+    assertEquals("", valuesOf(0, group));
+  }
+
+  @Test
+  @Tag("extended")
+  void theCheckpointOfARemovedReplicaStaysUntilTheMachineHasLoadedIt() throws IOException {
+    CompletableFuture<Path> loading = new CompletableFuture<>();
+    CompletableFuture<Void> mayEnd = new CompletableFuture<>();
+    StateMachine slow =
+        new StateMachine() {
+          @Override
+          public byte[] execute(Execution execution) {
+            return new byte[0];
+          }
+
+          @Override
+          public Optional<Checkpoint> checkpoint() {
+            return Optional.of(
+                new Checkpoint() {
+                  @Override
+                  public Snapshot capture() throws IOException {
+                    return new ManagedCluster.ListMachine().capture();
+                  }
+
+                  @Override
+                  public void restore(long instance, Path files) {
+                    loading.complete(files);
+                    mayEnd.join();
+                  }
+                });
+          }
+        };
+    cluster.managedOptions =
+        managed ->
+            managed.groupType(
+                "slow", group -> group.machine(slow).checkpointInstances(10).keptInstances(0));
+    cluster.nodeOptions = node -> node.applyLoops(4);
+    int group = cluster.startFirst(3).catalog(0).createGroup("a", "slow", 1).join();
+    for (int i = 0; i < 100; i++) {
+      cluster.node(0).propose(group, bytes("x")).join();
+    }
+    cluster.catalog(0).setReplicas("a", 2).join();
+    await(loading::isDone);
+    try {
+      cluster.catalog(0).deleteGroup("a").join();
+      await(
+          () ->
+              IntStream.range(0, 3)
+                  .noneMatch(place -> cluster.node(place).groups().contains(group)));
+      // Each log syncs these records after the removal.
+      cluster.catalog(0).createGroup("b", TYPE, 3).join();
+      cluster.awaitSettled(0, layout -> true);
+      assertTrue(Files.exists(loading.join()));
+    } finally {
+      mayEnd.complete(null);
+    }
+    await(() -> !Files.exists(loading.join()));
   }
 }

@@ -110,10 +110,13 @@ public final class GroupShutdown {
   /** Deletes the checkpoints of the group. Called when its removal is on disk. */
   private void dropped() {
     comparison.forget(group.id());
-    if (checkpointing != null) {
-      loop.execute(checkpointing.checkpoints()::drop);
-    }
-    applier.inOrder(() -> groupLoop.removal().complete(null));
+    applier.inOrder(
+        () -> { // Until then, a machine may be loading a checkpoint.
+          if (checkpointing != null) {
+            loop.execute(checkpointing.checkpoints()::drop);
+          }
+          groupLoop.removal().complete(null);
+        });
   }
 
   private void endRequests(String why) {

@@ -56,6 +56,9 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
 
   private static final int CATALOG_CHECKPOINT_INSTANCES = 2_000;
 
+  /** Fits into the smallest segments, and holds the largest plan. */
+  private static final int CATALOG_COMMAND_BYTES = 128 << 10;
+
   private final RunLoop loop;
   private final Clock clock;
   private final long periodNanos;
@@ -202,6 +205,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
                   group ->
                       group
                           .machine(machine)
+                          .maxProposalBytes(CATALOG_COMMAND_BYTES)
                           .checkpointInstances(CATALOG_CHECKPOINT_INSTANCES)
                           .keptInstances(CATALOG_CHECKPOINT_INSTANCES)
                           .balanceMaster(false)));
