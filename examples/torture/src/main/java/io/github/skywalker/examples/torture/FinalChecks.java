@@ -1,5 +1,7 @@
 package io.github.skywalker.examples.torture;
 
+import io.github.skywalker.examples.torture.cluster.ServiceSettings;
+import io.github.skywalker.examples.torture.service.Retry;
 import io.github.skywalker.examples.torture.cluster.Cluster;
 import io.github.skywalker.examples.torture.cluster.Connection;
 import io.github.skywalker.examples.torture.cluster.GroupStatus;
@@ -222,12 +224,24 @@ final class FinalChecks {
     Map<String, String> last = new HashMap<>();
     List<Integer> nodes = List.copyOf(cluster.nodes());
     for (int i = 0; i < nodes.size(); i++) {
-      try (Connection client = cluster.service.connect(nodes.get(i), ASK_MILLIS)) {
-        for (int key = i; key < keys.size(); key += nodes.size()) {
-          String state = workload.readLast(client, keys.get(key));
-          if (keys.get(key).onlyAppends()) {
-            last.put(keys.get(key).name(), state);
-          }
+      int first = i;
+      Retry.Attempt reads =
+          () -> {
+            try (Connection client = cluster.service.connect(nodes.get(first), ASK_MILLIS)) {
+              for (int key = first; key < keys.size(); key += nodes.size()) {
+                String state = workload.readLast(client, keys.get(key));
+                if (keys.get(key).onlyAppends()) {
+                  last.put(keys.get(key).name(), state);
+                }
+              }
+            }
+          };
+      try {
+        if (settings.service().kind() == ServiceSettings.Kind.MANAGED) {
+          // On a busy machine, one of the many processes may stall for longer than a query waits.
+          Retry.untilDone("read the keys", reads);
+        } else {
+          reads.run();
         }
       } catch (IOException failed) {
         results.wrong("node " + nodes.get(i) + " does not answer the final reads: " + failed);

@@ -93,13 +93,12 @@ final class Main {
       @Option(
               names = "--nodes",
               paramLabel = "N",
-              defaultValue = "3",
-              description = "number of founding members; default ${DEFAULT-VALUE}")
-          int nodes,
+              description = "number of nodes at the start; default 3, and 7 for managed")
+          Optional<Integer> nodes,
       @Option(
               names = "--groups",
               paramLabel = "N",
-              description = "number of Paxos groups; default 3; saber has 1")
+              description = "number of Paxos groups; default 3, and 4 for managed; saber has 1")
           Optional<Integer> groups,
       @Option(
               names = "--clients",
@@ -132,15 +131,15 @@ final class Main {
               names = "--checkpoint-instances",
               paramLabel = "N",
               description =
-                  "number of instances between two checkpoints; default 300, and 1000 for journey"
-                      + " and saber, which compare their digests equally often")
+                  "number of instances between two checkpoints; default 300, 100 for managed, and"
+                      + " 1000 for journey and saber, which compare their digests equally often")
           Optional<Integer> checkpointInstances,
       @Option(
               names = "--kept-instances",
               paramLabel = "N",
               description =
                   "number of instances before the newest checkpoint that stay in the logs; default"
-                      + " 1000000, and 1000 for journey; saber keeps a tenth of"
+                      + " 1000000, 100 for managed, and 1000 for journey; saber keeps a tenth of"
                       + " --checkpoint-instances")
           Optional<Integer> keptInstances,
       @Option(
@@ -163,7 +162,7 @@ final class Main {
             service,
             seconds,
             seed.orElseGet(() -> ThreadLocalRandom.current().nextLong(1_000_000)),
-            nodes,
+            nodes.orElse(service.kind().nodes),
             groups.orElse(service.kind().groups),
             clients,
             leaseMillis,
@@ -233,6 +232,7 @@ final class Main {
           @Nullable List<String> founding,
       @Option(names = "--seeds", paramLabel = "ID=HOST:PORT", split = ",")
           @Nullable List<String> seeds,
+      @Option(names = "--zone", paramLabel = "NAME", defaultValue = "") String zone,
       @Option(names = "--groups", paramLabel = "N", required = true) int groups,
       @Option(names = "--data", paramLabel = "DIR", required = true) Path data,
       @Option(names = "--clients", paramLabel = "N", required = true) String clients,
@@ -250,6 +250,7 @@ final class Main {
             Member.parse(self),
             members(founding),
             members(seeds),
+            zone,
             groups,
             data,
             new InetSocketAddress(

@@ -25,7 +25,7 @@ final class ServiceFlags {
   @Option(
       names = "--heap-mb",
       paramLabel = "MIB",
-      description = "heap of a node; default 192, and 96 for journey")
+      description = "heap of a node; default 192, and 96 for journey and managed")
   private @Nullable Integer heapMebibytes;
 
   @Option(

@@ -2,13 +2,14 @@ package io.github.skywalker.examples.torture;
 
 import io.github.skywalker.examples.torture.cluster.Addresses;
 import io.github.skywalker.examples.torture.cluster.Background;
+import io.github.skywalker.examples.torture.cluster.BrokenCluster;
 import io.github.skywalker.examples.torture.cluster.Cluster;
 import io.github.skywalker.examples.torture.cluster.MembershipClient;
-import io.github.skywalker.examples.torture.cluster.RepeatedCrashes;
 import io.github.skywalker.examples.torture.cluster.Resources;
 import io.github.skywalker.examples.torture.cluster.Results;
 import io.github.skywalker.examples.torture.cluster.RunSettings;
 import io.github.skywalker.examples.torture.cluster.Service;
+import io.github.skywalker.examples.torture.cluster.ServiceSettings;
 import io.github.skywalker.examples.torture.fault.FaultInjector;
 import io.github.skywalker.examples.torture.fault.NodeRecovery;
 import io.github.skywalker.examples.torture.history.History;
@@ -16,6 +17,7 @@ import io.github.skywalker.examples.torture.history.HistoryCheck;
 import io.github.skywalker.examples.torture.history.Linearizability;
 import io.github.skywalker.examples.torture.service.LibraryService;
 import io.github.skywalker.examples.torture.service.journey.JourneyService;
+import io.github.skywalker.examples.torture.service.managed.ManagedService;
 import io.github.skywalker.examples.torture.service.saber.SaberService;
 import io.github.skywalker.examples.torture.workload.Keys;
 import io.github.skywalker.examples.torture.workload.Workload;
@@ -98,6 +100,7 @@ final class Torture {
   private Service service(Addresses addresses) throws IOException {
     return switch (settings.service().kind()) {
       case LIBRARY -> new LibraryService(settings, addresses);
+      case MANAGED -> new ManagedService(settings, addresses);
       case JOURNEY -> new JourneyService(settings, addresses, results);
       case SABER -> new SaberService(settings, addresses);
     };
@@ -150,8 +153,8 @@ final class Torture {
     Workload workload = new Workload(cluster, settings, history, keys, results);
     try {
       judge(cluster, causeFaultsAndCheck(cluster, workload));
-    } catch (RepeatedCrashes crashes) {
-      results.wrong(String.valueOf(crashes.getMessage()));
+    } catch (BrokenCluster broken) {
+      results.wrong(String.valueOf(broken.getMessage()));
       workload.stop();
       judge(cluster, Map.of());
     }
@@ -211,7 +214,9 @@ final class Torture {
       throws IOException, InterruptedException {
     recovery.heal();
     long healed = System.nanoTime();
-    checks.correctMembership();
+    if (settings.service().kind() != ServiceSettings.Kind.MANAGED) {
+      checks.correctMembership();
+    }
     double back = checks.awaitCommandsOnAllNodes(healed);
     results.note(
         String.format(Locale.ROOT, "all nodes execute commands %.1f s after the last fault", back));

@@ -25,6 +25,8 @@ record BrokenBuild(String name, String file, String text, String replacement) {
       Path.of(System.getProperty("basedir", "")).toAbsolutePath().resolve("../..").normalize();
 
   private static final String CORE = "paxos/src/main/java/io/github/skywalker/paxos/core/";
+  private static final String SESSION =
+      "network/src/main/java/io/github/skywalker/network/requests/Session.java";
 
   static final BrokenBuild REPLY_BEFORE_SYNC =
       new BrokenBuild(
@@ -40,8 +42,39 @@ record BrokenBuild(String name, String file, String text, String replacement) {
           "return sorted[nodes.length - (nodes.length / 2 + 1)];",
           "return sent;");
 
+  static final BrokenBuild REPETITIONS_ARE_EXECUTED =
+      new BrokenBuild(
+          "repetitions are executed",
+          "machine/src/main/java/io/github/skywalker/machine/SessionTable.java",
+          "} else if (step.sequence() == session.lastSequence + 1) {",
+          "} else { session.lastSequence = Math.max(session.lastSequence, step.sequence()) - 1;");
+
+  static final BrokenBuild CANCELLED_WITHOUT_ASKING =
+      new BrokenBuild(
+          "cancelled without asking",
+          SESSION,
+          "late.cancel(cancelled(), now);",
+          "late.cancel(cancelled(), now); late.end(cancelled());");
+
+  static final BrokenBuild NEWEST_PROPOSAL_FIRST =
+      new BrokenBuild(
+          "newest proposal first", SESSION, "unnumbered.poll()", "unnumbered.pollLast()");
+
+  static final BrokenBuild NO_INVITATIONS =
+      new BrokenBuild(
+          "no invitations",
+          "paxos/src/main/java/io/github/skywalker/paxos/managed/Joining.java",
+          "forEach(this::invite)",
+          "close()");
+
   static List<BrokenBuild> all() {
-    return List.of(REPLY_BEFORE_SYNC, READS_WITHOUT_MAJORITY);
+    return List.of(
+        REPLY_BEFORE_SYNC,
+        READS_WITHOUT_MAJORITY,
+        REPETITIONS_ARE_EXECUTED,
+        CANCELLED_WITHOUT_ASKING,
+        NEWEST_PROPOSAL_FIRST,
+        NO_INVITATIONS);
   }
 
   /**

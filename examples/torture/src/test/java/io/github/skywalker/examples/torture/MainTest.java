@@ -110,6 +110,19 @@ class MainTest {
     assertTrue(said.toString().contains("None of the selected faults"), said::toString);
   }
 
+  @Test
+  void faultsAndSizesThatDoNotFitTheServiceAreRefused() {
+    assertEquals(ExitCodes.REFUSED, execute("run", "--faults=lose_zone"));
+    assertEquals(ExitCodes.REFUSED, execute("run", "--service=managed", "--faults=replace"));
+    assertEquals(ExitCodes.REFUSED, execute("run", "--service=managed", "--nodes=3"));
+    assertEquals(
+        List.of(
+            "--faults: lose zone is not possible with --service library",
+            "--faults: replace is not possible with --service managed",
+            "--nodes of managed must be between 6 and 9; got 3"),
+        said.toString().lines().toList());
+  }
+
   private static Set<String> entries(Path where) throws IOException {
     try (Stream<Path> entries = Files.list(where)) {
       return entries.map(each -> each.getFileName().toString()).collect(Collectors.toSet());

@@ -14,6 +14,7 @@ import io.github.skywalker.examples.torture.history.History;
 import io.github.skywalker.examples.torture.history.HistoryCheck;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -97,6 +99,56 @@ class TortureTest {
     assertIsDetected(
         BrokenBuild.READS_WITHOUT_MAJORITY,
         List.of(Fault.ISOLATE_MASTER, Fault.PAUSE_MASTER, Fault.HALVES, Fault.ONE_WAY));
+  }
+
+  private Results runManaged(int seconds, List<Fault> faults, String front) throws Exception {
+    ServiceSettings.Kind kind = ServiceSettings.Kind.MANAGED;
+    return new Torture(
+            new RunSettings(
+                ServiceSettings.of(kind),
+                seconds,
+                SEED,
+                kind.nodes,
+                kind.groups,
+                6,
+                1000,
+                faults,
+                true,
+                kind.checkpointInstances,
+                kind.keptInstances,
+                directory.resolve("run"),
+                true,
+                front),
+            System.out)
+        .run();
+  }
+
+  @Test
+  @Tag("long")
+  void aManagedClusterSurvivesAllFaults() throws Exception {
+    Results results = runManaged(SECONDS, List.of(), "");
+    assertEquals(List.of(), results.wrong());
+    assertEquals(List.of(), results.undecided());
+  }
+
+  static Stream<Arguments> defectsOfManagedClusters() {
+    return Stream.of(
+        Arguments.of(BrokenBuild.REPETITIONS_ARE_EXECUTED, Fault.DELAYS, "executed twice"),
+        Arguments.of(BrokenBuild.CANCELLED_WITHOUT_ASKING, Fault.DELAYS, "had the fate NEVER"),
+        Arguments.of(BrokenBuild.NEWEST_PROPOSAL_FIRST, Fault.DELAYS, "executed out of order"),
+        Arguments.of(BrokenBuild.NO_INVITATIONS, Fault.EMPTY_JOIN_NODES, "a second cluster"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("defectsOfManagedClusters")
+  @Tag("long")
+  void aDefectOfAManagedClusterIsDetected(BrokenBuild broken, Fault fault, String error)
+      throws Exception {
+    broken.compile(directory.resolve("broken"));
+    List<String> wrong =
+        runManaged(20, List.of(fault), directory.resolve("broken").toString()).wrong();
+    assertTrue(
+        wrong.stream().anyMatch(each -> each.contains(error)), () -> "seed " + SEED + ": " + wrong);
   }
 
   /** Detects changes of the sources that would break the next long run. */

@@ -125,7 +125,7 @@ public final class Cluster {
    * Starts a node without waiting for it.
    *
    * @param keepPercent the percentage of its unsynced data that survives SIGKILL
-   * @throws RepeatedCrashes if the node has exited unexpectedly too often
+   * @throws BrokenCluster if the node has exited unexpectedly too often
    */
   public synchronized void start(int node, int keepPercent)
       throws IOException, InterruptedException {
@@ -239,6 +239,12 @@ public final class Cluster {
       disk.closeAndKeepFiles();
       disks.remove(node);
     }
+  }
+
+  /** Deletes all data of a node whose process has exited. */
+  public void emptyDisk(int node) throws IOException {
+    FileTrees.delete(data(node));
+    Files.createDirectories(data(node));
   }
 
   /** Stops a node normally. */

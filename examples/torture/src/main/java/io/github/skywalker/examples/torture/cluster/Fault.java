@@ -49,7 +49,21 @@ public enum Fault {
   /** Replaces a member with a new node. */
   REPLACE(3, Needs.NOTHING),
   /** Makes a master hand over. */
-  RETIRE(5, Needs.NOTHING);
+  RETIRE(5, Needs.NOTHING),
+  /** Kills the nodes of a zone, and starts them again. */
+  KILL_ZONE(6, Needs.NOTHING),
+  /**
+   * Kills the nodes of a zone, and starts them again when their replicas are in the other zones.
+   */
+  LOSE_ZONE(10, Needs.NOTHING),
+  /** Kills a node, and starts it with an empty data directory. */
+  EMPTY_DISK(10, Needs.NOTHING),
+  /** Kills the nodes of a zone, and starts them with empty data directories. */
+  EMPTY_ZONE(8, Needs.NOTHING),
+  /** Drains the nodes at the join addresses, and starts them all with empty data directories. */
+  EMPTY_JOIN_NODES(5, Needs.NOTHING),
+  /** Drains a node, and ends the drain when the node is empty. May kill a node meanwhile. */
+  DRAIN(10, Needs.NOTHING);
 
   /** The requirements of faults: nothing, gcc, or either gcc or the permission to mount disks. */
   enum Needs {
@@ -69,6 +83,17 @@ public enum Fault {
   /** Returns how often the fault is chosen, relative to the others. */
   public int weight() {
     return weight;
+  }
+
+  /** Whether the fault is possible with a service. A managed cluster changes its members itself. */
+  public boolean fits(ServiceSettings.Kind service) {
+    boolean isManaged = service == ServiceSettings.Kind.MANAGED;
+    return switch (this) {
+      case KILL_ZONE, LOSE_ZONE, EMPTY_DISK, EMPTY_ZONE, EMPTY_JOIN_NODES, DRAIN -> isManaged;
+      case FLIPPED_BIT, CUT_FILE, DELETED_FILE, SWAPPED_FILE, LEAVE_AND_RETURN, REPLACE ->
+          !isManaged;
+      default -> true;
+    };
   }
 
   Needs needs() {

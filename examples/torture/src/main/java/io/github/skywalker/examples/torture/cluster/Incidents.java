@@ -59,10 +59,15 @@ public final class Incidents {
     return damaged.contains(node) || withFailedDisk.contains(node);
   }
 
-  /** Throws {@link RepeatedCrashes} if a node has exited unexpectedly too often. */
+  /** Throws {@link BrokenCluster} if a node has exited unexpectedly too often. */
   public void checkCrashes(int node) {
     if (crashes.getOrDefault(node, 0) >= MAX_CRASHES) {
-      throw new RepeatedCrashes(node, MAX_CRASHES);
+      throw new BrokenCluster(
+          "node "
+              + node
+              + " has exited unexpectedly "
+              + MAX_CRASHES
+              + " times; the run ends early");
     }
   }
 

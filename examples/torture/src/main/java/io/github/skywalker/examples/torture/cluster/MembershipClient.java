@@ -43,11 +43,14 @@ public final class MembershipClient {
   public int master(int group) {
     int master = 0;
     for (Map.Entry<Integer, List<GroupStatus>> status : statuses().entrySet()) {
-      GroupStatus its = status.getValue().get(group);
-      if (its.isMaster()) {
-        return status.getKey();
+      for (GroupStatus its : status.getValue()) {
+        if (its.group() == group) {
+          if (its.isMaster()) {
+            return status.getKey();
+          }
+          master = Math.max(master, its.master());
+        }
       }
-      master = Math.max(master, its.master());
     }
     return cluster.nodes().contains(master) ? master : 0;
   }

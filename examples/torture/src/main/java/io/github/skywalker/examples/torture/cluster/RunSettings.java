@@ -48,6 +48,15 @@ public record RunSettings(
     require("--lease-ms", leaseMillis, 100, 60_000);
     require("--checkpoint-instances", checkpointInstances, 1, Integer.MAX_VALUE);
     require("--kept-instances", keptInstances, 0, Integer.MAX_VALUE);
+    if (service.kind() == ServiceSettings.Kind.MANAGED) {
+      require("--nodes of managed", nodes, 6, 9);
+    }
+    for (Fault fault : faults) {
+      if (!fault.fits(service.kind())) {
+        throw new IllegalArgumentException(
+            "--faults: " + fault.words() + " is not possible with --service " + service.kind());
+      }
+    }
     if (service.kind() == ServiceSettings.Kind.SABER) {
       require("--groups of saber", groups, 1, 1);
       require("--lease-ms of saber", leaseMillis, 200, 60_000);

@@ -34,7 +34,7 @@ public interface Service {
   /** Connects a client to a node. */
   Connection connect(int node, int answerMillis) throws IOException;
 
-  /** Returns the status of all groups on a node, in the order of their ids. */
+  /** Returns the status of the groups on a node. Static groups are in the order of their ids. */
   List<GroupStatus> status(int node, int answerMillis) throws IOException;
 
   /**

@@ -20,17 +20,21 @@ public record ServiceSettings(Kind kind, Optional<Path> jar, int heapMebibytes, 
   /** The services, with the defaults of the options that depend on them. */
   public enum Kind {
     /** The library with a small key-value machine. */
-    LIBRARY(192, 3, 300, 1_000_000),
-    JOURNEY(96, 3, 1000, 1000),
-    SABER(192, 1, 1000, 100);
+    LIBRARY(192, 3, 3, 300, 1_000_000),
+    /** The same machine in the groups of a managed cluster. */
+    MANAGED(96, 7, 4, 100, 100),
+    JOURNEY(96, 3, 3, 1000, 1000),
+    SABER(192, 3, 1, 1000, 100);
 
     public final int heapMebibytes;
+    public final int nodes;
     public final int groups;
     public final int checkpointInstances;
     public final int keptInstances;
 
-    Kind(int heapMebibytes, int groups, int checkpointInstances, int keptInstances) {
+    Kind(int heapMebibytes, int nodes, int groups, int checkpointInstances, int keptInstances) {
       this.heapMebibytes = heapMebibytes;
+      this.nodes = nodes;
       this.groups = groups;
       this.checkpointInstances = checkpointInstances;
       this.keptInstances = keptInstances;
@@ -46,7 +50,7 @@ public record ServiceSettings(Kind kind, Optional<Path> jar, int heapMebibytes, 
   public ServiceSettings {
     RunSettings.require("--heap-mb", heapMebibytes, 32, 16_384);
     RunSettings.require("--data-mb", dataMebibytes, 1, 65_536);
-    if (kind == Kind.LIBRARY && jar.isPresent()) {
+    if ((kind == Kind.LIBRARY || kind == Kind.MANAGED) && jar.isPresent()) {
       throw new IllegalArgumentException("--jar needs --service journey or --service saber");
     }
   }

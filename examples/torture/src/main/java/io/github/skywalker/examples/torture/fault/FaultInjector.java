@@ -7,11 +7,14 @@ import io.github.skywalker.examples.torture.cluster.FaultyDisk;
 import io.github.skywalker.examples.torture.cluster.MembershipClient;
 import io.github.skywalker.examples.torture.cluster.Results;
 import io.github.skywalker.examples.torture.cluster.RunSettings;
+import io.github.skywalker.examples.torture.service.managed.ManagedService;
 import io.github.skywalker.examples.torture.workload.Workload;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
@@ -48,6 +51,9 @@ public final class FaultInjector {
     this.random = new Random(settings.seed());
     this.fileDamage = new FileDamage(cluster, membership, recovery, results, random);
     for (Fault fault : settings.faults().isEmpty() ? List.of(Fault.values()) : settings.faults()) {
+      if (!fault.fits(settings.service().kind())) {
+        continue;
+      }
       if (cluster.canHave(fault)) {
         weightedFaults.addAll(Collections.nCopies(fault.weight(), fault));
       } else {
@@ -66,10 +72,21 @@ public final class FaultInjector {
     return now;
   }
 
-  /** Causes faults until the given time of {@link System#nanoTime}. */
+  /**
+   * Causes faults until the given time of {@link System#nanoTime}. The selected faults of a managed
+   * cluster first happen once each, however long that takes, so that a short run on a slow machine
+   * omits none.
+   */
   public void run(long untilNanos) throws IOException, InterruptedException {
-    while (System.nanoTime() < untilNanos) {
-      Fault fault = weightedFaults.get(random.nextInt(weightedFaults.size()));
+    Queue<Fault> first = new ArrayDeque<>();
+    if (cluster.service instanceof ManagedService) {
+      settings.faults().stream().filter(cluster::canHave).forEach(first::add);
+    }
+    while (!first.isEmpty() || System.nanoTime() < untilNanos) {
+      Fault fault =
+          first.isEmpty()
+              ? weightedFaults.get(random.nextInt(weightedFaults.size()))
+              : first.remove();
       now = fault.words();
       boolean slowLinks = random.nextInt(4) == 0;
       if (slowLinks) {
@@ -115,7 +132,18 @@ public final class FaultInjector {
       case LEAVE_AND_RETURN -> leaveAndReturn(randomNode());
       case REPLACE -> recovery.replace(randomNode());
       case RETIRE -> membership.retire(random.nextInt(settings.groups()));
+      case KILL_ZONE -> killAndRestart(managed().anyZone());
+      case LOSE_ZONE -> managed().loseZone();
+      case EMPTY_DISK -> managed().emptyDisk();
+      case EMPTY_ZONE -> managed().emptyZone();
+      case EMPTY_JOIN_NODES -> managed().emptyJoinNodes();
+      case DRAIN -> managed().drain();
     }
+  }
+
+  private ManagedFaults managed() {
+    return new ManagedFaults(
+        cluster, ((ManagedService) cluster.service).operator(), recovery, random);
   }
 
   /* Selection of nodes. */

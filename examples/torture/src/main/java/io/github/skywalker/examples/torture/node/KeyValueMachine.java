@@ -2,9 +2,10 @@ package io.github.skywalker.examples.torture.node;
 
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
-import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.examples.torture.history.OperationKind;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -12,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.zip.CRC32C;
 
 /** The state machine of a group: its keys in memory, and a digest of all executed commands. */
-final class KeyValueMachine implements StateMachine {
+final class KeyValueMachine implements QueryMachine {
 
   /**
    * Identifies the executed commands.
@@ -22,6 +23,9 @@ final class KeyValueMachine implements StateMachine {
    * @param hash a hash of all commands in their order
    */
   public record Digest(long instance, long executions, long hash) {}
+
+  private static final byte MISMATCH = 0;
+  private static final byte CHANGED = 1;
 
   private final Map<String, String> state = new ConcurrentHashMap<>();
   private volatile Digest digest = new Digest(0, 0, 0);
@@ -70,20 +74,29 @@ final class KeyValueMachine implements StateMachine {
         });
   }
 
-  /**
-   * Executes a command. Returns false if a compare-and-set has found another value than expected.
-   */
+  /** Executes a command. See {@link #isMismatch} for the output. */
   @Override
-  public Boolean execute(Execution execution) throws IOException {
+  public byte[] execute(Execution execution) throws IOException {
     note(execution);
     Command command = Command.decode(execution.copyValue());
     String before = get(command.key());
     if (command.kind() == OperationKind.CAS && !before.equals(command.expected())) {
-      return false;
+      return new byte[] {MISMATCH};
     }
     boolean appends = command.kind() == OperationKind.APPEND && !before.isEmpty();
     state.put(command.key(), appends ? before + " " + command.value() : command.value());
-    return true;
+    return new byte[] {CHANGED};
+  }
+
+  /** Whether an output says that a compare-and-set has found another value than expected. */
+  static boolean isMismatch(Object output) {
+    return ((byte[]) output)[0] == MISMATCH;
+  }
+
+  /** Returns the value of the key that the question names. */
+  @Override
+  public byte[] query(byte[] question) {
+    return get(new String(question, StandardCharsets.UTF_8)).getBytes(StandardCharsets.UTF_8);
   }
 
   private void note(Execution execution) throws IOException {

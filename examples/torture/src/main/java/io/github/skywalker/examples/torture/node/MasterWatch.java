@@ -2,6 +2,7 @@ package io.github.skywalker.examples.torture.node;
 
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.api.NodeException;
 import java.io.PrintStream;
 import java.util.HashMap;
 import java.util.Map;
@@ -11,16 +12,20 @@ import java.util.Optional;
 final class MasterWatch {
 
   private static final int PERIOD_MILLIS = 1;
-  private static final int ROUNDS_PER_PRINT = 50;
+
+  /** A managed cluster has more processes, which share the processors. */
+  private static final int MANAGED_PERIOD_MILLIS = 10;
+
+  private static final int PRINT_MILLIS = 50;
 
   private final Node node;
-  private final int groups;
+  private final int periodMillis;
   private final PrintStream out;
   private final Map<Integer, MasterReport> unprinted = new HashMap<>();
 
-  MasterWatch(Node node, int groups, PrintStream out) {
+  MasterWatch(Node node, boolean isManaged, PrintStream out) {
     this.node = node;
-    this.groups = groups;
+    this.periodMillis = isManaged ? MANAGED_PERIOD_MILLIS : PERIOD_MILLIS;
     this.out = out;
   }
 
@@ -28,14 +33,18 @@ final class MasterWatch {
   void run() {
     try {
       for (int round = 1; ; round++) {
-        for (int group = 0; group < groups; group++) {
-          ask(group);
+        for (int group : node.groups()) {
+          try {
+            ask(group);
+          } catch (NodeException gone) {
+            // The group has just left this node.
+          }
         }
-        if (round % ROUNDS_PER_PRINT == 0) {
+        if (round % (PRINT_MILLIS / periodMillis) == 0) {
           unprinted.values().forEach(report -> out.println(NodeOutput.masterReport(report)));
           unprinted.clear();
         }
-        Thread.sleep(PERIOD_MILLIS);
+        Thread.sleep(periodMillis);
       }
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();

@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.torture.node;
 
-import com.google.gson.Gson;
+import static io.github.skywalker.examples.torture.node.Json.GSON;
+
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.EOFException;
@@ -14,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 /** A connection to the client port of a node, for one request at a time. */
 public final class NodeClient implements AutoCloseable {
 
-  private static final Gson GSON = new Gson();
   private static final int CONNECT_MILLIS = 1000;
 
   private final Socket socket = new Socket();

@@ -1,19 +1,18 @@
 package io.github.skywalker.examples.torture.node;
 
-import com.google.gson.Gson;
-import io.github.skywalker.api.GroupOptions;
+import static io.github.skywalker.examples.torture.node.Json.GSON;
+
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Member;
-import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
-import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.api.ProposeCallback;
+import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
-import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.examples.torture.history.OperationKind;
 import io.github.skywalker.examples.torture.history.Step;
-import io.github.skywalker.paxos.PaxosNode;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -24,12 +23,18 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,44 +46,20 @@ import org.slf4j.LoggerFactory;
 public final class NodeServer {
 
   private static final Logger log = LoggerFactory.getLogger(NodeServer.class);
-  private static final Gson GSON = new Gson();
 
-  private final List<KeyValueMachine> machines = new ArrayList<>();
   private final AtomicLong proposals = new AtomicLong();
   private final AtomicLong callbacks = new AtomicLong();
   private final AtomicLong doubled = new AtomicLong();
   private final Path data;
+  private final Duration timeout;
+  private final Groups groups;
   private final Node node;
 
   private NodeServer(NodeSettings settings) throws IOException {
     data = settings.data();
-    NodeOptions.Builder options =
-        NodeOptions.builder()
-            .self(settings.self())
-            .clusterName("torture")
-            .dataDirectory(settings.data())
-            .seeds(settings.seeds())
-            .lease(settings.lease())
-            .segmentBytes(NodeSettings.SEGMENT_BYTES)
-            .groupLoops(2)
-            .diskReserveBytes(settings.diskReserveBytes());
-    for (int group = 0; group < settings.groups(); group++) {
-      KeyValueMachine machine = new KeyValueMachine();
-      machines.add(machine);
-      GroupOptions.Builder groupOptions =
-          GroupOptions.builder(group)
-              .fastFailover(group % 2 == 1)
-              .machine(machine)
-              .maxProposalBytes(NodeSettings.MAX_PROPOSAL_BYTES)
-              .proposeTimeout(settings.proposeTimeout())
-              .checkpointInstances(settings.checkpointInstances())
-              .keptInstances(settings.keptInstances());
-      if (!settings.founding().isEmpty()) {
-        groupOptions.membership(Membership.founding(settings.founding()));
-      }
-      options.group(groupOptions.build());
-    }
-    node = PaxosNode.start(options.build());
+    timeout = settings.proposeTimeout();
+    groups = settings.zone().isEmpty() ? new StaticGroups(settings) : new ManagedGroups(settings);
+    node = groups.node();
   }
 
   /** Runs a node until standard input ends. */
@@ -87,14 +68,14 @@ public final class NodeServer {
     try (ServerSocket port = new ServerSocket()) {
       port.bind(settings.clients());
       startDaemon("accept", () -> server.accept(port));
-      startDaemon("watch", new MasterWatch(server.node, settings.groups(), out)::run);
+      startDaemon("watch", new MasterWatch(server.node, !settings.zone().isEmpty(), out)::run);
       out.println(NodeOutput.READY);
       while (System.in.read() >= 0) {
         // Standard input carries no data. It ends when the node is to stop, or when its parent
         // process has exited.
       }
     } finally {
-      server.node.close();
+      server.groups.close();
     }
   }
 
@@ -135,8 +116,25 @@ public final class NodeServer {
   }
 
   private NodeAnswer answer(NodeRequest ask) {
+    try {
+      return perform(ask);
+    } catch (CompletionException failed) {
+      if (failed.getCause() instanceof NodeException why) {
+        boolean isDeleted =
+            ask.verb() == NodeRequest.Verb.DELETE && why.status() == Status.INVALID_NODE;
+        return new NodeAnswer(
+            isDeleted ? Step.Type.OK : Step.Type.FAIL, String.valueOf(why.getMessage()));
+      }
+      throw failed;
+    }
+  }
+
+  private NodeAnswer perform(NodeRequest ask) {
     return switch (ask.verb()) {
-      case EXECUTE -> ask.command().kind() == OperationKind.READ ? read(ask) : propose(ask);
+      case EXECUTE ->
+          ask.command().kind() == OperationKind.READ
+              ? ok(groups.route(ask).read(ask.command().key()))
+              : execute(ask);
       case STATUS -> status();
       case MEASURE -> {
         System.gc();
@@ -148,53 +146,84 @@ public final class NodeServer {
                   .changeMembership(ask.group(), ask.version(), changes(ask))
                   .join()
                   .toProposeResult());
-      case RETIRE -> of(node.control().local().retireMaster(ask.group()).join().toProposeResult());
+      case RETIRE ->
+          of(node.control().local().retireMaster(groups.idOf(ask)).join().toProposeResult());
+      case SEQUENCE -> ok(GSON.toJson(proposeAll(groups.route(ask), ask.sequence())));
+      case LAYOUT -> ok(GSON.toJson(catalog().layout()));
+      case CREATE -> ok(ManagedGroups.create(catalog(), ask.group()).join().toString());
+      case DELETE -> okAfter(catalog().deleteGroup(ManagedGroups.name(ask.group())));
+      case DRAIN -> okAfter(catalog().drain(node.self().nodeId()));
+      case UNDRAIN -> okAfter(catalog().undrain(node.self().nodeId()));
     };
   }
 
+  private Catalog catalog() {
+    return node.control().catalog();
+  }
+
+  private static NodeAnswer ok(String text) {
+    return new NodeAnswer(Step.Type.OK, text);
+  }
+
+  private static NodeAnswer okAfter(CompletableFuture<Void> call) {
+    call.join();
+    return ok("");
+  }
+
   private NodeAnswer status() {
-    return new NodeAnswer(
-        Step.Type.OK,
+    return ok(
         GSON.toJson(
             NodeStatusCollector.status(
-                node, data, machines, proposals.get(), callbacks.get(), doubled.get())));
+                groups, data, proposals.get(), callbacks.get(), doubled.get())));
   }
 
-  private NodeAnswer read(NodeRequest ask) {
-    try {
-      node.readBarrier(ask.group(), ReadConsistency.LINEARIZABLE).join();
-      return new NodeAnswer(Step.Type.OK, machines.get(ask.group()).get(ask.command().key()));
-    } catch (CompletionException failed) {
-      if (failed.getCause() instanceof NodeException why) {
-        return new NodeAnswer(Step.Type.FAIL, String.valueOf(why.getMessage()));
-      }
-      throw failed;
-    }
-  }
-
-  private NodeAnswer propose(NodeRequest ask) {
-    CompletableFuture<ProposeResult> answer = new CompletableFuture<>();
+  /** Proposes a command, and counts the answers. */
+  private void propose(Route route, Command command, Duration limit, ProposeCallback callback) {
     AtomicBoolean answered = new AtomicBoolean();
     proposals.incrementAndGet();
-    node.propose(
-        ask.group(),
-        ask.command().encode(),
+    route.propose(
+        command.encode(),
+        ProposeOptions.DEFAULT.withTimeout(limit),
         result -> {
           if (answered.compareAndSet(false, true)) {
             callbacks.incrementAndGet();
+            callback.done(result);
           } else {
             doubled.incrementAndGet();
           }
-          answer.complete(result);
         });
+  }
+
+  /** Returns the outcomes in the order of the callbacks. */
+  private List<Sequence.Outcome> proposeAll(Route route, Sequence sequence) {
+    Queue<Sequence.Outcome> outcomes = new ConcurrentLinkedQueue<>();
+    Semaphore answers = new Semaphore(0);
+    for (int i = 0; i < sequence.length(); i++) {
+      int number = i;
+      propose(
+          route,
+          sequence.command(number),
+          Duration.ofMillis(sequence.timeoutMillis()),
+          result -> {
+            outcomes.add(new Sequence.Outcome(number, of(result).type()));
+            answers.release();
+          });
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(sequence.pauseMillis()));
+    }
+    answers.acquireUninterruptibly(sequence.length());
+    return List.copyOf(outcomes);
+  }
+
+  private NodeAnswer execute(NodeRequest ask) {
+    CompletableFuture<ProposeResult> answer = new CompletableFuture<>();
+    propose(groups.route(ask), ask.command(), timeout, answer::complete);
     ProposeResult result = answer.join();
     if (result.status() == Status.OK && ask.command().kind() == OperationKind.CAS) {
       // There is no output if the node has loaded a checkpoint instead of executing the command.
       return result.output() == null
           ? new NodeAnswer(Step.Type.INFO, "executed, but the output is unknown")
-          : (boolean) result.output()
-              ? new NodeAnswer(Step.Type.OK, "")
-              : new NodeAnswer(Step.Type.MISMATCH, "");
+          : new NodeAnswer(
+              KeyValueMachine.isMismatch(result.output()) ? Step.Type.MISMATCH : Step.Type.OK, "");
     }
     return of(result);
   }

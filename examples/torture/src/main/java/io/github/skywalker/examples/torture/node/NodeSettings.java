@@ -1,6 +1,8 @@
 package io.github.skywalker.examples.torture.node;
 
+import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Member;
+import io.github.skywalker.api.NodeOptions;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,8 +13,10 @@ import java.util.List;
  *
  * @param self the id of the node, and its address for other nodes
  * @param founding the founding members of the groups; empty on a node that joins later
- * @param seeds the nodes that a joining node contacts first
- * @param groups the number of groups; their ids are 0, 1, 2, …
+ * @param seeds the nodes that a joining node contacts first; the join addresses of a managed node
+ * @param zone the zone of a managed node, which ignores the ids in these options; empty for a node
+ *     with static groups
+ * @param groups the number of static groups; their ids are 0, 1, 2, …
  * @param data the data directory
  * @param clients the address for clients
  * @param lease the lease of a master
@@ -25,6 +29,7 @@ public record NodeSettings(
     Member self,
     List<Member> founding,
     List<Member> seeds,
+    String zone,
     int groups,
     Path data,
     InetSocketAddress clients,
@@ -38,5 +43,28 @@ public record NodeSettings(
   public static final int MAX_PROPOSAL_BYTES = 256 << 10;
 
   /** The size of the files of the log. It is small, so that the tests use many files. */
-  static final int SEGMENT_BYTES = 1 << 20;
+  private static final int SEGMENT_BYTES = 1 << 20;
+
+  static final String CLUSTER_NAME = "torture";
+
+  /** Returns the options that nodes with static and with managed groups share. */
+  NodeOptions.Builder nodeOptions() {
+    return NodeOptions.builder()
+        .clusterName(CLUSTER_NAME)
+        .dataDirectory(data)
+        .lease(lease)
+        .segmentBytes(SEGMENT_BYTES)
+        .groupLoops(2)
+        .diskReserveBytes(diskReserveBytes);
+  }
+
+  /** Sets the options that static and managed groups share. */
+  GroupOptions.Builder configure(GroupOptions.Builder group, KeyValueMachine machine) {
+    return group
+        .machine(machine)
+        .maxProposalBytes(MAX_PROPOSAL_BYTES)
+        .proposeTimeout(proposeTimeout)
+        .checkpointInstances(checkpointInstances)
+        .keptInstances(keptInstances);
+  }
 }

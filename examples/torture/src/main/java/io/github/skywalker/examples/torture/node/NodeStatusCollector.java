@@ -2,6 +2,7 @@ package io.github.skywalker.examples.torture.node;
 
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.api.NodeException;
 import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -9,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the status of a node: its groups, threads, files and memory. */
@@ -16,16 +18,18 @@ final class NodeStatusCollector {
 
   private NodeStatusCollector() {}
 
-  static NodeStatus status(
-      Node node,
-      Path data,
-      List<KeyValueMachine> machines,
-      long proposals,
-      long callbacks,
-      long doubled) {
+  static NodeStatus status(Groups all, Path data, long proposals, long callbacks, long doubled) {
+    Node node = all.node();
     List<NodeStatus.Group> groups = new ArrayList<>();
-    for (int group : node.groups()) {
-      groups.add(group(node.report(group), machines.get(group)));
+    for (int id : node.groups()) {
+      // The catalog has no keys.
+      KeyValueMachine machine =
+          Objects.requireNonNullElseGet(all.machine(id), KeyValueMachine::new);
+      try {
+        groups.add(group(node.report(id), machine));
+      } catch (NodeException gone) {
+        // The group has just left this node.
+      }
     }
     return new NodeStatus(
         node.self().nodeId(),

@@ -20,13 +20,15 @@ import io.github.skywalker.examples.torture.node.NodeStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.stream.IntStream;
 
 /** The library with a small key-value machine, in the processes of {@code torture node}. */
-public final class LibraryService implements Service {
+public class LibraryService implements Service {
 
   private static final String MAIN_CLASS = "io.github.skywalker.examples.torture.Main";
   private static final int DISK_MEBIBYTES = 384;
@@ -43,25 +45,38 @@ public final class LibraryService implements Service {
 
   @Override
   public List<String> command(int node, Path data, List<Integer> contacts, boolean hasOwnDisk) {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "-Dlogback.configurationFile=logback.xml",
+                "-cp",
+                settings.classPath(System.getProperty("java.class.path")),
+                MAIN_CLASS,
+                "node",
+                "--self=" + addresses.member(node),
+                "--groups=" + settings.groups(),
+                "--data=" + data,
+                "--clients=" + Addresses.words(addresses.clients(node)),
+                "--lease-ms=" + settings.leaseMillis(),
+                "--timeout-ms=" + 2 * settings.leaseMillis(),
+                "--checkpoint-instances=" + settings.checkpointInstances(),
+                "--kept-instances=" + settings.keptInstances(),
+                "--reserve-bytes=" + (hasOwnDisk ? RESERVE_BYTES : 0)));
+    command.addAll(joinOptions(node, contacts));
+    return command;
+  }
+
+  /** Returns the options with which a node finds the others. */
+  protected List<String> joinOptions(int node, List<Integer> contacts) {
     // A new node gets only the founding members, which may all be gone. The members must find it.
     String founding =
         addresses.members(IntStream.rangeClosed(1, settings.nodes()).boxed().toList());
-    return List.of(
-        "-Dlogback.configurationFile=logback.xml",
-        "-cp",
-        settings.classPath(System.getProperty("java.class.path")),
-        MAIN_CLASS,
-        "node",
-        "--self=" + addresses.member(node),
-        (contacts.contains(node) ? "--founding=" : "--seeds=") + founding,
-        "--groups=" + settings.groups(),
-        "--data=" + data,
-        "--clients=" + Addresses.words(addresses.clients(node)),
-        "--lease-ms=" + settings.leaseMillis(),
-        "--timeout-ms=" + 2 * settings.leaseMillis(),
-        "--checkpoint-instances=" + settings.checkpointInstances(),
-        "--kept-instances=" + settings.keptInstances(),
-        "--reserve-bytes=" + (hasOwnDisk ? RESERVE_BYTES : 0));
+    return List.of((contacts.contains(node) ? "--founding=" : "--seeds=") + founding);
+  }
+
+  /** Returns the request for a command on a connection. */
+  protected NodeRequest request(int group, Command command) {
+    return NodeRequest.execute(group, command);
   }
 
   @Override
@@ -90,7 +105,7 @@ public final class LibraryService implements Service {
     return new Connection() {
       @Override
       public NodeAnswer execute(int group, Command command) throws IOException {
-        return client.ask(NodeRequest.execute(group, command));
+        return client.ask(request(group, command));
       }
 
       @Override
@@ -105,13 +120,14 @@ public final class LibraryService implements Service {
     return NodeClient.status(addresses.clients(node), NodeRequest.Verb.STATUS, answerMillis)
         .groups()
         .stream()
-        .map(LibraryService::status)
+        .map(group -> status(group.group(), group))
         .toList();
   }
 
-  private static GroupStatus status(NodeStatus.Group group) {
+  /** Converts the status of a group, which the run knows by a number. */
+  protected static GroupStatus status(int number, NodeStatus.Group group) {
     return new GroupStatus(
-        group.group(),
+        number,
         group.version(),
         group.members(),
         group.master(),
@@ -146,7 +162,15 @@ public final class LibraryService implements Service {
     for (int node : nodes) {
       statuses.add(NodeClient.status(addresses.clients(node), NodeRequest.Verb.STATUS, ASK_MILLIS));
     }
-    NodeStatus first = statuses.get(0);
+    return difference(statuses);
+  }
+
+  /**
+   * Describes an unanswered proposal, or two replicas that differ. Returns empty if there is none.
+   */
+  public static String difference(List<NodeStatus> statuses) {
+    Map<Integer, NodeStatus.Group> firstReplicas = new HashMap<>();
+    Map<Integer, Integer> firstNodes = new HashMap<>();
     for (NodeStatus status : statuses) {
       if (status.proposals() != status.callbacks() || status.doubled() != 0) {
         return "node "
@@ -159,12 +183,13 @@ public final class LibraryService implements Service {
             + status.doubled();
       }
       for (NodeStatus.Group group : status.groups()) {
-        NodeStatus.Group other = first.groups().get(group.group());
+        NodeStatus.Group other = firstReplicas.computeIfAbsent(group.group(), id -> group);
+        int otherNode = firstNodes.computeIfAbsent(group.group(), id -> status.node());
         if (group.appliedUpTo() != other.appliedUpTo()
             || group.chosenUpTo() != other.chosenUpTo()
             || !group.digest().equals(other.digest())
             || group.stateHash() != other.stateHash()) {
-          return "node " + first.node() + " " + other + ", node " + status.node() + " " + group;
+          return "node " + otherNode + " " + other + ", node " + status.node() + " " + group;
         }
       }
     }

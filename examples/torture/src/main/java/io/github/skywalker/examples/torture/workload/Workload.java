@@ -5,6 +5,7 @@ import io.github.skywalker.examples.torture.cluster.Cluster;
 import io.github.skywalker.examples.torture.cluster.Connection;
 import io.github.skywalker.examples.torture.cluster.Results;
 import io.github.skywalker.examples.torture.cluster.RunSettings;
+import io.github.skywalker.examples.torture.cluster.ServiceSettings;
 import io.github.skywalker.examples.torture.history.History;
 import io.github.skywalker.examples.torture.history.OperationKind;
 import io.github.skywalker.examples.torture.history.Step;
@@ -31,6 +32,9 @@ import java.util.concurrent.atomic.LongAdder;
 public final class Workload {
 
   private static final int MAX_PAUSE_MILLIS = 24;
+
+  /** A managed cluster has more processes, which share the processors. */
+  private static final int MAX_MANAGED_PAUSE_MILLIS = 120;
 
   /**
    * The number of operations after which a client switches between its own node and random nodes.
@@ -120,12 +124,13 @@ public final class Workload {
     }
 
     private void sendCommands(Connection connection) throws IOException, InterruptedException {
+      boolean isManaged = settings.service().kind() == ServiceSettings.Kind.MANAGED;
       int rounds = 1 + random.nextInt(OPERATIONS_PER_NODE);
       for (int i = 0; i < rounds; i++) {
         asked++;
         Keys.Key key = keys.any(random);
         boolean known = execute(connection, key, command(key));
-        Thread.sleep(random.nextInt(MAX_PAUSE_MILLIS));
+        Thread.sleep(random.nextInt(isManaged ? MAX_MANAGED_PAUSE_MILLIS : MAX_PAUSE_MILLIS));
         if (!known) {
           return; // Try another node.
         }

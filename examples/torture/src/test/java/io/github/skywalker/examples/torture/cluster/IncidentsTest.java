@@ -70,6 +70,6 @@ class IncidentsTest {
       exits(1, OUT_OF_MEMORY);
     }
     incidents.starting(2);
-    assertThrows(RepeatedCrashes.class, () -> incidents.starting(1));
+    assertThrows(BrokenCluster.class, () -> incidents.starting(1));
   }
 }

@@ -31,8 +31,14 @@ class KeyValueMachineTest {
     machine.execute(at(1, command(OperationKind.APPEND, "a", "", 0)));
     machine.execute(at(1, command(OperationKind.APPEND, "b", "", 1000)));
     assertEquals("a b", machine.get("k"));
-    assertEquals(false, machine.execute(at(2, command(OperationKind.CAS, "c", "a", 0))));
-    assertEquals(true, machine.execute(at(3, command(OperationKind.CAS, "c", "a b", 0))));
+    assertEquals(
+        true,
+        KeyValueMachine.isMismatch(
+            machine.execute(at(2, command(OperationKind.CAS, "c", "a", 0)))));
+    assertEquals(
+        false,
+        KeyValueMachine.isMismatch(
+            machine.execute(at(3, command(OperationKind.CAS, "c", "a b", 0)))));
     assertEquals("c", machine.get("k"));
     machine.execute(at(4, command(OperationKind.WRITE, "d", "", 0)));
     assertEquals("d", machine.get("k"));
