@@ -2,6 +2,7 @@ package io.github.skywalker.network;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.skywalker.util.BusyTime;
+import io.github.skywalker.util.FaultReport;
 import io.github.skywalker.util.InlineRunner.Guest;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import java.time.Duration;
@@ -42,6 +43,9 @@ final class InlineWork {
 
   /** After this time with one guest, closing the loop does not wait for its thread any more. */
   private static final long ABANDON_NANOS = 1_000_000_000;
+
+  /** The pause after a failed attempt to wake the standby thread. */
+  private static final long RETRY_MILLIS = 10;
 
   /** A loop that needs longer for one pass over its own tasks is busy, and takes no guests. */
   private static final Duration MAX_OWN_WORK = Duration.ofNanos(200_000);
@@ -136,7 +140,11 @@ final class InlineWork {
   /** Leaves all waiting guests to their own threads. Thread: any. */
   void wakeGuests() {
     for (Guest guest = nextGuest(); guest != null; guest = nextGuest()) {
-      guest.wakeOwnThread();
+      try {
+        guest.wakeOwnThread();
+      } catch (RuntimeException | Error fault) {
+        FaultReport.report(log, fault); // The standby thread must not end while it has the loop.
+      }
     }
   }
 
@@ -154,6 +162,7 @@ final class InlineWork {
     if (guest == null) {
       return false;
     }
+    boolean unused = Thread.interrupted(); // A late interrupt was meant for an earlier guest.
     try {
       guest.runInline();
     } finally {
@@ -184,14 +193,24 @@ final class InlineWork {
   private synchronized void comeBack() {
     if (state == State.REPLACED) {
       state = State.RETURNING;
-      Objects.requireNonNull(loop).wake();
       while (runner != null) {
-        awaitChange(0);
+        awaitChange(wakeStandby() ? 0 : RETRY_MILLIS);
       }
       notifyAll();
     }
     state = State.AT_LOOP;
     runner = Thread.currentThread();
+  }
+
+  /** Returns false if that has failed, which it does without memory. */
+  private boolean wakeStandby() {
+    try {
+      Objects.requireNonNull(loop).wake();
+      return true;
+    } catch (RuntimeException | Error fault) {
+      FaultReport.report(log, fault); // If it were thrown, two threads would run the loop.
+      return false;
+    }
   }
 
   @SuppressWarnings("WaitNotInLoop") // The callers have the loops.

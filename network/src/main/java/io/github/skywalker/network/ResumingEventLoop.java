@@ -1,6 +1,7 @@
 package io.github.skywalker.network;
 
 import io.github.skywalker.util.FaultReport;
+import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.SingleThreadEventLoop;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.Epoll;
@@ -32,11 +33,12 @@ final class ResumingEventLoop extends SingleThreadIoEventLoop implements InlineW
   /** Whether the loop must not wait for its sockets at present. */
   private boolean polls;
 
-  private ResumingEventLoop(ThreadFactory threads, long pollNanos, InlineWork inline) {
+  ResumingEventLoop(
+      ThreadFactory threads, IoHandlerFactory sockets, long pollNanos, InlineWork inline) {
     super(
         null,
         threads,
-        Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory(),
+        sockets,
         Integer.MAX_VALUE,
         RejectedExecutionHandlers.reject(),
         MAX_MILLIS_BETWEEN_SOCKETS);
@@ -50,7 +52,9 @@ final class ResumingEventLoop extends SingleThreadIoEventLoop implements InlineW
    * @throws NoClassDefFoundError with Netty 4.1
    */
   static SingleThreadEventLoop create(ThreadFactory threads, long pollNanos, InlineWork inline) {
-    return new ResumingEventLoop(threads, pollNanos, inline);
+    IoHandlerFactory sockets =
+        Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+    return new ResumingEventLoop(threads, sockets, pollNanos, inline);
   }
 
   @Override
@@ -65,7 +69,8 @@ final class ResumingEventLoop extends SingleThreadIoEventLoop implements InlineW
     if (hasTasks()) {
       inline.wakeGuests();
     }
-    int handled = inline.runGuest() ? checkSockets() : serveSockets();
+    // The standby thread may have taken the wake-up for a shutdown.
+    int handled = inline.runGuest() || isShuttingDown() ? checkSockets() : serveSockets();
     tasksSince = System.nanoTime();
     return handled;
   }
@@ -130,7 +135,11 @@ final class ResumingEventLoop extends SingleThreadIoEventLoop implements InlineW
         ioHandler().prepareToDestroy();
       }
       runAllTasks(TimeUnit.MILLISECONDS.toNanos(MAX_MILLIS_BETWEEN_SOCKETS));
-      return !confirmShutdown();
+      if (!confirmShutdown()) {
+        return true;
+      }
+      var unused = checkSockets(); // NIO frees the ports of closed sockets only now.
+      return false;
     } catch (RuntimeException | Error fault) {
       FaultReport.report(log, fault);
       return true;

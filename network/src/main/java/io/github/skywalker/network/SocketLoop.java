@@ -18,6 +18,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +37,7 @@ public final class SocketLoop implements RunLoop {
   private static final int MAX_TASKS_BETWEEN_TIMERS = 64;
 
   private final Clock clock;
+  private final Predicate<Guest> guests;
   private final SingleThreadEventLoop events;
   private volatile @Nullable Thread thread;
 
@@ -65,12 +67,17 @@ public final class SocketLoop implements RunLoop {
    * @param clock the clock for {@link #at}
    */
   public SocketLoop(String name, Clock clock) {
-    this(name, clock, Duration.ZERO);
+    this(name, clock, Duration.ZERO, guest -> true);
   }
 
-  /** Starts a thread that polls for some time after its last work, before it sleeps. */
-  public SocketLoop(String name, Clock clock, Duration polling) {
+  /**
+   * Starts a thread that polls for some time after its last work, before it sleeps.
+   *
+   * @param guests selects the loops whose tasks the thread may run
+   */
+  public SocketLoop(String name, Clock clock, Duration polling, Predicate<Guest> guests) {
     this.clock = clock;
+    this.guests = guests;
     ThreadFactory threads =
         task -> {
           Thread made = new LoopThread(name, task);
@@ -98,7 +105,7 @@ public final class SocketLoop implements RunLoop {
 
     @Override
     public boolean offer(Guest loop) {
-      return inline.offer(loop);
+      return guests.test(loop) && inline.offer(loop);
     }
   }
 

@@ -8,13 +8,22 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Crew;
+import io.github.skywalker.util.InlineRunner.Guest;
 import io.github.skywalker.util.TaskLoop;
 import io.github.skywalker.util.ThreadLoop;
+import io.netty.channel.EventLoop;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
@@ -28,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class InlineWorkTest {
   private static final String OWN = "sockets";
 
-  private final SocketLoop sockets = new SocketLoop(OWN, Clock.SYSTEM);
+  private SocketLoop sockets = new SocketLoop(OWN, Clock.SYSTEM);
   private final ThreadLoop log = new ThreadLoop("log", Clock.SYSTEM, Duration.ofMillis(1));
   private final List<TaskLoop> crew = Crew.start("machines", 2);
   private final CountDownLatch release = new CountDownLatch(1);
@@ -139,6 +148,161 @@ class InlineWorkTest {
     assertNotEquals(OWN, behind.get().getName());
     assertTrue(sockets.close(TimeUnit.SECONDS.toNanos(20)));
     assertTrue(crew.get(0).close(TimeUnit.SECONDS.toNanos(20)));
+  }
+
+  /** Netty waits for a second if a wake-up is lost. Further attempts allow for a busy machine. */
+  @Test
+  void theLoopEndsAtOnceIfItIsClosedWhileItsThreadReturns() throws Exception {
+    for (int attempt = 0; !endsAtOnceWhileItsThreadReturns(); attempt++) {
+      assertTrue(attempt < 4, "The loop waits for its sockets although it is closed");
+      sockets.close();
+      sockets = new SocketLoop(OWN, Clock.SYSTEM);
+    }
+  }
+
+  private boolean endsAtOnceWhileItsThreadReturns() throws Exception {
+    Thread own = threadOf(sockets);
+    CountDownLatch returns = new CountDownLatch(1);
+    inline(log, () -> Uninterruptibles.awaitUninterruptibly(returns));
+    CompletableFuture.runAsync(
+            () -> {
+              returns.countDown();
+              awaitReturn(own);
+              sockets.close(); // The standby thread takes all wake-ups.
+            },
+            sockets)
+        .get();
+    return sockets.close(TimeUnit.MILLISECONDS.toNanos(500));
+  }
+
+  /** Waits until a thread waits for the standby thread to leave the loop. */
+  private static void awaitReturn(Thread own) {
+    Await.until(
+        "the return of the thread",
+        () ->
+            Arrays.stream(own.getStackTrace())
+                .anyMatch(frame -> frame.getMethodName().equals("awaitChange")));
+  }
+
+  @Test
+  void anInterruptThatArrivesAfterAnInlineTaskDoesNotReachTheNextOne() throws Exception {
+    CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
+    InlineWork work = new InlineWork(() -> {});
+    work.start(new FakeLoop());
+    try {
+      offer(work, () -> interrupted.complete(Thread.interrupted()), () -> {});
+      Thread.currentThread().interrupt();
+      assertFalse(work.runGuest());
+    } finally {
+      work.end();
+    }
+    assertFalse(interrupted.get());
+  }
+
+  @Test
+  void theThreadGetsItsLoopBackAlthoughWakingTheStandbyThreadFails() {
+    FakeLoop loop = new FakeLoop();
+    loop.failsToWake = true;
+    InlineWork work = new InlineWork(() -> {});
+    work.start(loop);
+    try {
+      offer(work, () -> Uninterruptibles.awaitUninterruptibly(loop.served), () -> {});
+      assertFalse(work.runGuest());
+      assertTrue(work.isRunner(Thread.currentThread()));
+    } finally {
+      loop.woken.release();
+      work.end();
+    }
+  }
+
+  @Test
+  void theStandbyThreadServesAlthoughWakingAGuestFails() {
+    FakeLoop loop = new FakeLoop();
+    InlineWork work = new InlineWork(() -> {});
+    work.start(loop);
+    try {
+      offer(
+          work,
+          () -> {
+            boolean inTime =
+                Uninterruptibles.awaitUninterruptibly(loop.served, Duration.ofSeconds(10));
+            assertTrue(inTime); // Otherwise, the thread also waits for ever for its loop.
+          },
+          () -> {});
+      offer(work, () -> {}, InlineWorkTest::fail);
+      assertFalse(work.runGuest());
+    } finally {
+      work.end();
+    }
+  }
+
+  private static void fail() {
+    throw new InternalError("Stands for a lack of memory");
+  }
+
+  /** Offers a guest to inline work whose loop is idle. */
+  private static void offer(InlineWork work, Runnable inline, Runnable wake) {
+    Guest guest =
+        new Guest() {
+          @Override
+          public void runInline() {
+            inline.run();
+          }
+
+          @Override
+          public void wakeOwnThread() {
+            wake.run();
+          }
+        };
+    while (!work.offer(guest)) {
+      work.worked(0);
+    }
+  }
+
+  /** A loop without sockets and tasks. */
+  private static final class FakeLoop implements InlineWork.Loop {
+    final CountDownLatch served = new CountDownLatch(1);
+    final Semaphore woken = new Semaphore(0);
+    boolean failsToWake;
+
+    @Override
+    public boolean serve() {
+      served.countDown();
+      woken.acquireUninterruptibly();
+      return true;
+    }
+
+    @Override
+    public void wake() {
+      if (failsToWake) {
+        failsToWake = false;
+        fail();
+      }
+      woken.release();
+    }
+  }
+
+  /** With NIO, a socket is only closed by the next selection. */
+  @Test
+  void aPortIsFreeAfterTheStandbyThreadHasEndedTheLoop() throws Exception {
+    CountDownLatch abandoned = new CountDownLatch(1);
+    InlineWork work = new InlineWork(abandoned::countDown);
+    EventLoop loop = new ResumingEventLoop(Thread::new, NioIoHandler.newFactory(), 0, work);
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    NioServerSocketChannel listening = new NioServerSocketChannel();
+    loop.register(listening).sync();
+    listening.bind(new InetSocketAddress(loopback, 0)).sync();
+    int port = listening.localAddress().getPort();
+    Runnable closes =
+        () -> {
+          var unused = loop.shutdownGracefully(0, 5, TimeUnit.SECONDS);
+          block();
+        };
+
+    loop.execute(() -> offer(work, closes, () -> {}));
+    abandoned.await();
+
+    new ServerSocket(port, 1, loopback).close();
   }
 
   @Test

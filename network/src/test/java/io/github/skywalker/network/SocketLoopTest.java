@@ -158,7 +158,8 @@ class SocketLoopTest {
 
   @Test
   void aPollingLoopUsesItsProcessorWhileIdleAndStillRunsTimersAndCloses() throws Exception {
-    SocketLoop polling = new SocketLoop("polling", Clock.SYSTEM, Duration.ofMinutes(1));
+    SocketLoop polling =
+        new SocketLoop("polling", Clock.SYSTEM, Duration.ofMinutes(1), guest -> true);
     try {
       CompletableFuture<Thread> timer = new CompletableFuture<>();
       polling.at(Clock.SYSTEM.nanos() + 1_000_000, () -> timer.complete(Thread.currentThread()));

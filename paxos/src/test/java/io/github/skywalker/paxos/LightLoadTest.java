@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.runtime.SystemWorld;
 import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.util.RunLoop;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
@@ -36,6 +39,27 @@ final class LightLoadTest {
       }
       assertEquals(Status.OK, cluster.propose(master, "afterwards").status());
     }
+  }
+
+  /** Otherwise, closing that other node would not notice a callback that calls System.exit. */
+  @Test
+  void theNetworkThreadOfANodeRunsNoLoopOfAnotherNode() throws Exception {
+    SystemWorld world = new SystemWorld();
+    try (RunLoop network = world.networkLoop("network", Duration.ZERO);
+        RunLoop own = world.inlineLoop("own", Duration.ofSeconds(1));
+        RunLoop foreign = new SystemWorld().inlineLoop("foreign", Duration.ofSeconds(1))) {
+      for (int inline = 0; inline < 100; ) {
+        assertEquals("foreign", threadOf(foreign, network));
+        inline += threadOf(own, network).equals("network") ? 1 : 0;
+      }
+    }
+  }
+
+  /** Returns the name of the thread that runs a task which one loop passes to another. */
+  private static String threadOf(RunLoop loop, RunLoop from) {
+    CompletableFuture<String> name = new CompletableFuture<>();
+    from.execute(() -> loop.execute(() -> name.complete(Thread.currentThread().getName())));
+    return name.join();
   }
 
   /** Proposes once. The callback blocks if it runs on the network thread. */

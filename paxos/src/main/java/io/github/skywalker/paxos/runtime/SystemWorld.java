@@ -21,6 +21,8 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.iq80.leveldb.DBFactory;
 
 /** The clock, threads, file system and network of this computer. */
@@ -30,6 +32,12 @@ public final class SystemWorld implements World {
 
   private final SecureRandom random = new SecureRandom();
   private final Disk disk = new FileDisk();
+
+  /**
+   * The loops that the network thread may run. A callback can also reach those of another node in
+   * the same JVM, but a node that closes looks for stuck code only among its own threads.
+   */
+  private final Set<Object> guests = ConcurrentHashMap.newKeySet();
 
   @Override
   public Clock clock() {
@@ -43,18 +51,22 @@ public final class SystemWorld implements World {
 
   @Override
   public RunLoop inlineLoop(String name, Duration limit) {
-    return new ThreadLoop(name, Clock.SYSTEM, limit);
+    RunLoop loop = new ThreadLoop(name, Clock.SYSTEM, limit);
+    guests.add(loop);
+    return loop;
   }
 
   @Override
   public List<TaskLoop> team(String owner, List<String> roles) {
-    return Crew.start(owner + "-machines", roles.size());
+    List<TaskLoop> team = Crew.start(owner + "-machines", roles.size());
+    guests.addAll(team);
+    return team;
   }
 
   @Override
   public RunLoop networkLoop(String name, Duration polling) throws IOException {
     try {
-      return new SocketLoop(name, Clock.SYSTEM, polling);
+      return new SocketLoop(name, Clock.SYSTEM, polling, guests::contains);
     } catch (RuntimeException e) { // Usually a lack of file descriptors.
       throw Descriptors.explain("The network loop", new IOException(e.getMessage(), e));
     }
