@@ -225,8 +225,9 @@ public final class NodeOptions {
    * in flight. It uses a processor meanwhile, but yields it to other threads. It has no effect with
    * Netty 4.1.
    *
-   * <p>Default: zero. A time above that of a sync of the disk, such as 1 ms, polls only under load.
-   * A time above {@link #heartbeatPeriod} polls all the time, for a node with a dedicated core.
+   * <p>Default: zero. A time above that of a sync of the disk, such as 1 ms, polls under load, and
+   * briefly after each heartbeat. A time above {@link #heartbeatPeriod} polls all the time, for a
+   * node with a dedicated core.
    */
   public Duration polling() {
     return values.polling;
@@ -237,7 +238,7 @@ public final class NodeOptions {
    * machine delays only the groups on its own loop. The node starts one more thread than this, for
    * the loop that runs callbacks. Any of these threads can run any of these loops, but only one
    * thread at a time runs a given loop. So the thread that has run a machine can also run the
-   * callback.
+   * callback. Under light load, the thread that serves the connections runs these loops, too.
    *
    * <p>Default: 2. Increase it if machines are slow.
    */
