@@ -25,8 +25,8 @@ record BrokenBuild(String name, String file, String text, String replacement) {
       Path.of(System.getProperty("basedir", "")).toAbsolutePath().resolve("../..").normalize();
 
   private static final String CORE = "paxos/src/main/java/io/github/skywalker/paxos/core/";
-  private static final String SESSION =
-      "network/src/main/java/io/github/skywalker/network/requests/Session.java";
+  private static final String REQUESTS =
+      "network/src/main/java/io/github/skywalker/network/requests/";
 
   static final BrokenBuild REPLY_BEFORE_SYNC =
       new BrokenBuild(
@@ -52,13 +52,16 @@ record BrokenBuild(String name, String file, String text, String replacement) {
   static final BrokenBuild CANCELLED_WITHOUT_ASKING =
       new BrokenBuild(
           "cancelled without asking",
-          SESSION,
-          "late.cancel(cancelled(), now);",
-          "late.cancel(cancelled(), now); late.end(cancelled());");
+          REQUESTS + "Proposal.java",
+          "ifCancelled = why;",
+          "ifCancelled = why; end(why);");
 
   static final BrokenBuild NEWEST_PROPOSAL_FIRST =
       new BrokenBuild(
-          "newest proposal first", SESSION, "unnumbered.poll()", "unnumbered.pollLast()");
+          "newest proposal first",
+          REQUESTS + "Session.java",
+          "unnumbered.poll()",
+          "unnumbered.pollLast()");
 
   static final BrokenBuild NO_INVITATIONS =
       new BrokenBuild(

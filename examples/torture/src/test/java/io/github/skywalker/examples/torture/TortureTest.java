@@ -14,7 +14,6 @@ import io.github.skywalker.examples.torture.history.History;
 import io.github.skywalker.examples.torture.history.HistoryCheck;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -131,24 +129,33 @@ class TortureTest {
     assertEquals(List.of(), results.undecided());
   }
 
-  static Stream<Arguments> defectsOfManagedClusters() {
-    return Stream.of(
-        Arguments.of(BrokenBuild.REPETITIONS_ARE_EXECUTED, Fault.DELAYS, "executed twice"),
-        Arguments.of(BrokenBuild.CANCELLED_WITHOUT_ASKING, Fault.DELAYS, "had the fate NEVER"),
-        Arguments.of(BrokenBuild.NEWEST_PROPOSAL_FIRST, Fault.DELAYS, "executed out of order"),
-        Arguments.of(BrokenBuild.NO_INVITATIONS, Fault.EMPTY_JOIN_NODES, "a second cluster"));
+  @Test
+  @Tag("long")
+  void defectsOfSessionsAreDetected() throws Exception {
+    assertManagedRunReports(
+        List.of("executed twice", "had the fate NEVER", "executed out of order"),
+        Fault.DELAYS,
+        BrokenBuild.REPETITIONS_ARE_EXECUTED,
+        BrokenBuild.CANCELLED_WITHOUT_ASKING,
+        BrokenBuild.NEWEST_PROPOSAL_FIRST);
   }
 
-  @ParameterizedTest
-  @MethodSource("defectsOfManagedClusters")
+  @Test
   @Tag("long")
-  void aDefectOfAManagedClusterIsDetected(BrokenBuild broken, Fault fault, String error)
+  void aSecondClusterIsDetected() throws Exception {
+    assertManagedRunReports(
+        List.of("a second cluster"), Fault.EMPTY_JOIN_NODES, BrokenBuild.NO_INVITATIONS);
+  }
+
+  private void assertManagedRunReports(List<String> errors, Fault fault, BrokenBuild... defects)
       throws Exception {
-    broken.compile(directory.resolve("broken"));
-    List<String> wrong =
-        runManaged(20, List.of(fault), directory.resolve("broken").toString()).wrong();
-    assertTrue(
-        wrong.stream().anyMatch(each -> each.contains(error)), () -> "seed " + SEED + ": " + wrong);
+    for (BrokenBuild broken : defects) {
+      broken.compile(directory.resolve("broken"));
+    }
+    String wrong =
+        runManaged(20, List.of(fault), directory.resolve("broken").toString()).wrong().toString();
+    errors.forEach(
+        error -> assertTrue(wrong.contains(error), () -> "seed " + SEED + " lacks: " + error));
   }
 
   /** Detects changes of the sources that would break the next long run. */
