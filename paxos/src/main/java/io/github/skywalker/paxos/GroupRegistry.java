@@ -14,6 +14,7 @@ import io.github.skywalker.paxos.group.ProposalCheck;
 import io.github.skywalker.paxos.monitoring.ReplicaCheck;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogRecord;
+import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -52,7 +53,7 @@ final class GroupRegistry {
   /** The groups that were removed since the start. Their removal may not be in the log yet. */
   private final Set<Integer> removed = ConcurrentHashMap.newKeySet();
 
-  /** The groups in the log that are neither open nor removed. */
+  /** The groups in the log that are neither open nor completely removed. */
   private final Set<Integer> stored = ConcurrentHashMap.newKeySet();
 
   GroupRegistry(
@@ -105,7 +106,7 @@ final class GroupRegistry {
     return open.values();
   }
 
-  /** Returns the ids of the groups in the log that are neither open nor removed. */
+  /** Returns the ids of the groups in the log that are neither open nor completely removed. */
   Set<Integer> stored() {
     return stored;
   }
@@ -157,8 +158,20 @@ final class GroupRegistry {
         if (options.managed().isEmpty() || group < Catalog.GROUP) {
           replicaCheck.stored(group);
         }
+      } else if (options.managed().isPresent() && hasRemains(group)) {
+        stored.add(group);
       }
     }
+  }
+
+  /**
+   * Returns whether a removed group has values or files. The node has then stopped during the
+   * removal, or after the group had returned and before its next promise. Rule D9.
+   */
+  private boolean hasRemains(int group) throws IOException {
+    GroupCheckpoints checkpoints = resources.storage().checkpoints(group);
+    return resources.storage().log().last(group) > 0
+        || (checkpoints != null && checkpoints.hasFiles());
   }
 
   boolean wasRemoved(int group) throws IOException {

@@ -391,6 +391,11 @@ public final class GroupCheckpoints {
     CheckpointFiles.delete(disk, going);
   }
 
+  /** Returns whether the group has a directory, which {@link #deleteAll} removes. */
+  public boolean hasFiles() throws IOException {
+    return disk.exists(directory);
+  }
+
   /** Deletes all files of the group. */
   public void deleteAll() throws IOException {
     instances.clear();
