@@ -84,7 +84,7 @@ final class Mover {
           () -> calls.submit(CatalogCommand.newBuilder().setReport(report)));
     } else if (row.hasMove()
         && membership.version() == row.getVersion()
-        && isReady(row.getMove(), replica, now)
+        && isReady(row, replica, now)
         && replica.leads()) {
       change(row.getMove(), group, membership);
     }
@@ -104,19 +104,26 @@ final class Mover {
   }
 
   /** Whether the new member has all values that were chosen a lease ago. */
-  private boolean isReady(CatalogMove move, GroupView replica, long now) {
+  private boolean isReady(CatalogGroup row, GroupView replica, long now) {
+    CatalogMove move = row.getMove();
     if (move.getTo() == 0) {
       return true;
     }
+    int leader = view.leader(row);
+    if (leader == 0) {
+      return false;
+    }
+    // This replica may lag now, and lead when the goal is reached.
+    long chosen = Math.max(replica.chosenUpTo(), view.replica(leader, row.getId()).chosenUpTo());
     Goal goal = goals.get(move.getGroup());
     if (goal == null || !goal.move.equals(move)) {
-      goal = new Goal(move, replica.chosenUpTo(), now);
+      goal = new Goal(move, chosen, now);
       goals.put(move.getGroup(), goal);
     }
     Layout.Replica target = view.replica(move.getTo(), move.getGroup());
     if (target.isVoting() && target.chosenUpTo() >= goal.instance) {
-      goal.reachedOneOf = target.chosenUpTo() >= replica.chosenUpTo() ? now : goal.setAt;
-      goal.instance = replica.chosenUpTo();
+      goal.reachedOneOf = target.chosenUpTo() >= chosen ? now : goal.setAt;
+      goal.instance = chosen;
       goal.setAt = now;
     }
     return target.isVoting() && goal.reachedOneOf != null && now - goal.reachedOneOf <= leaseNanos;
