@@ -296,6 +296,7 @@ public final class CrashDisk implements Disk {
     if (node == null) {
       createDirectories(parent(directory));
       check(Operation.NAME, directory);
+      settleBelow(directory);
       change(parent(directory), directory, new DiskNode(true));
     }
   }
@@ -616,6 +617,20 @@ public final class CrashDisk implements Disk {
     private void checkOpen() throws IOException {
       if (closed || openedIn != life) {
         throw new IOException(path + (closed ? " is closed" : " was open in a former life"));
+      }
+    }
+  }
+
+  /**
+   * Makes the changes in a deleted directory durable before its path is used again. They are kept
+   * by path, so a crash would otherwise apply them to the new directory.
+   */
+  private void settleBelow(Path directory) {
+    for (Iterator<NameChange> changes = pendingNames.iterator(); changes.hasNext(); ) {
+      NameChange change = changes.next();
+      if (change.entries.keySet().stream().allMatch(path -> parent(path).startsWith(directory))) {
+        change.applyTo(durableNames);
+        changes.remove();
       }
     }
   }

@@ -187,11 +187,13 @@ final class SimProcess implements SimulatedNode.Surroundings {
   }
 
   /**
-   * Returns the size of the message that is being received, or 0. Requests count as proposals and
-   * reads.
+   * Returns the size of the message that is being received, or 0. Requests and replies have other
+   * limits.
    */
   int receivingBytes() {
-    return receiving == null || receiving.hasRequests() ? 0 : receiving.getSerializedSize();
+    return receiving == null || receiving.hasRequests() || receiving.hasReplies()
+        ? 0
+        : receiving.getSerializedSize();
   }
 
   /**

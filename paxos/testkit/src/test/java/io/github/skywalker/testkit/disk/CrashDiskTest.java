@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.storage.disk.Disk;
+import io.github.skywalker.storage.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -168,5 +169,29 @@ class CrashDiskTest {
     ByteBuffer into = ByteBuffer.allocate((int) file.size());
     file.read(into, 0);
     return new String(into.array(), US_ASCII);
+  }
+
+  @Test
+  void deletionsInAFormerDirectoryDoNotAffectANewOneAtItsPath() throws IOException {
+    Path directory = Path.of("/directory");
+    Path file = directory.resolve("final/file");
+    for (int seed = 0; seed < 20; seed++) {
+      CrashDisk reused = new CrashDisk(seed);
+      for (int life = 0; life < 2; life++) {
+        if (life > 0) {
+          reused.delete(file);
+          reused.delete(directory.resolve("final"));
+          reused.delete(directory);
+          reused.syncDirectory(Path.of("/"));
+        }
+        DurableFiles.createDirectories(reused, directory.resolve("staged"));
+        DurableFiles.write(reused, directory.resolve("staged/file"), new byte[] {(byte) life});
+        reused.rename(directory.resolve("staged"), directory.resolve("final"));
+        reused.syncDirectory(directory);
+      }
+      reused.crash();
+
+      assertArrayEquals(new byte[] {1}, reused.contentOf(file));
+    }
   }
 }
