@@ -22,12 +22,12 @@ import picocli.CommandLine.Option;
 
 /**
  * The command line program, with the commands {@code run}, {@code sweep}, {@code limit}, {@code
- * table}, {@code reads}, {@code idle}, {@code failover} and {@code overload}.
+ * table}, {@code reads}, {@code idle}, {@code failover}, {@code overload} and {@code managed}.
  */
 @Command(
     name = "benchmark",
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {FailoverCommand.class, TableCommand.class},
+    subcommands = {FailoverCommand.class, ManagedCommand.class, TableCommand.class},
     mixinStandardHelpOptions = true,
     description = "Measures the library, and compares it with the limits of this machine.")
 public final class Main {
