@@ -28,6 +28,7 @@
     <module>benchmark</module>
     <module>echo</module>
     <module>journey</module>
+    <module>ledger</module>
     <module>libpaxos</module>
     <module>saber</module>
     <module>service</module>

@@ -1,0 +1,127 @@
+package io.github.skywalker.examples.ledger;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.client.Client;
+import io.github.skywalker.examples.service.cli.Program;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The command line, with the commands of clients. */
+@Command(
+    name = "ledger",
+    synopsisSubcommandLabel = "COMMAND",
+    mixinStandardHelpOptions = true,
+    subcommands = {ClusterCommand.class, ServerCommand.class},
+    description = "A ledger with one replicated group for each tenant.")
+final class Main {
+  private static final int REFUSED = 1;
+  private static final int UNKNOWN = 3;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  private Main() {}
+
+  public static void main(String[] arguments) {
+    Program.runAndExit(program(), arguments);
+  }
+
+  static CommandLine program() {
+    return Program.commandLine(new Main());
+  }
+
+  /** A tenant, and the cluster that holds its group. */
+  static final class Tenant {
+    @Parameters(index = "0", paramLabel = "TENANT")
+    String name = "";
+
+    @Option(
+        names = "--nodes",
+        paramLabel = "HOST:PORT,...",
+        defaultValue = "${env:LEDGER_NODES:-127.0.0.1:7501,127.0.0.1:7502,127.0.0.1:7503}",
+        description = "some nodes; default: $LEDGER_NODES, or the nodes of \"ledger cluster\"")
+    String nodes = "";
+  }
+
+  @Command(
+      mixinStandardHelpOptions = true,
+      description = "Opens an account.",
+      footer = {"Example:", "  ledger open acme alice"})
+  int open(@Mixin Tenant tenant, @Parameters(index = "1", paramLabel = "ACCOUNT") String account)
+      throws IOException {
+    return propose(tenant, "open " + account);
+  }
+
+  @Command(mixinStandardHelpOptions = true, description = "Adds an amount to an account.")
+  int deposit(
+      @Mixin Tenant tenant,
+      @Parameters(index = "1", paramLabel = "ACCOUNT") String account,
+      @Parameters(index = "2", paramLabel = "AMOUNT") long amount)
+      throws IOException {
+    return propose(tenant, "deposit " + account + " " + amount);
+  }
+
+  @Command(
+      mixinStandardHelpOptions = true,
+      description = "Moves an amount between two accounts.",
+      footer = {"Example:", "  ledger transfer acme alice bob 30"})
+  int transfer(
+      @Mixin Tenant tenant,
+      @Parameters(index = "1", paramLabel = "FROM") String from,
+      @Parameters(index = "2", paramLabel = "TO") String to,
+      @Parameters(index = "3", paramLabel = "AMOUNT") long amount)
+      throws IOException {
+    return propose(tenant, "transfer " + from + " " + to + " " + amount);
+  }
+
+  @Command(mixinStandardHelpOptions = true, description = "Prints one balance, or all of a tenant.")
+  int balance(
+      @Mixin Tenant tenant,
+      @Parameters(index = "1", paramLabel = "ACCOUNT", defaultValue = "") String account)
+      throws IOException {
+    try (Client client = Client.connect(tenant.nodes)) {
+      return print(client.group(tenant.name).query(account.getBytes(UTF_8)).join());
+    } catch (CompletionException failed) {
+      return fail(REFUSED, "No balance: " + Objects.requireNonNull(failed.getCause()).getMessage());
+    }
+  }
+
+  private int propose(Tenant tenant, String command) throws IOException {
+    try (Client client = Client.connect(tenant.nodes)) {
+      ProposeResult result = client.group(tenant.name).propose(command.getBytes(UTF_8)).join();
+      if (result.output() instanceof byte[] output) {
+        return print(output);
+      }
+      return result.fate() == Status.Fate.NEVER
+          ? fail(REFUSED, "Not executed: " + result.detail())
+          : fail(
+              UNKNOWN,
+              "The result is unknown; check the balances before you repeat the command: "
+                  + result.detail());
+    }
+  }
+
+  private int print(byte[] result) {
+    String text = new String(result, UTF_8);
+    if (text.startsWith(Ledger.REFUSED)) {
+      return fail(REFUSED, text);
+    }
+    text.lines().forEach(spec.commandLine().getOut()::println);
+    return 0;
+  }
+
+  private int fail(int exitCode, String message) {
+    spec.commandLine().getErr().println(message);
+    return exitCode;
+  }
+}

@@ -1,0 +1,163 @@
+package io.github.skywalker.examples.ledger;
+
+import io.github.skywalker.examples.service.cli.LaunchCommand;
+import io.github.skywalker.examples.service.cli.ServerLifetime;
+import io.github.skywalker.examples.service.cluster.AdminPages;
+import io.github.skywalker.examples.service.cluster.ClusterPlan;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The nodes of a cluster on this machine, with one process for each. The nodes 1, 4, 7, ... are in
+ * zone a, the next ones in zone b, and the others in zone c. Thread: any.
+ */
+final class NodeProcesses implements AutoCloseable {
+  /** Much shorter than the default, so that a user can watch the replacement. */
+  private static final int REPLACE_AFTER_SECONDS = 10;
+
+  private static final List<String> ZONES = List.of("a", "b", "c");
+  private static final int READY_SECONDS = 120;
+  private static final int STOP_SECONDS = 15;
+  private static final int POLL_MILLIS = 200;
+  private static final int PROBE_MILLIS = 5_000;
+
+  private final ClusterPlan plan;
+  private final AdminPages pages;
+
+  /** The processes that were started, and are not meant to exit. */
+  private final SortedMap<Integer, Process> running = new ConcurrentSkipListMap<>();
+
+  NodeProcesses(ClusterPlan plan) throws IOException {
+    this.plan = plan;
+    this.pages = new AdminPages(plan);
+  }
+
+  private String addressOf(int node) {
+    return "127.0.0.1:" + (plan.basePort() + node - 1);
+  }
+
+  /** Starts a node. It joins the cluster if its directory is empty. */
+  synchronized void start(int node) throws IOException {
+    if (running.containsKey(node) && running.get(node).isAlive()) {
+      System.out.println("Node " + node + " runs already.");
+      return;
+    }
+    String zone = ZONES.get((node - 1) % ZONES.size());
+    List<String> words =
+        new ArrayList<>(
+            List.of(
+                "server",
+                "--address=" + addressOf(node),
+                "--zone=" + zone,
+                "--join=" + String.join(",", addressOf(1), addressOf(2), addressOf(3)),
+                "--data=" + plan.dataOf(node),
+                "--replace-after=" + REPLACE_AFTER_SECONDS));
+    words.addAll(pages.words(node));
+    // The input of the node ends when this process exits, even if it is killed.
+    words.add(ServerLifetime.STOP_AT_END_OF_INPUT);
+    Process process =
+        new ProcessBuilder(LaunchCommand.command(words))
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(plan.logOf(node).toFile()))
+            .start();
+    running.put(node, process);
+    System.out.println("Node " + node + " starts in zone " + zone + " at " + addressOf(node) + ".");
+    var unused =
+        process
+            .onExit()
+            .thenRun(
+                () -> {
+                  if (process.equals(running.get(node))) {
+                    System.out.println(
+                        "Node "
+                            + node
+                            + " has exited with code "
+                            + process.exitValue()
+                            + ". See "
+                            + plan.logOf(node)
+                            + ".");
+                  }
+                });
+  }
+
+  /** Ends a node with SIGKILL. */
+  synchronized void kill(int node) throws InterruptedException {
+    Process process = running.remove(node);
+    if (process == null || !process.isAlive()) {
+      System.out.println("Node " + node + " does not run.");
+    } else {
+      process.destroyForcibly().waitFor();
+      System.out.println("Node " + node + " is killed.");
+    }
+  }
+
+  /**
+   * Waits until all nodes that have an admin page are ready.
+   *
+   * @throws IOException if a node has exited, or is not ready in time
+   */
+  void awaitReady() throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_SECONDS);
+    for (int node : running.keySet()) {
+      while (!pages.words(node).isEmpty() && !isReady(node)) {
+        if (!running.values().stream().allMatch(Process::isAlive)) {
+          throw new IOException(
+              "A node cannot start. If its port is in use, choose another --base-port.");
+        }
+        if (System.nanoTime() - deadline > 0) {
+          throw new IOException(
+              "Node "
+                  + node
+                  + " is not ready after "
+                  + READY_SECONDS
+                  + " s. See "
+                  + plan.logOf(node)
+                  + ".");
+        }
+        Thread.sleep(POLL_MILLIS);
+      }
+    }
+    System.out.println("The cluster is ready.");
+  }
+
+  private boolean isReady(int node) throws IOException {
+    HttpURLConnection probe =
+        (HttpURLConnection)
+            URI.create(pages.show(node) + "/health/ready").toURL().openConnection(Proxy.NO_PROXY);
+    probe.setConnectTimeout(PROBE_MILLIS);
+    probe.setReadTimeout(PROBE_MILLIS);
+    try {
+      return probe.getResponseCode() == HttpURLConnection.HTTP_OK;
+    } catch (IOException notListeningYet) {
+      return false;
+    } finally {
+      probe.disconnect();
+    }
+  }
+
+  String explainPages() {
+    return pages.explain();
+  }
+
+  /** Stops all nodes at the same time, and waits until they have exited. */
+  @Override
+  public synchronized void close() {
+    List<Process> all = List.copyOf(running.values());
+    running.clear();
+    all.forEach(Process::destroy);
+    for (Process process : all) {
+      process
+          .onExit()
+          .completeOnTimeout(process, STOP_SECONDS, TimeUnit.SECONDS)
+          .join()
+          .destroyForcibly();
+    }
+  }
+}

@@ -1,0 +1,211 @@
+package io.github.skywalker.examples.ledger;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.examples.service.cli.LaunchCommand;
+import io.github.skywalker.examples.service.cluster.AdminPages;
+import io.github.skywalker.util.Await;
+import io.github.skywalker.util.FreePorts;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.lang.reflect.Method;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/**
+ * Types the commands of README.md, with free ports, and compares their output with the page. The
+ * nodes are real processes. The commands of the second terminal run in this JVM.
+ */
+@Tag("extended")
+final class WalkThroughTest {
+  private static final int NODES = 7;
+  private static final int PATIENCE_SECONDS = 90;
+  private static final Pattern STEP = Pattern.compile("(?m)^([$>]) (.*)\\n((?:[^$>`].*\\n)*)");
+  private static final Pattern LOOP = Pattern.compile("for tenant in (.*); do (.*); done");
+
+  @TempDir Path directory;
+
+  private final int basePort =
+      FreePorts.findBase(
+          IntStream.range(0, NODES)
+              .flatMap(i -> IntStream.of(i, i + AdminPages.PORT_OFFSET))
+              .toArray());
+  private Process cluster;
+
+  /** The number of characters in the first terminal that were compared. */
+  private int compared;
+
+  private record Result(int exitCode, String output) {}
+
+  @AfterEach
+  void stopTheNodes() throws InterruptedException {
+    if (cluster != null) {
+      cluster.destroy();
+      cluster.waitFor();
+    }
+  }
+
+  @Test
+  void thePageIsTrue() throws Exception {
+    String page = Files.readString(Path.of("README.md"));
+    List<String> counted = new ArrayList<>();
+    for (String section : withOwnPorts(page).split("\n## ", -1)) {
+      for (MatchResult step : STEP.matcher(section).results().toList()) {
+        type(step.group(1), step.group(2), step.group(3));
+      }
+      String title = section.substring(0, section.indexOf('\n'));
+      for (String row :
+          page.lines().filter(line -> line.startsWith("| " + title + " |")).toList()) {
+        Await.slowly(PATIENCE_SECONDS, title)
+            .until(() -> "| " + title + " | " + tenantsOfNodes() + " |", row::equals);
+        counted.add(title);
+      }
+    }
+    assertEquals(List.of("Create tenants", "Add a node", "Kill a node", "Drain a node"), counted);
+
+    assertRefused("ledger open nobody alice", "nobody");
+    assertRefused("ledger balance nobody", "nobody");
+    assertRefused("ledger balance acme carol", "there is no account carol");
+    type(">", "kill 13", "Type \"start N\" or \"kill N\", with N from 1 to 12, or \"exit\".\n");
+    type(">", "kill 2", "Node 2 does not run.\n");
+    type(">", "start 1", "Node 1 runs already.\n");
+
+    List<ProcessHandle> nodes = cluster.children().toList();
+    assertEquals(5, nodes.size());
+    type(">", "exit", "");
+    assertEquals(0, cluster.waitFor());
+    assertTrue(nodes.stream().noneMatch(ProcessHandle::isAlive));
+  }
+
+  private String withOwnPorts(String page) {
+    return Pattern.compile("(?<=127\\.0\\.0\\.1:)\\d+")
+        .matcher(page)
+        .replaceAll(port -> Integer.toString(Integer.parseInt(port.group()) - 7501 + basePort));
+  }
+
+  private void type(String prompt, String line, String expected) throws Exception {
+    Matcher loop = LOOP.matcher(line);
+    if (line.equals("ledger cluster")) {
+      startCluster();
+      awaitInFirstTerminal(expected);
+    } else if (prompt.equals(">")) {
+      cluster.getOutputStream().write((line + "\n").getBytes(UTF_8));
+      cluster.getOutputStream().flush();
+      awaitInFirstTerminal(expected);
+    } else if (loop.matches()) {
+      StringBuilder output = new StringBuilder();
+      for (String tenant : loop.group(1).split(" ", -1)) {
+        output.append(run(loop.group(2).replace("$tenant", tenant)).output());
+      }
+      assertEquals(expected, stable(output.toString()));
+    } else if (line.matches("skywalker (zones|placement).*")) { // The reader repeats these, too.
+      Await.slowly(PATIENCE_SECONDS, line)
+          .pollInterval(Duration.ofMillis(200))
+          .until(() -> stable(run(line).output()), stable(expected)::equals);
+    } else {
+      Result result = run(line);
+      assertEquals(stable(expected), stable(result.output()), line);
+      assertEquals(expected.startsWith(Ledger.REFUSED) ? 1 : 0, result.exitCode(), line);
+    }
+  }
+
+  /** Removes the parts of an output that differ between runs: ids, counts and progress. */
+  private static String stable(String output) {
+    return output
+        .replaceAll(" +", " ")
+        .replaceAll("\\b\\d{9}\\b", "ID")
+        .replaceAll("(?m)( \\d+){4}$", "")
+        .replaceAll("(?m)^(replicas left: |\\S+ has been running for ).*\\n", "");
+  }
+
+  private void startCluster() throws IOException {
+    ProcessBuilder builder =
+        new ProcessBuilder(LaunchCommand.command(List.of("cluster", "--base-port=" + basePort)))
+            .directory(directory.toFile())
+            .redirectOutput(directory.resolve("terminal").toFile())
+            .redirectError(directory.resolve("errors").toFile());
+    builder
+        .environment()
+        .put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1"); // Saves processor time.
+    cluster = builder.start();
+  }
+
+  private void awaitInFirstTerminal(String expected) throws IOException {
+    Callable<String> printed =
+        () -> Files.readString(directory.resolve("terminal")).substring(compared);
+    String output =
+        Await.slowly(PATIENCE_SECONDS, expected)
+            .until(printed, text -> text.length() >= expected.length() || !cluster.isAlive());
+    assertEquals(expected, output, Files.readString(directory.resolve("errors")));
+    compared += output.length();
+  }
+
+  private Result run(String line) throws ReflectiveOperationException {
+    List<String> words = new ArrayList<>(List.of(line.split(" ", -1)));
+    CommandLine program;
+    if (words.remove(0).equals("ledger")) {
+      program = Main.program();
+      words.add("--nodes=" + String.join(",", addressOf(1), addressOf(2), addressOf(3)));
+    } else {
+      program = skywalker();
+      words.add("--admin=127.0.0.1:" + (basePort + AdminPages.PORT_OFFSET));
+      words.add("--admin-token-file=" + directory.resolve("ledger-data/admin-token"));
+    }
+    StringWriter output = new StringWriter();
+    PrintWriter terminal = new PrintWriter(output, true);
+    int exitCode = program.setOut(terminal).setErr(terminal).execute(words.toArray(String[]::new));
+    return new Result(exitCode, output.toString());
+  }
+
+  /** The public entry of the tool would end this JVM. */
+  private static CommandLine skywalker() throws ReflectiveOperationException {
+    Method program =
+        io.github.skywalker.paxos.tool.Main.class.getDeclaredMethod("program", UnaryOperator.class);
+    program.setAccessible(true);
+    return (CommandLine) program.invoke(null, new Object[] {null});
+  }
+
+  private String addressOf(int node) {
+    return "127.0.0.1:" + (basePort + node - 1);
+  }
+
+  /** Returns the cells of a row in the table of the page. */
+  private String tenantsOfNodes() throws ReflectiveOperationException {
+    List<String> tenants =
+        run("skywalker placement")
+            .output()
+            .lines()
+            .filter(line -> line.contains(" ledger "))
+            .toList();
+    return IntStream.rangeClosed(1, NODES)
+        .mapToObj(
+            node ->
+                Long.toString(
+                    tenants.stream().filter(line -> line.contains(addressOf(node) + " (")).count()))
+        .collect(Collectors.joining(" | "));
+  }
+
+  private void assertRefused(String line, String reason) throws ReflectiveOperationException {
+    Result result = run(line);
+    assertEquals(1, result.exitCode(), result.output());
+    assertTrue(result.output().contains(reason), result.output());
+  }
+}
