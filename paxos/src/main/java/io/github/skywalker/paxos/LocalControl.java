@@ -33,6 +33,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Carries out the calls of an operator on this node. Thread: any. */
@@ -110,7 +111,8 @@ final class LocalControl implements NodeControl {
    */
   CompletableFuture<SortedMap<Integer, ControlResult>> changeEverywhere(
       MembershipChange change, ClusterControl cluster) {
-    return inAllGroups(
+    return inGroups(
+        group -> !isManaged(group.id()),
         all ->
             bulkChange
                 .change(all, change)
@@ -122,7 +124,10 @@ final class LocalControl implements NodeControl {
 
   @Override
   public CompletableFuture<SortedMap<Integer, ControlResult>> updateAddresses() {
-    return inAllGroups(
+    // A node follows the catalog, and the groups that move to it, without being a member.
+    return inGroups(
+        group ->
+            !isManaged(group.id()) || group.view().membership().contains(options.self().nodeId()),
         all -> bulkChange.updateAddresses(all, new AddressUpdate(options.self(), peers.network)));
   }
 
@@ -221,16 +226,14 @@ final class LocalControl implements NodeControl {
     return found == null ? completedFuture(refusal(group)) : call.apply(found);
   }
 
-  /**
-   * Makes a call with all static groups, ordered by id, or refuses it for each if the node is
-   * closed.
-   */
-  private CompletableFuture<SortedMap<Integer, ControlResult>> inAllGroups(
+  /** Makes a call with some groups, ordered by id, or refuses it for each if the node is closed. */
+  private CompletableFuture<SortedMap<Integer, ControlResult>> inGroups(
+      Predicate<Group> selected,
       Function<List<ReconfigurableGroup>, CompletableFuture<SortedMap<Integer, ControlResult>>>
           call) {
     List<ReconfigurableGroup> all =
         groups.all().stream()
-            .filter(group -> !isManaged(group.id()))
+            .filter(selected)
             .sorted(Comparator.comparingInt(Group::id))
             .map(Group::membershipChanges)
             .toList();

@@ -69,14 +69,29 @@ final class Effects {
         .with("warning", health.warnings());
   }
 
+  /** Returns a value for each group of a node, except those that leave the node meanwhile. */
+  static <T> List<T> ofEachGroup(Node node, IntFunction<T> read) {
+    List<T> all = new ArrayList<>();
+    for (int group : node.groups()) {
+      try {
+        all.add(read.apply(group));
+      } catch (NodeException notOpen) {
+        if (node.groups().contains(group)) {
+          throw notOpen;
+        }
+      }
+    }
+    return all;
+  }
+
   static List<Row> groups(Node node) {
     Map<Integer, String> problems = new HashMap<>();
     for (Health.Problem problem : node.health().problems()) {
       problem.groups().forEach(group -> problems.put(group, problem.reason()));
     }
     List<Row> rows = new ArrayList<>();
-    for (int group : node.groups()) {
-      GroupReport report = node.report(group);
+    for (GroupReport report : ofEachGroup(node, node::report)) {
+      int group = report.group();
       Row row = new Row().with("group", group);
       report.master().ifPresent(master -> row.with("master", master.member().nodeId()));
       rows.add(
@@ -117,14 +132,14 @@ final class Effects {
 
   static List<Row> fetches(Node node) {
     List<Row> rows = new ArrayList<>();
-    for (int group : node.groups()) {
-      node.report(group)
+    for (GroupReport report : ofEachGroup(node, node::report)) {
+      report
           .fetching()
           .ifPresent(
               fetching ->
                   rows.add(
                       of(node)
-                          .with("group", group)
+                          .with("group", report.group())
                           .with("fetchingFrom", fetching.fromNode())
                           .with("fetchedBytes", fetching.doneBytes())
                           .with("totalBytes", fetching.totalBytes())));

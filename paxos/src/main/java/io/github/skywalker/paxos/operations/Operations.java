@@ -384,7 +384,7 @@ public final class Operations {
   }
 
   private static Function<Node, List<Row>> perGroup(BiFunction<Node, Integer, Row> row) {
-    return node -> node.groups().stream().map(group -> row.apply(node, group)).toList();
+    return node -> Effects.ofEachGroup(node, group -> row.apply(node, group));
   }
 
   private static Function<Node, List<Row>> ownGroups(BiFunction<Node, Integer, Row> row) {

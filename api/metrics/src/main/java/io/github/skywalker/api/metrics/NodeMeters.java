@@ -1,5 +1,7 @@
 package io.github.skywalker.api.metrics;
 
+import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeStatistics;
 import io.github.skywalker.api.NodeStatistics.Queue;
 import io.github.skywalker.api.Status;
@@ -7,6 +9,7 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tags;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +30,7 @@ final class NodeMeters {
     addLog();
     addGroups();
     addQueues(queues);
+    addLayout();
     addConnections();
   }
 
@@ -131,6 +135,36 @@ final class NodeMeters {
         "instances",
         "The same number in the group where it is highest",
         now -> now.groups().maxApplyingLag());
+  }
+
+  private void addLayout() {
+    countManagedGroups(
+        "skywalker.groups.lacking.replicas",
+        "Managed groups of the cluster with fewer voting members than they should have",
+        Layout.Group::lacksReplicas);
+    countManagedGroups(
+        "skywalker.groups.moving",
+        "Managed groups of the cluster with a move in progress",
+        group -> group.move().isPresent());
+  }
+
+  private void countManagedGroups(
+      String name, String description, Predicate<Layout.Group> condition) {
+    numbers.add(
+        new NumberMeter(
+            name,
+            Meter.Type.GAUGE,
+            null,
+            Tags.empty(),
+            description + "; NaN in a static cluster",
+            node -> {
+              try {
+                return (double)
+                    node.control().catalog().layout().groups().stream().filter(condition).count();
+              } catch (NodeException notManaged) {
+                return Double.NaN;
+              }
+            }));
   }
 
   private void addQueues(List<Queue> queues) {

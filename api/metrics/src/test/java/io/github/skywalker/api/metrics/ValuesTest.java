@@ -3,6 +3,9 @@ package io.github.skywalker.api.metrics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.ClusterControl;
+import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeStatistics;
@@ -51,6 +54,23 @@ final class ValuesTest {
           new Connections(51, 52, 53, 54, 55),
           Optional.of(Instant.ofEpochSecond(61)));
 
+  /** Returns a layout with three groups that lack replicas, of which two move. */
+  private static Layout layout() {
+    Layout.Group resting = new Layout.Group(1, "a", "t", 1, List.of(), 0, Optional.empty());
+    Layout.Group moving =
+        new Layout.Group(2, "b", "t", 1, List.of(), 0, Optional.of(new Layout.Move(0, 7, 0, 0)));
+    Layout.Group complete =
+        new Layout.Group(
+            3, "c", "t", 1, List.of(new Layout.Replica(7, true, 0)), 7, Optional.empty());
+    return new Layout("", List.of(), List.of(resting, moving, moving, complete), false, List.of());
+  }
+
+  private static <T> T returning(Class<T> type, Object result) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> result));
+  }
+
   private static Node node() {
     return (Node)
         Proxy.newProxyInstance(
@@ -60,6 +80,8 @@ final class ValuesTest {
                 switch (method.getName()) {
                   case "self" -> new Member(7, "127.0.0.1", 1);
                   case "statistics" -> STATISTICS;
+                  case "control" ->
+                      returning(ClusterControl.class, returning(Catalog.class, layout()));
                   default -> throw new UnsupportedOperationException(method.getName());
                 });
   }
@@ -102,6 +124,8 @@ final class ValuesTest {
   private static Map<String, Double> expected() {
     Map<String, Double> values = new LinkedHashMap<>();
     values.put("certificate_expiry_timestamp_seconds", 61.0);
+    values.put("groups_lacking_replicas", 3.0);
+    values.put("groups_moving", 2.0);
     values.put("proposals_total{status=OK}", 11.0);
     values.put("proposals_total{status=TIMEOUT}", 12.0);
     values.put("proposal_duration_seconds_bucket{le=0.001}", 1.0);

@@ -1,11 +1,13 @@
 package io.github.skywalker.paxos.admin;
 
 import io.github.skywalker.api.ClusterControl.GroupSelection;
+import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeReport;
 import io.github.skywalker.api.NodeStatistics;
 import io.github.skywalker.paxos.admin.History.Figures;
+import io.github.skywalker.paxos.operations.LayoutRows;
 import io.netty.util.NetUtil;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -128,11 +130,15 @@ final class ClusterWatch {
   private void update(List<Answer> answers) {
     List<NodeReport> reports = new ArrayList<>();
     List<Problem> problems = new ArrayList<>();
+    Layout layout = LayoutRows.of(node).map(LayoutRows::layout).orElse(null);
+    if (layout != null) {
+      problems.addAll(Problem.of(layout));
+    }
     for (Answer answer : answers) {
       if (answer.report != null) {
         reports.add(answer.report);
         problems.addAll(Problem.of(answer.report));
-      } else if (answer.failure != null) {
+      } else if (answer.failure != null && !isDown(layout, answer.node)) {
         problems.add(Problem.ofMissing(answer.node, answer.failure));
       }
     }
@@ -147,11 +153,19 @@ final class ClusterWatch {
     state.put("start", started);
     state.put("at", now);
     state.put("actions", hasActions);
+    state.put("managed", layout != null);
     state.put("problems", problems.stream().limit(MAX_PROBLEMS).map(ClusterWatch::json).toList());
     state.put(
         "nodes",
         answers.stream().map(answer -> json(answer, figures.get(answer.node.nodeId()))).toList());
     latest = state;
+  }
+
+  /** Whether the problems of a managed cluster already name a node. */
+  private static boolean isDown(@Nullable Layout layout, Member node) {
+    return layout != null
+        && layout.nodes().stream()
+            .anyMatch(host -> host.member().nodeId() == node.nodeId() && !host.isUp());
   }
 
   private static Map<String, Object> json(Problem problem) {

@@ -1,13 +1,20 @@
 package io.github.skywalker.paxos.admin;
 
+import io.github.skywalker.api.Address;
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeReport;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.operations.LayoutRows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -32,6 +39,9 @@ record Problem(Level level, String title, String reason, String advice) {
 
   /** A disk is reported if less than this part of it is free. */
   private static final double LOW_SPACE = 0.1;
+
+  /** The most nodes or groups that a problem names. */
+  private static final int MAX_NAMES = 5;
 
   /** Whether a node has not sent its state only because its version cannot do so. */
   static boolean isOldVersion(Throwable why) {
@@ -142,6 +152,73 @@ record Problem(Level level, String title, String reason, String advice) {
               problem.text(),
               "See its log.");
     };
+  }
+
+  /**
+   * Returns the problems of a managed cluster. Nodes that are down count as one problem in each
+   * zone.
+   */
+  static List<Problem> of(Layout layout) {
+    List<Problem> problems = new ArrayList<>();
+    List<Layout.Group> stopped =
+        layout.groups().stream().filter(group -> !LayoutRows.hasMajority(group)).toList();
+    if (!stopped.isEmpty()) {
+      problems.add(
+          new Problem(
+              Level.ERROR,
+              count(stopped, "group has", "groups have") + " no majority.",
+              names(stopped, Problem::name),
+              "Start their nodes again with their own data directories. These groups cannot serve"
+                  + " or be moved until then."));
+    }
+    Map<String, List<Layout.Host>> down =
+        layout.nodes().stream()
+            .filter(host -> !host.isUp() && host.state() != Layout.State.LOST)
+            .filter(host -> host.state() == Layout.State.ACTIVE || host.replicas() > 0)
+            .collect(Collectors.groupingBy(Layout.Host::zone, TreeMap::new, Collectors.toList()));
+    down.forEach(
+        (zone, hosts) ->
+            problems.add(
+                new Problem(
+                    Level.ERROR,
+                    count(hosts, "node is", "nodes are") + " down in zone " + zone + ".",
+                    names(hosts, host -> Address.of(host.member()).toString()),
+                    "Start such a node again, or drain it if it will not return.")));
+    List<Layout.Group> lacking =
+        layout.groups().stream().filter(Layout.Group::lacksReplicas).toList();
+    if (!lacking.isEmpty()) {
+      problems.add(
+          new Problem(
+              Level.WARNING,
+              count(lacking, "group lacks", "groups lack") + " replicas.",
+              names(lacking, Problem::name),
+              "The cluster creates them if it has enough nodes. For a node that is down, it waits"
+                  + " for ManagedOptions.replaceAfter."));
+    }
+    if (layout.isPaused()) {
+      problems.add(
+          new Problem(
+              Level.WARNING,
+              "Moves are paused.",
+              "",
+              "Run resume-moves. Until then, lost replicas are not replaced."));
+    }
+    return problems;
+  }
+
+  private static String name(Layout.Group group) {
+    return group.id() == Catalog.GROUP ? "the catalog" : group.name();
+  }
+
+  private static String count(List<?> all, String one, String many) {
+    return String.format(Locale.ROOT, "%,d %s", all.size(), all.size() == 1 ? one : many);
+  }
+
+  private static <T> String names(List<T> all, Function<T, String> name) {
+    return all.stream()
+        .limit(MAX_NAMES)
+        .map(name)
+        .collect(Collectors.joining(", ", "", all.size() > MAX_NAMES ? ", …" : ""));
   }
 
   /** Returns notes on an upgrade that is not complete. */

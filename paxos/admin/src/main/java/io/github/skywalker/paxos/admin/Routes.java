@@ -44,7 +44,7 @@ final class Routes {
   private static final String BACKUP = "/backup/";
 
   /** The number of groups on one page of the table. */
-  private static final int PAGE = 20;
+  static final int PAGE = 20;
 
   private final Node node;
   private final RequestGuard guard;
@@ -65,11 +65,18 @@ final class Routes {
     this.operations = new OperationRoutes(node);
     this.files =
         Map.of(
-            "/", file("admin.html", "text/html; charset=utf-8"),
-            "/admin.css", file("admin.css", "text/css; charset=utf-8"),
-            "/admin.js", file("admin.js", "text/javascript; charset=utf-8"),
-            "/chart.js", file("chart.js", "text/javascript; charset=utf-8"),
-            "/icon.svg", file("icon.svg", "image/svg+xml"));
+            "/",
+            file("admin.html", "text/html; charset=utf-8"),
+            "/admin.css",
+            file("admin.css", "text/css; charset=utf-8"),
+            "/admin.js",
+            file("admin.js", "text/javascript; charset=utf-8"),
+            "/chart.js",
+            file("chart.js", "text/javascript; charset=utf-8"),
+            "/layout.js",
+            file("layout.js", "text/javascript; charset=utf-8"),
+            "/icon.svg",
+            file("icon.svg", "image/svg+xml"));
     new NodeMetrics(node).bindTo(metrics);
   }
 
@@ -169,6 +176,7 @@ final class Routes {
                   metrics.scrape().getBytes(StandardCharsets.UTF_8)));
       case "/state" -> done(Response.json(watch.state(parameters.longNumber("since"))));
       case "/groups" -> groups(parameters);
+      case "/layout" -> LayoutPage.answer(node, parameters);
       case "/operations" -> done(OperationRoutes.table());
       default -> done(notFound());
     };

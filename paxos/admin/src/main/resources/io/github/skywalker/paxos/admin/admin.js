@@ -98,6 +98,10 @@ function fill(cell, value, detail = "") {
 let samples = [];
 let start = 0;
 let nodes = [];
+let isManaged = false;
+
+/** Returns the name of a node. The ids in a managed cluster are random, so it uses the addresses. */
+const nodeName = (id, prefix = "") => (isManaged && nodes.find(node => node.id === id)?.address) || `${prefix}${id}`;
 const charts = [
   new Chart($("charts"), "Throughput", 0, rate),
   new Chart($("charts"), "Latency, 99% below", 2, duration),
@@ -124,17 +128,19 @@ async function load() {
 function show(state) {
   document.querySelector("main").hidden = false;
   nodes = state.nodes;
+  isManaged = state.managed;
+  text($("groups-title"), isManaged ? "Groups of one node" : "Groups");
   const errors = state.problems.filter(problem => problem.level === "ERROR").length;
   document.title = `${errors ? `(${errors}) ` : ""}${state.cluster || "Skywalker"}`;
   text($("cluster"), state.cluster || "Skywalker cluster");
-  text($("seen"), `Page of node ${state.self}, at ${new Date(state.at).toLocaleTimeString()}`);
+  text($("seen"), `Page of ${nodeName(state.self, "node ")}, at ${new Date(state.at).toLocaleTimeString()}`);
   showSummary(state, errors);
   $("well").hidden = state.problems.length > 0;
   match($("problems"), state.problems, problem => problem.title + problem.reason, createProblem, () => {});
-  const ids = nodes.map(node => node.id);
-  charts.forEach(chart => chart.update(samples, ids));
+  const names = new Map(nodes.map(node => [node.id, nodeName(node.id, "Node ")]));
+  charts.forEach(chart => chart.update(samples, names));
   match($("nodes").tBodies[0], nodes, node => node.id, () => row($("nodes"), 9), showNode);
-  match($("source"), nodes, node => node.id, node => new Option(`node ${node.id}`, node.id), () => {});
+  match($("source"), nodes, node => node.id, node => new Option(nodeName(node.id, "node "), node.id), () => {});
   if (!$("source").dataset.isSet) {
     $("source").value = state.self;
     $("source").dataset.isSet = true;
@@ -239,19 +245,19 @@ const isDown = member => nodes.some(node => node.id === member && node.state ===
 
 function createMember(group, member, mayAct) {
   if (isDown(member)) {
-    const down = element("span", "down", `${member} ${member === group.master ? "master, " : ""}no answer`);
+    const down = element("span", "down", `${nodeName(member)} ${member === group.master ? "master, " : ""}no answer`);
     down.tabIndex = -1;
     return down;
   }
   if (member === group.master) {
-    const master = element("span", "master", `${member} master`);
+    const master = element("span", "master", `${nodeName(member)} master`);
     master.tabIndex = -1;
     return master;
   }
-  if (!mayAct) return element("span", "", String(member));
-  const button = element("button", "", String(member));
+  if (!mayAct) return element("span", "", nodeName(member));
+  const button = element("button", "", nodeName(member));
   button.type = "button";
-  button.title = `Make node ${member} master of group ${group.group}`;
+  button.title = `Make node ${nodeName(member)} master of group ${group.group}`;
   button.setAttribute("aria-label", button.title);
   button.addEventListener("click", () => act("transfer-master", { group: group.group, id: member }));
   return button;
@@ -340,6 +346,7 @@ function showOperation() {
   $("arguments").replaceChildren(...[...parameters, node].flatMap(each => {
     const input = Object.assign(element("input"),
       { id: `argument-${each.name}`, name: each.name, required: !each.optional, title: each.help, placeholder: each.help });
+    if (each.kind === "FLAG") Object.assign(input, { type: "checkbox", value: "true" });
     return [Object.assign(element("label", "", each.name), { htmlFor: input.id }), input];
   }));
   text($("effect"), method === "POST" ? `${help} Needs unlocked actions.` : help);
@@ -366,7 +373,7 @@ let lastAnswer = 0;
 async function refresh() {
   try {
     await load();
-    if (nodes.length) await loadGroups();
+    if (nodes.length) await Promise.all([loadGroups(), isManaged && loadLayout()]);
     if (!operations.length) await loadOperations();
     lastAnswer = Date.now();
     $("live").className = "badge good";
@@ -393,5 +400,6 @@ $("search").addEventListener("input", () => showFrom(0));
 $("source").addEventListener("change", () => showFrom(0));
 $("previous").addEventListener("click", () => showFrom(first - Number($("next").dataset.page)));
 $("next").addEventListener("click", () => showFrom(first + Number($("next").dataset.page)));
+listenToLayout();
 document.addEventListener("visibilitychange", () => document.hidden || refresh());
 refreshRepeatedly();

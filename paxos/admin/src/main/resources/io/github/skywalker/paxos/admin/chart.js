@@ -2,12 +2,13 @@
 
 /**
  * A line chart with one line for each node. It shows the values of all nodes as text too: the newest ones, or those at
- * the position of the pointer or the arrow keys.
+ * the position of the pointer or the arrow keys. Of many nodes, it shows those with the highest values.
  */
 class Chart {
   static HEIGHT = 150;
   static LEFT = 58;
   static BOTTOM = 18;
+  static MOST_LINES = 12;
   static LONGEST_GAP = 25_000; // While nobody looks at the page, samples are ten seconds apart.
 
   constructor(parent, title, index, format) {
@@ -38,9 +39,13 @@ class Chart {
     return element;
   }
 
-  update(samples, nodes) {
+  /** Shows new samples. The names of the nodes are a map by id. */
+  update(samples, names) {
     this.samples = samples;
-    this.nodes = nodes;
+    this.names = names;
+    const peak = node => samples.reduce((most, sample) => Math.max(most, this.value(sample, node) ?? 0), 0);
+    const highest = [...names.keys()].map(node => [node, peak(node)]).sort((a, b) => b[1] - a[1]).slice(0, Chart.MOST_LINES);
+    this.nodes = [...names.keys()].filter(node => highest.some(([shown]) => shown === node));
     this.draw();
   }
 
@@ -132,10 +137,11 @@ class Chart {
 
   /** Writes the values at one time. */
   read(sample) {
-    this.time.textContent = this.chosen === null ? "" : new Date(sample.at).toLocaleTimeString();
+    this.time.textContent = this.chosen !== null ? new Date(sample.at).toLocaleTimeString()
+      : this.nodes.length < this.names.size ? `highest ${this.nodes.length} of ${this.names.size} nodes` : "";
     const texts = this.nodes.map(node => {
       const value = this.value(sample, node);
-      return `Node ${node}: ${value === null ? "–" : this.format(value)}`;
+      return `${this.names.get(node)}: ${value === null ? "–" : this.format(value)}`;
     });
     this.legend.replaceChildren(...texts.map((text, i) => {
       const item = document.createElement("li");

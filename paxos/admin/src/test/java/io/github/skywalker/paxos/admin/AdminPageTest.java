@@ -268,7 +268,8 @@ final class AdminPageTest {
     browser.await(textOf("nodes") + ".includes('" + host + "')");
     browser.await(textOf("groups") + ".includes('" + NodeProcess.FATAL + "')");
     assertEquals("1", browser.run("return document.images.length"), "Only the icon");
-    assertEquals("2", browser.run("return document.scripts.length"));
+    assertEquals("3", browser.run("return document.scripts.length"));
+    assertEquals("true", browser.run("return $('layout').hidden"), "The cluster is static");
     assertEquals("[]", browser.errors());
     picture("7-halted", 1280, 1900);
   }

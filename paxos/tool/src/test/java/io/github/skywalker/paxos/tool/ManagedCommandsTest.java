@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.tool;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonElement;
@@ -10,7 +11,6 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Member;
-import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.ManagedCluster;
 import io.github.skywalker.paxos.admin.AdminOptions;
 import io.github.skywalker.paxos.admin.AdminServer;
@@ -18,10 +18,10 @@ import io.github.skywalker.util.Await;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -41,6 +41,7 @@ class ManagedCommandsTest {
 
   private ManagedCluster cluster;
   private AdminServer server;
+  private final CompletableFuture<Void> mayOpen = new CompletableFuture<>();
   private volatile StringWriter out = new StringWriter();
   private volatile StringWriter err = new StringWriter();
 
@@ -58,6 +59,7 @@ class ManagedCommandsTest {
 
   @AfterEach
   void close() {
+    mayOpen.complete(null);
     if (server != null) {
       server.close();
     }
@@ -112,7 +114,7 @@ class ManagedCommandsTest {
   }
 
   @Test
-  void groupsAreCreatedFoundResizedAndDeleted() throws Exception {
+  void groupsAreCreatedResizedAndDeletedAndShowAbsentReplicas() throws Exception {
     start(3);
     String name = "Tenant $1 & {name}=ü?";
     String word = name.replace(' ', '_');
@@ -143,7 +145,19 @@ class ManagedCommandsTest {
     expect(1, "delete-group " + word + " --yes", "no group with the name");
 
     cluster.stop(2);
-    await(0, "placement oth --lacking", cluster.address(2) + " (zone-2, absent)");
+    cluster.nodeOptions = node -> node.dataDirectory(cluster.dataDirectory(2));
+    cluster.managedOptions = managed -> managed.zone("zone-2");
+    Member moved = cluster.start(4).self();
+    await(0, "zones", cluster.address(4));
+    await(0, "update-addresses", "");
+    await(0, "members", moved.toString());
+    assertEquals(
+        2,
+        out.toString().lines().filter(line -> line.contains(moved.toString())).count(),
+        this::printed);
+
+    cluster.stop(4);
+    await(0, "placement oth --lacking", cluster.address(4) + " (zone-2, absent)");
     assertTrue(printed().contains("2 of 3") && printed().contains("lacks 1"), this::printed);
     assertEquals(List.of("true", "true", "false"), column("zones", "up"));
     cluster.stop(1);
@@ -152,16 +166,9 @@ class ManagedCommandsTest {
 
   @Test
   void drainShowsTheProgressUntilTheNodeIsEmpty() throws Exception {
-    cluster.nodeOptions = node -> node.catchUpBytesPerSecond(128 << 10);
-    cluster.groupOptions = group -> group.keptInstances(0).keptCheckpoints(1);
     start(3);
-    int group =
-        cluster.catalog(0).createGroup("large", ManagedCluster.TYPE, 3).get(30, TimeUnit.SECONDS);
-    for (int i = 0; i < 6; i++) {
-      byte[] value = "x".repeat(64 << 10).getBytes(StandardCharsets.UTF_8);
-      assertEquals(
-          Status.OK, cluster.node(0).propose(group, value).get(30, TimeUnit.SECONDS).status());
-    }
+    expect(0, "create-group slow list 3", "");
+    cluster.awaitSettled(0, layout -> true);
     String drain = "drain " + cluster.address(2);
     expect(1, "drain 127.0.0.1:1", "The cluster has no node 127.0.0.1:1");
     expect(1, drain, "no other node can take 1 of the replicas");
@@ -170,15 +177,27 @@ class ManagedCommandsTest {
 
     expect(0, "pause-moves", "Moves are paused");
     expect(0, "moves", "Moves are paused");
+    cluster.groupOptions =
+        group -> {
+          mayOpen.join();
+          return group;
+        };
     cluster.start(3);
     cluster.awaitLayout(0, layout -> layout.nodes().size() == 4);
     expect(0, drain + " --no-wait", "is draining.");
     expect(1, drain, "Moves are paused");
-    await(0, "checkpoint " + group, "");
+
     expect(0, "resume-moves", "moved again");
-    expect(0, drain, "is empty, and can be stopped for good.");
-    assertTrue(err.toString().contains("moving: "), this::printed);
-    assertTrue(err.toString().contains("slowest: large, "), this::printed);
+    await(0, "moves", cluster.address(2) + "  " + cluster.address(3) + "  0% of ");
+    CompletableFuture<Integer> code = CompletableFuture.supplyAsync(() -> run(drain));
+    Await.slowly(30, "the progress")
+        .until(
+            this::printed,
+            text -> text.contains("replicas left: 1, moving: 1; slowest: slow, 0% of "));
+    assertFalse(code.isDone());
+    mayOpen.complete(null);
+    assertEquals(0, code.get(60, TimeUnit.SECONDS), this::printed);
+    assertTrue(out.toString().contains("is empty, and can be stopped for good."), this::printed);
     assertEquals(0, ManagedCluster.replicasOn(cluster.catalog(0).layout(), cluster.id(2)));
 
     await(0, "can-stop " + cluster.id(2), "can be stopped");
@@ -218,7 +237,7 @@ class ManagedCommandsTest {
     await(0, "reset-time --yes " + far.id(), "OK");
     await(0, "report", "master");
     await(0, "balance", "");
-    expect(0, "update-addresses", "");
+    await(0, "update-addresses", "");
     for (String partial : List.of("groups", "members", "masters")) {
       expect(0, partial, "These are only the groups of node " + cluster.id(0));
     }

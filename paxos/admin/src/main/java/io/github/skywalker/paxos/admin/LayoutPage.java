@@ -1,0 +1,71 @@
+package io.github.skywalker.paxos.admin;
+
+import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.paxos.operations.LayoutRows;
+import io.github.skywalker.paxos.operations.Row;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Describes a managed cluster for the page: all nodes, but only some of the groups and moves,
+ * because there can be thousands. Thread: any.
+ */
+final class LayoutPage {
+
+  private LayoutPage() {}
+
+  /** Answers a request with the parameters search, lacking, node (0 for all) and first. */
+  static CompletableFuture<Response> answer(Node node, Parameters given) {
+    LayoutRows rows =
+        LayoutRows.of(node)
+            .orElseThrow(
+                () -> new IllegalArgumentException("This node is not part of a managed cluster."));
+    int host = given.number("node");
+    int first = given.number("first");
+    if (first < 0) {
+      throw new IllegalArgumentException(
+          "The parameter \"first\" must be at least 0; got " + first);
+    }
+    List<Layout.Group> all = rows.layout().groups();
+    List<Layout.Group> found =
+        rows.find(given.text("search"), given.text("lacking").equals("true"))
+            .filter(
+                group ->
+                    host == 0
+                        || LayoutRows.isMember(group, host)
+                        || group.move().filter(move -> move.to() == host).isPresent())
+            .sorted(Comparator.comparingInt(LayoutPage::urgency).reversed())
+            .toList();
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("notes", rows.notes());
+    json.put("nodes", rows.nodes().stream().map(Row::fields).toList());
+    json.put("all", all.size());
+    json.put("lacking", all.stream().filter(Layout.Group::lacksReplicas).count());
+    json.put("moving", all.stream().filter(group -> group.move().isPresent()).count());
+    json.put("found", found.size());
+    json.put("page", Routes.PAGE);
+    json.put(
+        "groups",
+        found.stream()
+            .skip(first)
+            .limit(Routes.PAGE)
+            .map(group -> rows.placement(group).fields())
+            .toList());
+    return rows.moves(node.control(), Routes.PAGE)
+        .thenApply(
+            moves -> {
+              json.put("moves", moves.stream().map(Row::fields).toList());
+              return Response.json(Json.write(json));
+            });
+  }
+
+  private static int urgency(Layout.Group group) {
+    return (LayoutRows.hasMajority(group) ? 0 : 4)
+        + (group.lacksReplicas() ? 2 : 0)
+        + (group.move().isPresent() ? 1 : 0);
+  }
+}

@@ -1,0 +1,311 @@
+package io.github.skywalker.paxos.admin;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.ClusterControl;
+import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.NodeReport;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.ManagedCluster;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The page of a managed cluster in a real browser. Writes pictures to {@code target/pictures}. */
+@Tag("extended")
+final class ManagedPageTest {
+  private static final String TOKEN = "0123456789abcdef";
+  private static final String NAME = "<img src=x onerror=alert(1)> & co";
+  private static final Path PICTURES =
+      Path.of(System.getProperty("basedir", "."), "target", "pictures");
+
+  @TempDir Path directory;
+
+  private ManagedCluster cluster;
+  private AdminServer server;
+  private Browser browser;
+
+  @BeforeEach
+  void start() throws Exception {
+    assumeTrue(
+        Browser.find("chromium").isPresent() && Browser.find("chromedriver").isPresent(),
+        "This test needs chromium and chromedriver; see AdminPageTest");
+    cluster = new ManagedCluster(directory, 6);
+    browser = new Browser(directory.resolve("profile"));
+  }
+
+  @AfterEach
+  void close() throws Exception {
+    if (server != null) {
+      server.close();
+    }
+    if (cluster != null) {
+      cluster.close();
+    }
+    if (browser != null) {
+      browser.quit();
+    }
+  }
+
+  private void open(Node node) throws Exception {
+    server = AdminServer.start(node, AdminOptions.onLoopback(0).withToken(TOKEN));
+    browser.setScreen(1280, 900, false, false);
+    browser.open("http://127.0.0.1:" + server.address().getPort() + "/");
+  }
+
+  private void awaitText(String id, String text) throws Exception {
+    browser.await("$('" + id + "').innerText.includes('" + text + "')");
+  }
+
+  private void awaitCount(String selector, int count) throws Exception {
+    browser.await("document.querySelectorAll('" + selector + "').length === " + count);
+  }
+
+  private void picture(String name, int width, int height) throws Exception {
+    browser.takePicture(PICTURES.resolve("managed-" + name + ".png"), width, height);
+  }
+
+  private String get(String path) throws IOException {
+    try (InputStream in =
+        URI.create("http://127.0.0.1:" + server.address().getPort() + path).toURL().openStream()) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  private void assertMetric(String name, int value) throws IOException {
+    String line = name + "{node_id=\"" + cluster.id(0) + "\"} " + value + ".0";
+    assertTrue(get("/metrics").contains(line), line);
+  }
+
+  @Test
+  void thePageDrawsADrainAndALostNode() throws Exception {
+    cluster.nodeOptions = node -> node.catchUpBytesPerSecond(64 << 10);
+    cluster.groupOptions = group -> group.keptInstances(0).keptCheckpoints(1);
+    cluster.startFirst(3);
+    Catalog catalog = cluster.catalog(0);
+    int large = catalog.createGroup("tenant-1", ManagedCluster.TYPE, 3).get(30, TimeUnit.SECONDS);
+    // More than a replica keeps in memory, so the move needs the checkpoint.
+    for (int i = 0; i < 10; i++) {
+      byte[] value = "x".repeat(500 << 10).getBytes(StandardCharsets.UTF_8);
+      assertEquals(
+          Status.OK, cluster.node(0).propose(large, value).get(30, TimeUnit.SECONDS).status());
+    }
+    for (int place = 0; place < 3; place++) {
+      cluster
+          .node(place)
+          .query(large, new byte[0], ReadConsistency.LINEARIZABLE)
+          .get(30, TimeUnit.SECONDS);
+      cluster.node(place).control().local().checkpoint(large).get(30, TimeUnit.SECONDS);
+    }
+    cluster.start(3);
+    cluster.start(4);
+    cluster.start(5);
+    cluster.awaitSettled(0, layout -> layout.nodes().size() == 6);
+    for (int i = 2; i <= 4; i++) {
+      catalog.createGroup("tenant-" + i, ManagedCluster.TYPE, 3).get(30, TimeUnit.SECONDS);
+    }
+    open(cluster.node(0));
+    awaitCount(".zone", 3);
+    awaitCount(".host", 6);
+    awaitCount("#placement .master", 5);
+    awaitCount("#placement .missing", 0);
+    awaitText("moving", "No move is in progress.");
+
+    browser.run(
+        "sessionStorage.setItem('token', '"
+            + TOKEN
+            + "'); $('operation').value = 'drain'; showOperation(); $('argument-target').focus()");
+    browser.type(cluster.address(2) + "\uE007");
+    awaitText("result", "is draining.");
+    awaitText("moves", cluster.address(2) + " → " + cluster.address(5));
+    browser.await(
+        "/ [1-9]\\d?% of a checkpoint of 4.88 MiB/.test(' ' + $('moves').innerText.replaceAll('\\n"
+            + "', ' '))");
+    awaitCount("#moves li", 1);
+    awaitCount(".host.leaving", 1);
+    awaitText("placement", cluster.address(5) + "\\nzone-2, arriving");
+    assertTrue(get("/operations/moves").contains("% of a checkpoint of 5,000 KiB"));
+    assertMetric("skywalker_groups_moving", 1);
+    browser.run("scrollTo(0, 0)");
+    picture("drain", 1280, 1160);
+
+    catalog.pauseMoves().get(30, TimeUnit.SECONDS);
+    catalog.createGroup(NAME, ManagedCluster.TYPE, 5).get(30, TimeUnit.SECONDS);
+    int lost = cluster.id(1);
+    int lacking = 1 + (int) ManagedCluster.replicasOn(catalog.layout(), lost);
+    cluster.stop(1);
+    awaitText("problems", "1 node is down in zone zone-1.");
+    awaitText("problems", "Moves are paused.");
+    awaitText("problems", lacking + " groups lack replicas.");
+    awaitText("placement", NAME);
+    awaitCount(".host.down", 1);
+    awaitCount("#placement .missing", lacking);
+    awaitCount("#placement .absent", lacking);
+    assertMetric("skywalker_groups_lacking_replicas", lacking);
+    picture("lost", 1280, 2800);
+    browser.setScreen(390, 844, true, true);
+    browser.await("document.documentElement.scrollWidth <= 390");
+    picture("phone", 390, 2600);
+
+    browser.run(
+        "$('operation').value = 'placement'; showOperation(); $('argument-lacking').click();"
+            + " $('run').click()");
+    awaitText("result", "lacks 1");
+    assertEquals(
+        1 + lacking + 1,
+        browser.run("return $('result').textContent").lines().count(),
+        "A heading, the groups, and the pause");
+    assertEquals("1", browser.run("return document.images.length"), "Only the icon");
+    assertEquals("[]", browser.errors());
+  }
+
+  @Test
+  void thePageStaysSmallWithAHundredNodesAndTenThousandGroups() throws Exception {
+    open(withLayout(cluster.startFirst(3).node(0), largeLayout()));
+    awaitCount(".host", 100);
+    awaitCount(".host.down", 33);
+    awaitCount("#moves li", 20);
+    awaitCount("#placement tbody tr", 20);
+    awaitText("moving", "250 moves in progress");
+    awaitText("problems", "33 nodes are down in zone <b>c</b>.");
+    awaitText("zones", "<b>c</b>");
+    awaitText("placement-range", "1 to 20 of 10,000");
+    awaitText("charts", "highest 12 of 100 nodes");
+    assertTrue(Integer.parseInt(browser.run("return $('problems').children.length")) < 10);
+    assertTrue(
+        Integer.parseInt(browser.run("return document.querySelectorAll('*').length")) < 7_000);
+    assertTrue(get("/layout?search=&lacking=false&node=0&first=0").length() < 40_000);
+    picture("large", 1280, 2900);
+
+    browser.run("$('lacking').click()");
+    awaitText("placement-range", "1 to 20 of 9,000");
+    browser.run("$('placement-next').click()");
+    awaitText("placement-range", "21 to 40 of 9,000");
+    browser.run("$('lacking').click(); document.querySelector('.host').click()");
+    awaitText("placement-range", "1 to 20 of 304");
+    browser.run("$('all-nodes').click()");
+    browser.type("TENANT-9999");
+    awaitText("placement-range", "1 to 1 of 1");
+    awaitText("placement", "tenant-9999");
+    assertEquals("[]", browser.errors());
+  }
+
+  /** Returns a layout in which the third zone is down. Each tenth group has no replica there. */
+  private static Layout largeLayout() {
+    List<Layout.Group> groups = new ArrayList<>();
+    for (int i = 0; i < 10_000; i++) {
+      List<Layout.Replica> replicas = new ArrayList<>();
+      for (int zone = 0; zone < (i % 10 == 0 ? 2 : 3); zone++) {
+        replicas.add(new Layout.Replica(1 + 3 * (i % 33) + zone, zone < 2, 1000));
+      }
+      Optional<Layout.Move> move =
+          i % 40 == 1
+              ? Optional.of(new Layout.Move(replicas.get(2).nodeId(), 100, i % 997, 1000))
+              : Optional.empty();
+      groups.add(
+          new Layout.Group(
+              Catalog.GROUP + 1 + i,
+              "tenant-" + i,
+              "ledger",
+              replicas.size(),
+              replicas,
+              replicas.get(i % 2).nodeId(),
+              move));
+    }
+    List<Layout.Host> hosts = new ArrayList<>();
+    for (int zone = 0; zone < 3; zone++) {
+      for (int id = 1 + zone; id <= 100; id += 3) {
+        hosts.add(
+            new Layout.Host(
+                new Member(id, "db" + id, 7001),
+                List.of("a", "b", "<b>c</b>").get(zone),
+                Layout.State.ACTIVE,
+                zone < 2,
+                id == 100 ? 250 : 303));
+      }
+    }
+    return new Layout("large", hosts, groups, false, List.of());
+  }
+
+  /**
+   * Returns a node that seems to be in another cluster. The nodes that are up there send the report
+   * of the real node.
+   */
+  @SuppressWarnings("FutureReturnValueIgnored") // The proxy returns the future as an Object.
+  private static Node withLayout(Node real, Layout layout) {
+    Catalog catalog =
+        replacing(Catalog.class, real.control().catalog(), Map.of("layout", none -> layout));
+    SortedSet<Member> members = new TreeSet<>(real.control().nodes().comparator());
+    layout.nodes().forEach(host -> members.add(host.member()));
+    ClusterControl control =
+        replacing(
+            ClusterControl.class,
+            real.control(),
+            Map.of(
+                "catalog", none -> catalog,
+                "nodes", none -> members,
+                "on", id -> real.control().local(),
+                "report",
+                    given ->
+                        report(real, (int) given[0], (ClusterControl.GroupSelection) given[1])));
+    return replacing(
+        Node.class, real, Map.of("control", none -> control, "self", none -> members.first()));
+  }
+
+  private static CompletableFuture<NodeReport> report(
+      Node real, int id, ClusterControl.GroupSelection shown) {
+    return id % 3 == 0
+        ? CompletableFuture.failedFuture(new NodeException(Status.UNAVAILABLE, "not connected"))
+        : real.control()
+            .report(real.self().nodeId(), shown)
+            .thenApply(
+                own ->
+                    new NodeReport(
+                        new Member(id, "db" + id, 7001),
+                        own.libraryVersion(),
+                        own.uptime(),
+                        false,
+                        0,
+                        0,
+                        0,
+                        own.statistics(),
+                        List.of(),
+                        own.foundGroups(),
+                        own.shownGroups()));
+  }
+
+  private static <T> T replacing(
+      Class<T> type, T real, Map<String, Function<Object[], Object>> methods) {
+    InvocationHandler handler =
+        (self, method, arguments) ->
+            methods.containsKey(method.getName())
+                ? methods.get(method.getName()).apply(arguments)
+                : method.invoke(real, arguments);
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+}
