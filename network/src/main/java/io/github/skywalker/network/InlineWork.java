@@ -1,6 +1,5 @@
 package io.github.skywalker.network;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.skywalker.util.BusyTime;
 import io.github.skywalker.util.FaultReport;
 import io.github.skywalker.util.InlineRunner.Guest;
@@ -117,9 +116,13 @@ final class InlineWork {
       state = State.OFF;
     }
     wakeGuests();
-    if (standby != null) {
-      LockSupport.unpark(standby);
-      Uninterruptibles.joinUninterruptibly(standby);
+    LockSupport.unpark(standby);
+    while (standby != null && standby.isAlive()) {
+      try {
+        standby.join();
+      } catch (InterruptedException e) {
+        log.debug("An interrupt of a loop that is ending is ignored.");
+      }
     }
   }
 

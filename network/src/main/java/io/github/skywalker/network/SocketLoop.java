@@ -1,6 +1,5 @@
 package io.github.skywalker.network;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.FaultReport;
 import io.github.skywalker.util.InlineRunner;
@@ -11,10 +10,11 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.SingleThreadEventLoop;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.ImmediateEventExecutor;
+import io.netty.util.concurrent.Promise;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -41,10 +41,9 @@ public final class SocketLoop implements RunLoop {
   private final SingleThreadEventLoop events;
   private volatile @Nullable Thread thread;
 
-  /** Counted down when the thread ends, or when the loop has ended without it. */
-  private final CountDownLatch ended = new CountDownLatch(1);
+  /** True when the thread has ended; false when the loop has ended without it. */
+  private final Promise<Boolean> ended = ImmediateEventExecutor.INSTANCE.newPromise();
 
-  private volatile boolean isAbandoned;
   private final InlineWork inline = new InlineWork(this::abandon);
 
   /** The tasks that run before all others. */
@@ -99,7 +98,7 @@ public final class SocketLoop implements RunLoop {
       try {
         super.run();
       } finally {
-        ended.countDown();
+        ended.trySuccess(true);
       }
     }
 
@@ -110,8 +109,7 @@ public final class SocketLoop implements RunLoop {
   }
 
   private void abandon() {
-    isAbandoned = true;
-    ended.countDown();
+    ended.trySuccess(false);
   }
 
   /** The event loop to which the sockets belong. */
@@ -239,8 +237,8 @@ public final class SocketLoop implements RunLoop {
     if (inLoop()) {
       return true;
     }
-    return Uninterruptibles.awaitUninterruptibly(ended, timeoutNanos, TimeUnit.NANOSECONDS)
-        && (isAbandoned || hasEndedWithin(timeoutNanos - (System.nanoTime() - start)));
+    return ended.awaitUninterruptibly(timeoutNanos, TimeUnit.NANOSECONDS)
+        && (!ended.getNow() || hasEndedWithin(timeoutNanos - (System.nanoTime() - start)));
   }
 
   /** Waits for the thread, which ends shortly after the event loop has reported its own end. */

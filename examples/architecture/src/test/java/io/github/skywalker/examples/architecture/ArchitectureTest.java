@@ -92,7 +92,11 @@ class ArchitectureTest {
           assertNotNull(
               getClass().getResource("/" + own.get(0).getName().replace('.', '/') + ".class"),
               "Add " + module + " to the dependencies of this module");
-          String home = module.replace("paxos/testkit", "testkit").replace('/', '.');
+          String home =
+              module
+                  .replace("paxos/testkit", "testkit")
+                  .replace("network/client", "client")
+                  .replace('/', '.');
           own.forEach(type -> assertEquals(home, Rules.moduleOf(type.getName()), type.getName()));
         });
   }
