@@ -8,8 +8,8 @@ public interface QueryMachine extends StateMachine {
    *
    * @param question the bytes of the caller, which may be a client
    * @return the answer; the machine must not change the array afterwards
-   * @throws Exception if the question is invalid. The caller gets the message of the exception, and
-   *     the group continues.
+   * @throws Exception if the question is invalid. The caller gets its type and message in a {@link
+   *     NodeException}, and the group continues.
    */
   byte[] query(byte[] question) throws Exception;
 }
