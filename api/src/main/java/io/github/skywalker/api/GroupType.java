@@ -14,9 +14,9 @@ public interface GroupType {
   void configure(GroupOptions.Builder group) throws Exception;
 
   /**
-   * Closes the machines of a group that has left this node, and deletes their files. The call can
-   * be repeated, and can name a group that has another type or was never on this node. Thread: as
-   * for {@link #configure}.
+   * Closes the machines of a group that has left this node, and deletes their files. The call is
+   * repeated at each start of the node, and can name a group that has another type or was never on
+   * this node. Thread: as for {@link #configure}.
    *
    * @param group the id of the group
    * @throws Exception if that fails. The node logs it.

@@ -48,8 +48,8 @@ public interface Node extends AutoCloseable {
    * @param options the state machine, the timeout, and the required master version
    * @param callback receives the result; called exactly once
    * @throws NullPointerException if an argument is null; nothing is proposed then
-   * @throws IllegalArgumentException if the group does not have the state machine, or has several
-   *     and the options name none; nothing is proposed then, and the callback is not called
+   * @throws IllegalArgumentException if a static group does not have the state machine, or has
+   *     several and the options name none; nothing is proposed then, and the callback is not called
    */
   void propose(int group, byte[] value, ProposeOptions options, ProposeCallback callback);
 

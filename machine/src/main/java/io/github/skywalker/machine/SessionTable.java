@@ -100,6 +100,13 @@ final class SessionTable {
         results[i] = SessionResult.of(Kind.EXPIRED);
         return;
       }
+      if (step.answeredUpTo() > session.lastSequence) {
+        // A restore or a recovery has lost proposals, which the sender will never repeat.
+        forget(session, Long.MAX_VALUE);
+        sessions.remove(step.session());
+        results[i] = SessionResult.of(Kind.EXPIRED);
+        return;
+      }
       owners[i] = session;
       session.usedAt = time;
       if (step.sequence() > session.lastSequence + 1) {
@@ -134,7 +141,7 @@ final class SessionTable {
                 copyOf(
                     session.results.getOrDefault(
                         step.sequence(), SessionResult.of(Kind.FORGOTTEN)));
-          } else if (result.kind() != Kind.EARLY) {
+          } else if (result.kind() != Kind.EARLY && sessions.containsKey(step.session())) {
             store(session, step.sequence(), copyOf(result));
           }
           forget(session, step.answeredUpTo());

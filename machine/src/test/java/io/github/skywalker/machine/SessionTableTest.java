@@ -123,4 +123,17 @@ final class SessionTableTest {
         List.of(Kind.FORGOTTEN, Kind.EXECUTED), kinds(proposal(first, 1), proposal(second, 1)));
     assertEquals(2, executed);
   }
+
+  /** A backup was restored, or a group was recovered from a replica that lagged. */
+  @Test
+  void aSessionEndsIfTheGroupHasLostProposalsThatItHadAnswered() throws IOException {
+    long id = open();
+    execute(proposal(id, 1));
+    byte[] backup = table.encode();
+    execute(proposal(id, 2));
+    table.restore(backup);
+    assertEquals(
+        List.of(Kind.EXPIRED, Kind.EXPIRED),
+        kinds(new SessionStep(id, 3, 2, MACHINE), proposal(id, 2)));
+  }
 }

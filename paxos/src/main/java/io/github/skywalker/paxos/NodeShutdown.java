@@ -164,6 +164,9 @@ final class NodeShutdown {
     do {
       loops.replaceStuckThreads(CHECK_NANOS);
       groups.forEach(group -> group.proposals().answerRest());
+      if (managed != null) {
+        managed.answerRest();
+      }
     } while (!isStoppedWithin(CHECK_NANOS) && System.nanoTime() - end < 0);
   }
 

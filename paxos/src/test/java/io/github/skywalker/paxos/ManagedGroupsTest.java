@@ -6,12 +6,16 @@ import static io.github.skywalker.paxos.ManagedCluster.text;
 import static io.github.skywalker.paxos.TestCluster.await;
 import static io.github.skywalker.paxos.TestCluster.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.GroupType;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
@@ -27,8 +31,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -360,5 +366,70 @@ final class ManagedGroupsTest {
       mayEnd.complete(null);
     }
     await(() -> !Files.exists(loading.join()));
+  }
+
+  @Test
+  @Tag("extended")
+  void closingCallsTheCallbacksBehindOneThatBlocks() throws IOException {
+    int group = cluster.startFirst(3).catalog(0).createGroup("a", TYPE, 3).join();
+    Node node = cluster.node(0);
+    CompletableFuture<Void> blocks = new CompletableFuture<>();
+    CompletableFuture<Void> mayReturn = new CompletableFuture<>();
+    AtomicInteger called = new AtomicInteger();
+    try {
+      for (int i = 0; i < 100; i++) {
+        node.propose(
+            group,
+            bytes("x"),
+            result -> {
+              called.incrementAndGet();
+              if (blocks.complete(null)) {
+                mayReturn.join();
+              }
+            });
+      }
+      blocks.join();
+      assertFalse(node.close(Duration.ofMillis(100)));
+      assertEquals(100, called.get());
+    } finally {
+      mayReturn.complete(null);
+    }
+  }
+
+  /** The node may have stopped between the removal of the replica and this call. */
+  @Test
+  @Tag("extended")
+  void theTypeIsToldAgainAfterARestartThatAGroupWasRemoved() throws IOException {
+    Set<Integer> removed = ConcurrentHashMap.newKeySet();
+    GroupType watched =
+        new GroupType() {
+          @Override
+          public void configure(GroupOptions.Builder group) {
+            group.machine(new ManagedCluster.ListMachine());
+          }
+
+          @Override
+          public void removed(int group) {
+            removed.add(group);
+          }
+        };
+    cluster.close();
+    cluster = new ManagedCluster(directory, 1);
+    cluster.managedOptions = managed -> managed.groupType("watched", watched);
+    Catalog catalog = cluster.startFirst(1).catalog(0);
+    int kept = catalog.createGroup("kept", "watched", 1).join();
+    int deleted = catalog.createGroup("deleted", "watched", 1).join();
+    cluster.node(0).propose(kept, bytes("x")).join();
+    cluster.node(0).propose(deleted, bytes("x")).join();
+    catalog.deleteGroup("deleted").join();
+    await(() -> removed.contains(deleted));
+    catalog.createGroup("later", TYPE, 1).join();
+    cluster.stop(0);
+
+    removed.clear();
+    cluster.start(0).ready().join();
+    await(() -> removed.contains(deleted));
+    assertEquals(Set.of(deleted), removed);
+    assertEquals("x", valuesOf(0, kept));
   }
 }

@@ -42,7 +42,8 @@ public final class RemoteGroup {
    *
    * @param value the array is not copied: do not change it before the callback is called
    * @param callback called exactly once, in the order of the calls, after twice the timeout at
-   *     most. A refusal by the client itself arrives at once, on the calling thread.
+   *     most; the longest timeout among the earlier proposals that wait counts, too. A refusal by
+   *     the client itself arrives at once, on the calling thread.
    */
   public void propose(byte[] value, ProposeOptions options, ProposeCallback callback) {
     router.propose(key, value, options, timeout, Objects.requireNonNull(callback, "callback"));

@@ -40,9 +40,17 @@ final class Query<T> {
     this.attempts = new Attempts<>(shared, group, now);
   }
 
+  int bytes() {
+    return question.length;
+  }
+
+  boolean isOver(long now) {
+    return deadline - now <= 0;
+  }
+
   /** Sends the query if that is due, or ends it if its time is over. */
   void tick(long now) {
-    if (deadline - now <= 0) {
+    if (isOver(now)) {
       fail(Status.TIMEOUT, attempts.explain("The query to " + group + " was not answered in time"));
       return;
     }
@@ -74,12 +82,14 @@ final class Query<T> {
     }
   }
 
-  /** See {@link Session#left}. */
-  void left(T node, String why, long now) {
-    if (attempts.isAt(node)) {
+  /** Ends the attempt if it is at a node that cannot serve it any more. Returns whether it was. */
+  boolean left(T node, String why, long now) {
+    boolean isThere = attempts.isAt(node);
+    if (isThere) {
       attempts.fail(why, now);
       isSent = false;
     }
+    return isThere;
   }
 
   void fail(Status status, String why) {

@@ -17,8 +17,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,18 +55,28 @@ public final class RequestRouter<T> {
     }
   }
 
+  /** Queries that wait for a majority must not delay those that need none. */
+  private record QueryKey(GroupKey group, ReadConsistency consistency) {}
+
   private final RunLoop loop;
   private final Clock clock;
   private final Limits limits;
   private final Attempts.Shared<T> shared;
   private final Batcher<Proposal> submitted;
+  private final Executor callbacks;
   private final Batcher<Runnable> results;
+
+  /** The results that the executor of callbacks has taken, and not called yet. Thread: any. */
+  private final Queue<Runnable> due = new ConcurrentLinkedQueue<>();
 
   private final Map<GroupKey, Session<T>> sessions = new HashMap<>();
   private final Map<Long, Session<T>> sessionsById = new HashMap<>();
   private final Set<Session<T>> active = new LinkedHashSet<>();
-  private final Map<Long, Query<T>> queries = new LinkedHashMap<>();
+  private final Map<Long, Query<T>> queries = new HashMap<>();
+  private final Map<QueryKey, Queries<T>> queues = new LinkedHashMap<>();
+  private final Map<Long, Queries<T>> queuesById = new HashMap<>();
   private boolean ticks;
+  private long sweptAt;
 
   // Guarded by `this`.
   private int pending;
@@ -84,7 +96,15 @@ public final class RequestRouter<T> {
     this.limits = limits;
     this.shared = new Attempts.Shared<>(routes, seed);
     this.submitted = new Batcher<>(loop, this::begin);
-    this.results = new Batcher<>(callbacks, all -> all.forEach(RequestRouter::call));
+    this.callbacks = callbacks;
+    this.results =
+        new Batcher<>(
+            callbacks,
+            all -> {
+              due.addAll(all);
+              callDue();
+            });
+    this.sweptAt = clock.nanos();
   }
 
   /** Proposes a value. A refusal is reported at once, on the calling thread. Thread: any. */
@@ -115,9 +135,9 @@ public final class RequestRouter<T> {
                 loop.execute(
                     () ->
                         begin(
+                            new QueryKey(group, consistency),
                             new Query<>(
                                 group, question, consistency, deadline, shared, clock.nanos()),
-                            question.length,
                             answer)));
     return refusal == null
         ? answer
@@ -161,6 +181,7 @@ public final class RequestRouter<T> {
 
   private void begin(List<Proposal> proposals) {
     long now = clock.nanos();
+    sweep(now);
     Set<Session<T>> changed = new LinkedHashSet<>();
     for (Proposal proposal : proposals) {
       Session<T> session =
@@ -172,12 +193,22 @@ public final class RequestRouter<T> {
     changed.forEach(session -> pump(session, now));
   }
 
-  private void begin(Query<T> query, int bytes, CompletableFuture<byte[]> answer) {
+  private void begin(QueryKey key, Query<T> query, CompletableFuture<byte[]> answer) {
+    long now = clock.nanos();
+    sweep(now);
+    int bytes = query.bytes();
+    Queries<T> queue = queues.computeIfAbsent(key, absent -> new Queries<>());
     queries.put(query.id, query);
+    queuesById.put(query.id, queue);
     var unused =
         query.answer.whenComplete(
             (found, failure) -> {
               queries.remove(query.id);
+              queuesById.remove(query.id);
+              queue.release(query);
+              if (failure == null) {
+                queue.answered(found.length);
+              }
               results.add(
                   () -> {
                     release(bytes);
@@ -187,8 +218,19 @@ public final class RequestRouter<T> {
                             : answer.completeExceptionally(failure);
                   });
             });
-    query.tick(clock.nanos());
+    queue.add(query);
+    queue.pump(now);
     tickLater();
+  }
+
+  /** Forgets the groups that are no longer used, since many of them may have been deleted. */
+  private void sweep(long now) {
+    if (now - sweptAt > Session.MAX_IDLE_NANOS) {
+      sweptAt = now;
+      sessions.values().forEach(session -> session.closeIfIdle(now));
+      sessions.values().removeIf(Session::isClosed);
+      shared.preferred.keySet().retainAll(sessions.keySet());
+    }
   }
 
   private void report(Proposal proposal) {
@@ -198,6 +240,25 @@ public final class RequestRouter<T> {
           release(proposal.bytes); // Before the callback, which may propose again.
           proposal.callback.done(result);
         });
+  }
+
+  private void callDue() {
+    boolean wasInterrupted = false;
+    for (Runnable next = due.poll(); next != null; next = due.poll()) {
+      call(next);
+      wasInterrupted |= Thread.interrupted(); // It must not interrupt the next callback.
+    }
+    if (wasInterrupted) {
+      Thread.currentThread().interrupt(); // The thread may belong to the application.
+    }
+  }
+
+  /**
+   * Calls the callbacks behind one that blocks, after the executor has got another thread. Thread:
+   * any.
+   */
+  public void answerRest() {
+    callbacks.execute(this::callDue);
   }
 
   private static void call(Runnable callback) {
@@ -227,6 +288,7 @@ public final class RequestRouter<T> {
   public void received(T from, List<Reply> replies) {
     long now = clock.nanos();
     Set<Session<T>> changed = new LinkedHashSet<>();
+    Set<Queries<T>> answered = new LinkedHashSet<>();
     for (Reply reply : replies) {
       Session<T> session = sessionsById.get(reply.message().getSession());
       Query<T> query = session == null ? queries.get(reply.message().getSession()) : null;
@@ -234,17 +296,20 @@ public final class RequestRouter<T> {
         session.received(from, reply.message(), reply.output(), now);
         changed.add(session);
       } else if (query != null) {
+        Queries<T> queue = Objects.requireNonNull(queuesById.get(query.id));
         query.received(from, reply.message(), reply.output(), now);
+        answered.add(queue);
       }
     }
     changed.forEach(session -> pump(session, now));
+    answered.forEach(queue -> queue.pump(now));
   }
 
   /** Repeats the requests that were sent to a node at other nodes. */
   public void unreachable(T node, String why) {
     long now = clock.nanos();
     active.forEach(session -> session.left(node, why, now));
-    queries.values().forEach(query -> query.left(node, why, now));
+    queues.values().forEach(queue -> queue.left(node, why, now));
     check(now);
   }
 
@@ -276,8 +341,12 @@ public final class RequestRouter<T> {
       session.tick(now);
       pump(session, now);
     }
-    List.copyOf(queries.values()).forEach(query -> query.tick(now));
-    if (!queries.isEmpty()) {
+    for (Queries<T> queue : queues.values()) {
+      queue.tick(now);
+      queue.pump(now);
+    }
+    queues.values().removeIf(Queries::isEmpty);
+    if (!queues.isEmpty()) {
       tickLater();
     }
   }
@@ -298,7 +367,7 @@ public final class RequestRouter<T> {
                 ProposeResult.of(Status.STOPPED, why), ProposeResult.of(Status.UNAVAILABLE, why));
             pump(session, clock.nanos());
           }
-          List.copyOf(queries.values()).forEach(query -> query.fail(Status.STOPPED, why));
+          queues.values().forEach(queue -> queue.fail(Status.STOPPED, why));
         },
         loop);
   }

@@ -102,10 +102,14 @@ final class Session<T> {
     return sent.isEmpty() ? toRepeat.peek() : sent.peek();
   }
 
-  void add(Proposal proposal, long now) {
+  void closeIfIdle(long now) {
     if (phase == Phase.OPEN && !isActive() && now - repliedAt > MAX_IDLE_NANOS) {
       enter(Phase.CLOSED, 0);
     }
+  }
+
+  void add(Proposal proposal, long now) {
+    closeIfIdle(now);
     Proposal previous = unreported.peekLast();
     proposal.deadline = now + proposal.timeoutNanos;
     if (previous != null

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.managed;
 
+import java.util.TreeSet;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupType;
@@ -39,6 +40,12 @@ final class LocalReplicas {
   private final Consumer<GroupOptions.Builder> listen;
 
   /**
+   * The groups in the log at the start that were not checked yet. If one has left the node, the
+   * earlier process may have ended before its type had deleted the files.
+   */
+  private final SortedSet<Integer> unchecked;
+
+  /**
    * Creates the replicas of a node.
    *
    * @param listen adds the listeners of the managed layer to the options of a group
@@ -58,6 +65,7 @@ final class LocalReplicas {
     this.tasks = tasks;
     this.mover = mover;
     this.listen = listen;
+    this.unchecked = new TreeSet<>(resources.storage().log().groups());
   }
 
   /** Makes the next step in each group. Returns whether no group is being opened. */
@@ -66,6 +74,7 @@ final class LocalReplicas {
     SortedSet<Integer> ids = groups.present();
     ids.addAll(state.own());
     ids.addAll(tasks.failures().tailMap(0).keySet());
+    ids.addAll(unchecked);
     boolean areOpen = true;
     for (int id : ids) {
       if (!tasks.isBusy(id)) {
@@ -81,6 +90,7 @@ final class LocalReplicas {
   private void check(CatalogState state, int id, long now) {
     CatalogGroup row = state.group(id);
     Group group = view.local(id);
+    boolean isFirstCheck = unchecked.remove(id);
     if (state.isDeleted(id) && groups.contains(id)) {
       tasks.run(
           id,
@@ -107,6 +117,8 @@ final class LocalReplicas {
                       slowTasks));
     } else if (row != null && group != null) {
       mover.check(row, group, now);
+    } else if (isFirstCheck && state.isManaged(id) && !groups.contains(id)) {
+      tasks.run(id, "Cleaning up", () -> CompletableFuture.runAsync(() -> removed(id), slowTasks));
     }
     tasks.settled(id);
   }

@@ -149,6 +149,11 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
     return routes.router().close("the node was closed");
   }
 
+  /** Calls the callbacks behind one that blocks, on another thread. */
+  public void answerRest() {
+    routes.router().answerRest();
+  }
+
   /* The checks. Thread: management loop. */
 
   private void joined(NodeCard card) {

@@ -1,0 +1,223 @@
+package io.github.skywalker.network.requests;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.api.ProposeCallback;
+import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.proto.GroupReply;
+import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.RunLoop;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** A router whose node, loop and clock are played by the test. */
+final class RequestRouterTest {
+  private static final GroupKey GROUP = GroupKey.of("a");
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final String NODE = "node";
+
+  private final Surroundings world = new Surroundings();
+  private final RequestRouter<String> router =
+      new RequestRouter<>(
+          world, world, world, world, new RequestRouter.Limits(1 << 16, 1 << 30), 1);
+
+  private static final class Surroundings implements RunLoop, Clock, Routes<String> {
+    final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+    final List<Runnable> timers = new ArrayList<>();
+    final List<GroupRequest> sent = new ArrayList<>();
+    String lastPreferred;
+    long now;
+
+    void run() {
+      while (!tasks.isEmpty()) {
+        tasks.remove().run();
+      }
+    }
+
+    /** Advances the clock, and runs all timers. */
+    void advance(Duration time) {
+      run();
+      now += time.toNanos();
+      tasks.addAll(timers);
+      timers.clear();
+      run();
+    }
+
+    List<GroupRequest> takeSent() {
+      run();
+      List<GroupRequest> all = List.copyOf(sent);
+      sent.clear();
+      return all;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      tasks.add(task);
+    }
+
+    @Override
+    public Timer at(long nanos, Runnable task) {
+      timers.add(task);
+      return () -> timers.remove(task);
+    }
+
+    @Override
+    public boolean inLoop() {
+      return true;
+    }
+
+    @Override
+    public void close() {}
+
+    @Override
+    public long nanos() {
+      return now;
+    }
+
+    @Override
+    public String pick(GroupKey group, String preferred, String failed) {
+      lastPreferred = preferred;
+      return NODE;
+    }
+
+    @Override
+    public String find(io.github.skywalker.proto.Member node) {
+      return NODE;
+    }
+
+    @Override
+    public void send(String node, GroupRequest request) {
+      sent.add(request);
+    }
+
+    @Override
+    public String trouble() {
+      return "";
+    }
+  }
+
+  /** Answers the requests that were sent, and returns their number. */
+  private int answer(byte[] output) {
+    List<GroupRequest> requests = world.takeSent();
+    List<RequestRouter.Reply> replies = new ArrayList<>();
+    for (GroupRequest request : requests) {
+      boolean opens = request.getKind() == GroupRequest.Kind.OPEN;
+      GroupReply.Builder reply =
+          Replies.to(request, opens ? GroupReply.Kind.OPENED : GroupReply.Kind.DONE);
+      replies.add(
+          new RequestRouter.Reply(reply.setOpened(request.getSession() + 1).build(), output));
+    }
+    router.received(NODE, replies);
+    world.run();
+    return requests.size();
+  }
+
+  /** Answers until no request is left, and returns the most that were sent at once. */
+  private int answerAll(byte[] output) {
+    int most = 0;
+    for (int count = answer(output); count > 0; count = answer(output)) {
+      most = Math.max(most, count);
+    }
+    return most;
+  }
+
+  private List<CompletableFuture<byte[]>> ask(int count, byte[] question) {
+    return Stream.generate(
+            () -> router.query(GROUP, question, ReadConsistency.LINEARIZABLE, TIMEOUT))
+        .limit(count)
+        .toList();
+  }
+
+  private void propose(GroupKey group, ProposeCallback callback) {
+    router.propose(group, new byte[0], ProposeOptions.DEFAULT, TIMEOUT, callback);
+  }
+
+  @Test
+  void fewQueriesWithLargeAnswersAreSentAtOnce() {
+    List<CompletableFuture<byte[]>> answers = ask(1_000, new byte[0]);
+    byte[] large = new byte[1 << 20];
+    assertEquals(64, answer(large));
+    assertEquals(4, answerAll(large));
+    answers.forEach(answer -> assertEquals(large, answer.getNow(null)));
+  }
+
+  @Test
+  void fewLargeQuestionsAreSentAtOnce() {
+    ask(100, new byte[1 << 20]);
+    assertEquals(4, answerAll(new byte[0]));
+  }
+
+  @Test
+  void manySmallQueriesAreSentAtOnce() {
+    ask(10_000, new byte[1]);
+    assertEquals(1_024, answerAll(new byte[1]));
+  }
+
+  /** The answers may have been too many for the connection. */
+  @Test
+  void afterALostConnectionOneQueryIsRepeatedFirst() {
+    List<CompletableFuture<byte[]>> answers = ask(10, new byte[0]);
+    world.takeSent();
+    router.unreachable(NODE, "closed");
+    assertEquals(1, answer(new byte[0]));
+    answerAll(new byte[0]);
+    answers.forEach(answer -> assertEquals(0, answer.getNow(null).length));
+  }
+
+  @Test
+  void queriesThatWaitForAMajorityDelayNoOthersAndEndInTime() {
+    List<CompletableFuture<byte[]>> waiting = ask(1_000, new byte[0]);
+    world.takeSent();
+    var unused = router.query(GROUP, new byte[0], ReadConsistency.LOCAL, TIMEOUT);
+    unused = router.query(GroupKey.of("b"), new byte[0], ReadConsistency.LINEARIZABLE, TIMEOUT);
+    assertEquals(2, answer(new byte[0]));
+    world.advance(TIMEOUT);
+    assertTrue(waiting.stream().allMatch(CompletableFuture::isCompletedExceptionally));
+  }
+
+  @Test
+  void closingEndsTheQueriesThatWereNotSent() {
+    List<CompletableFuture<byte[]>> waiting = ask(1_000, new byte[0]);
+    var unused = router.close("closed");
+    world.run();
+    assertTrue(waiting.stream().allMatch(CompletableFuture::isCompletedExceptionally));
+  }
+
+  @Test
+  void groupsThatAreNoLongerUsedAreForgotten() {
+    GroupKey proposedTo = GroupKey.of("proposed to");
+    propose(proposedTo, result -> {});
+    ask(1, new byte[0]);
+    answerAll(new byte[0]);
+
+    world.advance(Duration.ofNanos(Session.MAX_IDLE_NANOS + 1));
+    propose(GroupKey.of("later"), result -> {});
+    answerAll(new byte[0]);
+
+    propose(proposedTo, result -> {});
+    world.run();
+    assertNull(world.lastPreferred);
+    ask(1, new byte[0]);
+    world.run();
+    assertNull(world.lastPreferred);
+  }
+
+  @Test
+  void aCallbackDoesNotInterruptTheNextOne() {
+    List<Boolean> interrupted = new ArrayList<>();
+    propose(GROUP, result -> Thread.currentThread().interrupt());
+    propose(GROUP, result -> interrupted.add(Thread.currentThread().isInterrupted()));
+    answerAll(new byte[0]);
+    assertTrue(Thread.interrupted());
+    assertEquals(List.of(false), interrupted);
+  }
+}
