@@ -21,9 +21,32 @@ import java.util.List;
  * The connection of one client to this node. It reads no further requests while many wait, or while
  * the client does not read its replies. Thread: network loop, unless a method says otherwise.
  */
-final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> implements Requester {
+final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
   private static final int MAX_WAITING = 8_192;
   private static final int MAX_WAITING_BYTES = 8 << 20;
+
+  /** The sender of the requests of one frame, whose bytes count until all of them are answered. */
+  private final class Frame implements Requester {
+    final int bytes;
+    int unanswered;
+
+    Frame(int bytes, int requests) {
+      this.bytes = bytes;
+      this.unanswered = requests;
+    }
+
+    @Override
+    public boolean isClient() {
+      return true;
+    }
+
+    @Override
+    public void reply(GroupReply reply) {
+      replies.add(new Answer(this, reply));
+    }
+  }
+
+  private record Answer(Frame frame, GroupReply reply) {}
 
   private final Channel channel;
   private final String name;
@@ -31,11 +54,9 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> implem
   private final Reporter reporter;
   private final int maxValueBytes;
   private final long maxOutgoingBytes;
-  private final Batcher<GroupReply> replies;
+  private final Batcher<Answer> replies;
 
   private int waiting;
-
-  /** An estimate, in which all waiting requests have the same size. */
   private long waitingBytes;
 
   ClientConnection(
@@ -74,32 +95,29 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> implem
           requests.add(GroupRequest.parser().parseFrom(bytes, offset, length));
         });
     waiting += requests.size();
-    waitingBytes = waiting == 0 ? 0 : waitingBytes + frame.length;
+    waitingBytes += requests.isEmpty() ? 0 : frame.length;
+    Frame sender = new Frame(frame.length, requests.size());
     List<GroupRequest> accepted = new ArrayList<>(requests.size());
     for (GroupRequest request : requests) {
       GroupReply refusal = Replies.tooLarge(request, maxValueBytes, Dialer.VALUE_OPTION);
       if (refusal == null) {
         accepted.add(request);
       } else {
-        reply(refusal);
+        sender.reply(refusal);
       }
     }
-    visitors.received(this, accepted);
+    visitors.received(sender, accepted);
     considerReading();
   }
 
-  @Override
-  public boolean isClient() {
-    return true;
-  }
-
-  @Override
-  public void reply(GroupReply reply) {
-    replies.add(reply);
-  }
-
-  private void write(List<GroupReply> all) {
-    waitingBytes -= waitingBytes * all.size() / Math.max(waiting, all.size());
+  private void write(List<Answer> answers) {
+    List<GroupReply> all = new ArrayList<>(answers.size());
+    for (Answer answer : answers) {
+      all.add(answer.reply());
+      if (--answer.frame().unanswered == 0) {
+        waitingBytes -= answer.frame().bytes;
+      }
+    }
     waiting -= all.size();
     Batches.split(
         all,

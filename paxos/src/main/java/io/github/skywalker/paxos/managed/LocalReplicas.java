@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.managed;
 
-import java.util.TreeSet;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupType;
@@ -15,6 +14,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;

@@ -1,0 +1,78 @@
+package io.github.skywalker.network;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.github.skywalker.api.NodeObserver;
+import io.github.skywalker.network.requests.Requester;
+import io.github.skywalker.proto.GroupReply;
+import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.proto.GroupRequests;
+import io.github.skywalker.proto.NodeCard;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class ClientConnectionTest {
+  private final EmbeddedChannel channel = new EmbeddedChannel();
+
+  /** The senders of the requests with a value. The others are answered at once. */
+  private final List<Requester> waiting = new ArrayList<>();
+
+  private final Visitors node =
+      new Visitors() {
+        @Override
+        public NodeCard card() {
+          return NodeCard.getDefaultInstance();
+        }
+
+        @Override
+        public void visited(NodeCard visitor) {}
+
+        @Override
+        public void received(Requester client, List<GroupRequest> requests) {
+          for (GroupRequest request : requests) {
+            if (request.getValue().isEmpty()) {
+              client.reply(GroupReply.getDefaultInstance());
+            } else {
+              waiting.add(client);
+            }
+          }
+        }
+      };
+
+  private void receive(int count, int bytes) {
+    GroupRequest request =
+        GroupRequest.newBuilder().setValue(ByteString.copyFrom(new byte[bytes])).build();
+    GroupRequests frame =
+        GroupRequests.newBuilder().addAllRequests(Collections.nCopies(count, request)).build();
+    channel.writeInbound(Unpooled.wrappedBuffer(frame.toByteArray()));
+    channel.runPendingTasks();
+  }
+
+  @Test
+  void repliesToSmallRequestsMakeNoRoomForLargeOnes() {
+    channel
+        .pipeline()
+        .addLast(
+            new ClientConnection(
+                channel, "a client", node, new Reporter(new NodeObserver() {}), 1 << 20, 1 << 20));
+    for (int i = 0; i < 20 && channel.config().isAutoRead(); i++) {
+      receive(1, 1 << 20);
+      receive(100, 0);
+      receive(0, 0);
+    }
+    assertEquals(8, waiting.size());
+    assertFalse(channel.config().isAutoRead());
+
+    waiting.get(0).reply(GroupReply.getDefaultInstance());
+    channel.runPendingTasks();
+    assertTrue(channel.config().isAutoRead());
+    channel.finishAndReleaseAll();
+  }
+}
