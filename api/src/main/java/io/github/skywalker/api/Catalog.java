@@ -1,5 +1,6 @@
 package io.github.skywalker.api;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -89,6 +90,53 @@ public interface Catalog {
    * milliseconds for thousands of groups.
    */
   Layout layout();
+
+  /**
+   * A group in which no majority of the members votes, as one node sees it.
+   *
+   * @param survivor the running node with the newest replica; 0 if no running node has one
+   * @param chosenUpTo the last instance that the survivor has reported as chosen
+   * @param reportedUpTo the last instance that any member has reported as chosen. Members that are
+   *     down may have chosen later ones.
+   */
+  record Outage(int group, String name, int survivor, long chosenUpTo, long reportedUpTo) {}
+
+  /** Returns the groups without a majority, ordered by id. The catalog is not among them. */
+  CompletableFuture<List<Outage>> outages();
+
+  /**
+   * Replaces a group that has lost its majority for good by a group with the same name and a new
+   * id. The new group begins with the state and the votes of the {@link Outage#survivor}, and then
+   * gets its other replicas. The former id counts as deleted, also on nodes that return.
+   *
+   * <p><b>Acknowledged proposals may be lost</b>: those that the survivor has not received. A
+   * proposal for which it has voted takes effect, even if it was never acknowledged.
+   *
+   * @param group the present id of the group
+   * @return the new id. The future fails with {@link Status#CONFLICT} if the group has a majority,
+   *     and with {@link Status#UNAVAILABLE} if it has no survivor.
+   */
+  CompletableFuture<Integer> recoverGroup(int group);
+
+  /**
+   * A checkpoint on a node.
+   *
+   * @param instance the instance of the checkpoint; 0 if the group has executed nothing
+   */
+  record Taken(int nodeId, long instance) {}
+
+  /**
+   * Takes a checkpoint on a node that holds a group, for a backup. It contains everything that was
+   * acknowledged before the call. The class {@code ClusterBackup} makes a complete backup with this
+   * method.
+   *
+   * @param group a managed group, the catalog, or a static group of this node
+   */
+  CompletableFuture<Taken> checkpoint(int group);
+
+  /** Like {@link ClusterControl#readCheckpoint}, for a result of {@link #checkpoint}. */
+  CompletableFuture<byte[]> readCheckpoint(
+      int group, Taken checkpoint, int file, long offset, int length);
 
   /**
    * Checks the name of a group, a type or a zone: 1 to {@link #MAX_NAME_CHARACTERS} characters,

@@ -40,6 +40,12 @@ final class ControlChannel {
   private final Map<Long, CompletableFuture<ControlAnswer>> pending = new ConcurrentHashMap<>();
 
   ControlChannel(PeerAdmission peerAdmission, Network network, String threadName) {
+    this(peerAdmission, network, threadName, 0);
+  }
+
+  /** Creates a channel whose requests have numbers above {@code lastId}. */
+  ControlChannel(PeerAdmission peerAdmission, Network network, String threadName, long lastId) {
+    requests.set(lastId);
     this.peerAdmission = peerAdmission;
     this.network = network;
     this.thread =

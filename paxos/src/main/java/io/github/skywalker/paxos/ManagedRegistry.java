@@ -1,9 +1,15 @@
 package io.github.skywalker.paxos;
 
+import com.google.common.util.concurrent.Futures;
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
+import io.github.skywalker.paxos.copy.GroupWriter;
+import io.github.skywalker.paxos.copy.SavedGroup;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupOpener;
@@ -13,6 +19,7 @@ import io.github.skywalker.paxos.monitoring.PeerGroups;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogRecord;
+import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.LogWriter;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.util.MemoryAlarm;
@@ -24,6 +31,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: any.
  */
 final class ManagedRegistry implements HostedGroups {
+  /** The longest wait for the log. A full log may itself wait for the loop of checkpoints. */
+  private static final long WRITE_SECONDS = 60;
+
   private final GroupRegistry registry;
   private final NodeServices services;
   private final NodeResources resources;
@@ -66,7 +77,7 @@ final class ManagedRegistry implements HostedGroups {
 
   @Override
   public CompletableFuture<Void> openManaged(
-      int group, Callable<GroupOptions> options, Runnable cleanUp) {
+      int group, Callable<GroupOptions> options, Runnable cleanUp, boolean isCopy) {
     return call(
             loops.slowTasks(),
             () -> {
@@ -88,17 +99,31 @@ final class ManagedRegistry implements HostedGroups {
                                     loops.slowTasks(),
                                     () -> {
                                       cleanUp.run();
-                                      return open(options.call(), boot);
+                                      return open(options.call(), opener -> opener.openAgain(boot));
                                     }))
-                    : call(loops.slowTasks(), () -> open(options.call(), 0)))
+                    : openKept(options, isCopy))
         .thenAccept(opened -> {});
   }
 
-  /** Opens a group; with a boot count, one that returns. Thread: the loop of slow tasks. */
-  private Group open(GroupOptions options, int originBoot) throws IOException {
+  private CompletableFuture<Group> openKept(Callable<GroupOptions> options, boolean isCopy) {
+    return isCopy
+        ? call(loops.background(), resources.storage().directory()::reserveBootCount)
+            .thenCompose(
+                boot ->
+                    call(
+                        loops.slowTasks(),
+                        () -> open(options.call(), opener -> opener.openCopy(boot))))
+        : call(loops.slowTasks(), () -> open(options.call(), opener -> opener.open(false)));
+  }
+
+  private interface Opening {
+    Group open(GroupOpener opener) throws IOException;
+  }
+
+  /** Opens a group. Thread: the loop of slow tasks. */
+  private Group open(GroupOptions options, Opening opening) throws IOException {
     registry.requireOpenable(options.id());
-    GroupOpener opener = new GroupOpener(options, services);
-    Group group = originBoot == 0 ? opener.open(false) : opener.openAgain(originBoot);
+    Group group = opening.open(new GroupOpener(options, services));
     registry.takePart(
         group, options, () -> loops.ofHeartbeats().execute(() -> repeatHeartbeats(group)));
     return group;
@@ -171,27 +196,8 @@ final class ManagedRegistry implements HostedGroups {
   private CompletableFuture<Void> erase(int group, List<LogRecord> state) {
     List<LogRecord> records = new ArrayList<>(state);
     records.add(new LogRecord(group, LogRecord.Kind.DROP, 0, LogRecord.EMPTY, LogRecord.EMPTY));
-    CompletableFuture<Void> synced = new CompletableFuture<>();
-    loops
-        .ofCheckpoints()
-        .execute(
-            () ->
-                resources
-                    .writer()
-                    .append(
-                        records,
-                        new LogWriter.Completion() {
-                          @Override
-                          public void synced() {
-                            synced.complete(null);
-                          }
-
-                          @Override
-                          public void failed(IOException why) {
-                            synced.completeExceptionally(why);
-                          }
-                        }));
-    return synced
+    return CompletableFuture.completedFuture(records)
+        .thenComposeAsync(this::append, loops.ofCheckpoints())
         .thenCompose(
             nothing ->
                 call(
@@ -204,6 +210,91 @@ final class ManagedRegistry implements HostedGroups {
                       return group;
                     }))
         .thenAccept(erased -> {});
+  }
+
+  private CompletableFuture<Void> append(List<LogRecord> records) {
+    CompletableFuture<Void> synced = new CompletableFuture<>();
+    resources
+        .writer()
+        .append(
+            records,
+            new LogWriter.Completion() {
+              @Override
+              public void synced() {
+                synced.complete(null);
+              }
+
+              @Override
+              public void failed(IOException why) {
+                synced.completeExceptionally(why);
+              }
+            });
+    return synced;
+  }
+
+  @Override
+  public CompletableFuture<Void> copy(int from, int group, Membership founding) {
+    LogStore log = resources.storage().log();
+    // A damaged log may have lost the state record of a copy that has voted since.
+    return call(loops.slowTasks(), () -> log.state(group) != null || log.damageOf(group) != null)
+        .thenCompose(
+            exists ->
+                exists
+                    ? CompletableFuture.completedFuture(null)
+                    : rewrite(
+                        group,
+                        writer ->
+                            writer.write(
+                                SavedGroup.stored(resources.options().dataDirectory(), log, from),
+                                group,
+                                founding,
+                                copied -> {})));
+  }
+
+  @Override
+  public CompletableFuture<Void> replaceCatalog(Membership founding, String file, byte[] image) {
+    return rewrite(
+        Catalog.GROUP,
+        writer ->
+            writer.write(Catalog.GROUP, founding, StateMachine.FIRST_USER_MACHINE_ID, file, image));
+  }
+
+  private interface Writing {
+    void write(GroupWriter writer) throws IOException;
+  }
+
+  /** Erases a group that is not open, and writes it again on the loop of checkpoints. */
+  private CompletableFuture<Void> rewrite(int group, Writing writing) {
+    GroupWriter writer =
+        new GroupWriter(
+            resources.world().disk(),
+            resources.options().dataDirectory(),
+            new GroupWriter.Log() {
+              @Override
+              public void append(List<LogRecord> records) throws IOException {
+                Futures.getChecked(
+                    ManagedRegistry.this.append(records),
+                    IOException.class,
+                    WRITE_SECONDS,
+                    TimeUnit.SECONDS);
+              }
+
+              @Override
+              public long newestBatch() {
+                return resources.storage().log().newestBatch();
+              }
+            });
+    return erase(group, List.of())
+        .thenCompose(
+            nothing ->
+                call(
+                    loops.ofCheckpoints(),
+                    () -> {
+                      writing.write(writer);
+                      writer.flush();
+                      return group;
+                    }))
+        .thenAccept(written -> {});
   }
 
   private static <T> CompletableFuture<T> call(Executor loop, Callable<T> task) {

@@ -160,7 +160,8 @@ public final class PaxosNode implements Node {
     }
     this.peers = connected;
     this.groups = nodeGroups.registry;
-    this.managed = options.managed().isPresent() ? startManaged() : null;
+    BackupCalls backups = new BackupCalls(this, peers, resources.loops().threadPrefix() + "backup");
+    this.managed = options.managed().isPresent() ? startManaged(backups) : null;
     this.shutdown = new NodeShutdown(resources, peers, nodeGroups, managed);
     Collection<ReadOnlyGroup> readOnly = Collections2.transform(open.values(), Group::readOnly);
     this.control =
@@ -182,12 +183,16 @@ public final class PaxosNode implements Node {
             nodeGroups.balancer,
             resources.loops().threadPrefix() + "control");
     peers.router.route(
-        (node, boot, message) -> control.received(node, message),
+        (node, boot, message) -> {
+          if (managed == null || !backups.received(node, message)) {
+            control.received(node, message);
+          }
+        },
         MessageCase.CONTROL_REQUEST,
         MessageCase.CONTROL_ANSWER);
   }
 
-  private ManagedNode startManaged() {
+  private ManagedNode startManaged(BackupCalls backups) {
     ManagedNode layer =
         new ManagedNode(
             resources,
@@ -195,7 +200,8 @@ public final class PaxosNode implements Node {
             peers.network,
             peers.hosted,
             peers.grants,
-            new ManagedRegistry(nodeGroups, peers.hosted));
+            new ManagedRegistry(nodeGroups, peers.hosted),
+            backups);
     peers.router.route(
         (node, boot, message) -> layer.receivedFromNode(node, message),
         MessageCase.REQUESTS,

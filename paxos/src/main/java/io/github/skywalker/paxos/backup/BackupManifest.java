@@ -29,7 +29,9 @@ import java.util.stream.Collectors;
  * @param ended when the backup was complete
  * @param groups the groups, ordered by id
  * @param omittedGroups the groups that were open on connected nodes, but not on the node that was
- *     backed up. If there are any, the backup is not one of the whole cluster.
+ *     backed up; in a managed cluster, also those that could not be read. If there are any, the
+ *     backup is not one of the whole cluster.
+ * @param isManaged whether the cluster is managed, so that one of the groups is its catalog
  */
 public record BackupManifest(
     String id,
@@ -37,13 +39,18 @@ public record BackupManifest(
     Instant began,
     Instant ended,
     List<Group> groups,
-    SortedSet<Integer> omittedGroups) {
+    SortedSet<Integer> omittedGroups,
+    boolean isManaged) {
 
   /** The name of the file in the directory of the backup. */
   public static final String FILE = "backup.manifest";
 
   private static final String TITLE = "Skywalker backup, format ";
   private static final int FORMAT = 1;
+
+  /** The format for a managed cluster. Versions that would restore it as a static one refuse it. */
+  private static final int MANAGED_FORMAT = 2;
+
   private static final String CHECKSUM = "checksum=";
 
   /**
@@ -64,6 +71,17 @@ public record BackupManifest(
     omittedGroups = Collections.unmodifiableSortedSet(new TreeSet<>(omittedGroups));
   }
 
+  /** Creates the manifest of the backup of a static cluster. */
+  public BackupManifest(
+      String id,
+      String clusterName,
+      Instant began,
+      Instant ended,
+      List<Group> groups,
+      SortedSet<Integer> omittedGroups) {
+    this(id, clusterName, began, ended, groups, omittedGroups, false);
+  }
+
   /** Creates the manifest of a backup that omits no group. */
   public BackupManifest(
       String id, String clusterName, Instant began, Instant ended, List<Group> groups) {
@@ -76,7 +94,8 @@ public record BackupManifest(
   }
 
   byte[] encode() {
-    StringBuilder text = new StringBuilder(TITLE).append(FORMAT).append('\n');
+    StringBuilder text =
+        new StringBuilder(TITLE).append(isManaged ? MANAGED_FORMAT : FORMAT).append('\n');
     text.append("id=").append(id).append('\n');
     text.append("cluster=").append(escape(clusterName)).append('\n');
     text.append("began=").append(began).append('\n');
@@ -106,7 +125,8 @@ public record BackupManifest(
     if (!text.startsWith(TITLE)) {
       throw new DamagedException(file + " is not the manifest of a backup.");
     }
-    if (!text.startsWith(TITLE + FORMAT + "\n")) {
+    boolean isManaged = text.startsWith(TITLE + MANAGED_FORMAT + "\n");
+    if (!isManaged && !text.startsWith(TITLE + FORMAT + "\n")) {
       throw new DamagedException(
           file
               + " has a format that this version does not read. Use the version that has made the"
@@ -118,13 +138,13 @@ public record BackupManifest(
       throw new DamagedException(file + " is damaged: its checksum is wrong. Use another backup.");
     }
     try {
-      return parse(body.lines().skip(1).toList());
+      return parse(body.lines().skip(1).toList(), isManaged);
     } catch (IllegalArgumentException | DateTimeException | NullPointerException malformed) {
       throw new DamagedException(file + " is malformed: " + malformed.getMessage());
     }
   }
 
-  private static BackupManifest parse(List<String> lines) {
+  private static BackupManifest parse(List<String> lines, boolean isManaged) {
     Map<String, String> head = new HashMap<>();
     List<Group> groups = new ArrayList<>();
     for (String line : lines) {
@@ -144,7 +164,8 @@ public record BackupManifest(
             .omitEmptyStrings()
             .splitToStream(head.getOrDefault("omitted", ""))
             .map(Integer::valueOf)
-            .collect(Collectors.toCollection(TreeSet::new)));
+            .collect(Collectors.toCollection(TreeSet::new)),
+        isManaged);
   }
 
   private static Group group(String line) {

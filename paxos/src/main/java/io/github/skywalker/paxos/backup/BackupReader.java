@@ -1,8 +1,12 @@
 package io.github.skywalker.paxos.backup;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.machine.OriginTable.Row;
-import io.github.skywalker.paxos.backup.SavedGroup.SavedCheckpoint;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
+import io.github.skywalker.paxos.copy.SavedGroup;
+import io.github.skywalker.paxos.copy.SavedGroup.SavedCheckpoint;
+import io.github.skywalker.paxos.managed.CatalogImages;
+import io.github.skywalker.proto.CatalogImage;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
@@ -14,29 +18,54 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 
 /** Reads and verifies the directory of a backup. */
 final class BackupReader {
 
   private final Disk disk = new ReadOnlyDisk();
   private final Path directory;
-
-  private BackupReader(Path directory) {
-    this.directory = directory;
-  }
+  private final BackupManifest manifest;
 
   /**
-   * Reads the manifest, and compares all files with their checksums.
+   * Reads the manifest.
    *
    * @throws IOException if the directory is no backup, or the backup is incomplete or damaged
    */
-  static SavedCluster read(Path given) throws IOException {
-    BackupReader reader = new BackupReader(given.toAbsolutePath().normalize());
-    BackupManifest manifest = reader.manifest();
+  BackupReader(Path given) throws IOException {
+    this.directory = given.toAbsolutePath().normalize();
+    this.manifest = readManifest();
+  }
+
+  BackupManifest manifest() {
+    return manifest;
+  }
+
+  /** Reads and verifies the catalog in the backup of a managed cluster. */
+  CatalogImage catalog() throws IOException {
+    List<SavedGroup> found = read(id -> id == Catalog.GROUP).groups();
+    SavedCheckpoint checkpoint = found.isEmpty() ? null : found.get(0).checkpoint();
+    if (checkpoint == null) {
+      throw new DamagedException(
+          "The backup " + directory + " is damaged: it lacks the catalog. Use another backup.");
+    }
+    return CatalogImages.read(checkpoint.place().directoryOf(checkpoint.manifest().instance()));
+  }
+
+  /** Returns a test for the ids of the groups that no catalog manages. */
+  IntPredicate staticGroups() throws IOException {
+    return manifest.isManaged() ? CatalogImages.staticGroups(catalog()) : id -> true;
+  }
+
+  /** Reads some groups, and compares all their files with their checksums. */
+  SavedCluster read(IntPredicate wanted) throws IOException {
     List<SavedGroup> groups = new ArrayList<>();
     int highestBoot = 0;
     for (BackupManifest.Group each : manifest.groups()) {
-      SavedGroup group = reader.group(each);
+      if (!wanted.test(each.id())) {
+        continue;
+      }
+      SavedGroup group = group(each);
       SavedCheckpoint checkpoint = group.checkpoint();
       if (checkpoint != null) {
         for (Row row : checkpoint.image().origins().values()) {
@@ -49,7 +78,7 @@ final class BackupReader {
         manifest.id(), manifest.clusterName(), groups, highestBoot, new TreeSet<>());
   }
 
-  private BackupManifest manifest() throws IOException {
+  private BackupManifest readManifest() throws IOException {
     if (disk.kind(directory) == Disk.Kind.NOTHING) {
       throw new IOException(directory + " does not exist.");
     }

@@ -36,4 +36,13 @@ public interface BackupSource {
   default SortedSet<Integer> otherGroups() throws IOException {
     return Collections.emptySortedSet();
   }
+
+  /**
+   * Returns whether the node belongs to a managed cluster. If so, {@link #checkpoint} and {@link
+   * #read} must reach the groups of all nodes; see {@link
+   * io.github.skywalker.api.Catalog#checkpoint}. Default: false.
+   */
+  default boolean isManaged() throws IOException {
+    return false;
+  }
 }

@@ -1,8 +1,14 @@
 package io.github.skywalker.paxos.backup;
 
+import com.google.common.collect.Sets;
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.paxos.managed.CatalogImages;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogImage;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.checkpoint.StagedCheckpoint;
@@ -16,12 +22,17 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.SortedSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +43,9 @@ import org.slf4j.LoggerFactory;
  * Groups that are open only on other nodes are not in the backup: see {@link
  * BackupManifest#omittedGroups}.
  *
+ * <p>The backup of a node of a managed cluster contains the catalog and all its groups. The node
+ * reads each group from a node that holds it.
+ *
  * <p>All state machines must support checkpoints. The node may be a master, another member or a
  * follower; a follower disturbs the cluster least.
  *
@@ -39,7 +53,8 @@ import org.slf4j.LoggerFactory;
  * BackupManifest content = ClusterBackup.of(node).writeTo(Path.of("/backups/monday"));
  * }</pre>
  *
- * <p>{@link Restore} makes a new cluster from the backup. Not thread-safe.
+ * <p>{@link Restore} or {@link ManagedRestore} makes a new cluster from the backup. Not
+ * thread-safe.
  */
 public final class ClusterBackup {
 
@@ -53,6 +68,12 @@ public final class ClusterBackup {
    * the node keeps it only for a limited time after each request for a piece.
    */
   private static final int ATTEMPTS = 3;
+
+  /** The most rounds over the groups of a managed cluster that could not be read yet. */
+  private static final int ROUNDS = 5;
+
+  /** The pause after the first round. It doubles with each round. */
+  private static final long FIRST_PAUSE_MILLIS = 200;
 
   private static final int ID_BYTES = 16;
 
@@ -116,12 +137,27 @@ public final class ClusterBackup {
   }
 
   /**
+   * Returns whether a node has the options for a managed cluster; see {@link
+   * BackupSource#isManaged}.
+   */
+  public static boolean isManaged(Node node) {
+    try {
+      var unused = node.control().catalog();
+      return true;
+    } catch (NodeException isStatic) {
+      return false;
+    }
+  }
+
+  /**
    * Writes the backup, and waits until it is complete. Do not call this method in a state machine
    * or a callback.
    *
    * @param directory an empty directory, or a new one. If the backup fails, its content is deleted.
    * @return the content of the backup, which is also in the directory, as {@link
    *     BackupManifest#FILE}
+   * @throws IncompleteBackupException if the backup of a managed cluster lacks groups. The
+   *     directory then keeps the other groups.
    * @throws IOException if the directory cannot be used or has too little space, or if the state of
    *     a group cannot be read; the message names the group
    */
@@ -130,22 +166,36 @@ public final class ClusterBackup {
       byte[] id = new byte[ID_BYTES];
       new SecureRandom().nextBytes(id);
       Instant began = now();
-      SortedSet<Integer> ids = source.groups();
-      List<BackupManifest.Group> groups = new ArrayList<>();
+      boolean isManaged = source.isManaged();
+      SortedMap<Integer, BackupManifest.Group> groups = new TreeMap<>();
+      SortedMap<Integer, String> omitted = new TreeMap<>();
+      IntPredicate isStatic =
+          isManaged
+              ? CatalogImages.staticGroups(copyManaged(target, groups, omitted))
+              : group -> true;
+      List<Integer> ids = source.groups().stream().filter(isStatic::test).toList();
+      int all = groups.size() + ids.size();
       for (int group : ids) {
-        progress.accept(new BackupProgress(ids.size(), groups.size(), 0, 0));
-        groups.add(copy(target, group, ids.size(), groups.size()));
+        progress.accept(new BackupProgress(all, groups.size(), 0, 0));
+        groups.put(group, copy(target, group, all, groups.size()));
       }
-      progress.accept(new BackupProgress(ids.size(), groups.size(), 0, 0));
+      progress.accept(new BackupProgress(all, groups.size(), 0, 0));
+      source.otherGroups().stream()
+          .filter(isStatic::test)
+          .forEach(
+              group ->
+                  omitted.put(
+                      group, "group " + group + " is static, and open only on other nodes"));
       BackupManifest manifest =
           new BackupManifest(
               HexFormat.of().formatHex(id),
               source.clusterName(),
               began,
               now(),
-              groups,
-              source.otherGroups());
-      if (!manifest.omittedGroups().isEmpty()) {
+              List.copyOf(groups.values()),
+              new TreeSet<>(omitted.keySet()),
+              isManaged);
+      if (!omitted.isEmpty() && !isManaged) {
         log.warn(
             "The backup in {} lacks {}.",
             directory,
@@ -156,7 +206,81 @@ public final class ClusterBackup {
       DurableFiles.write(
           target.disk(), target.path().resolve(BackupManifest.FILE), manifest.encode());
       target.complete();
+      if (!omitted.isEmpty() && isManaged) {
+        throw new IncompleteBackupException(directory, manifest, omitted.values());
+      }
       return manifest;
+    }
+  }
+
+  /**
+   * Copies the catalog and its groups. If a group cannot be read, the next round begins with a
+   * newer catalog, which shows whether the group was deleted or recovered meanwhile.
+   *
+   * @param copied receives the groups that are in the backup
+   * @param omitted receives the reason for each group that exists and could not be read
+   * @return the catalog in the backup
+   */
+  private CatalogImage copyManaged(
+      TargetDirectory target,
+      Map<Integer, BackupManifest.Group> copied,
+      Map<Integer, String> omitted)
+      throws IOException {
+    Set<Integer> wanted = new HashSet<>();
+    for (int round = 1; ; round++) {
+      CatalogImage catalog = copyCatalog(target, copied);
+      SortedMap<Integer, String> names = new TreeMap<>();
+      for (CatalogGroup row : catalog.getGroupsList()) {
+        if (round == 1
+            || wanted.contains(row.getId())
+            || (row.hasRecoveredFrom() && wanted.contains(row.getRecoveredFrom()))) {
+          names.put(row.getId(), row.getName());
+        }
+      }
+      wanted.addAll(names.keySet());
+      for (int deleted : List.copyOf(Sets.difference(copied.keySet(), names.keySet()))) {
+        copied.remove(deleted);
+        discard(target, deleted);
+      }
+      omitted.clear();
+      for (int group : List.copyOf(Sets.difference(names.keySet(), copied.keySet()))) {
+        try {
+          progress.accept(new BackupProgress(names.size(), copied.size(), 0, 0));
+          copied.put(group, copyOnce(target, group, names.size(), copied.size()));
+        } catch (UnreadableException failed) {
+          discard(target, group);
+          omitted.put(
+              group, "\"" + names.get(group) + "\" (group " + group + "): " + failed.getMessage());
+        }
+      }
+      if (omitted.isEmpty() || round == ROUNDS) {
+        return catalog;
+      }
+      pause(FIRST_PAUSE_MILLIS << (round - 1));
+    }
+  }
+
+  private CatalogImage copyCatalog(
+      TargetDirectory target, Map<Integer, BackupManifest.Group> copied) throws IOException {
+    discard(target, Catalog.GROUP);
+    BackupManifest.Group catalog =
+        copy(target, Catalog.GROUP, Math.max(1, copied.size()), copied.size());
+    copied.put(Catalog.GROUP, catalog);
+    return CatalogImages.read(
+        GroupCheckpoints.openReadOnly(target.path(), Catalog.GROUP)
+            .directoryOf(catalog.instance()));
+  }
+
+  private static void discard(TargetDirectory target, int group) throws IOException {
+    GroupCheckpoints.open(target.disk(), target.path(), group).deleteAll();
+  }
+
+  private static void pause(long millis) throws InterruptedIOException {
+    try {
+      Thread.sleep(millis);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("The backup was interrupted");
     }
   }
 
@@ -168,23 +292,40 @@ public final class ClusterBackup {
       throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {
-        Instant taken = now();
-        long instance = source.checkpoint(group);
-        return instance == 0
-            ? new BackupManifest.Group(group, 0, taken, 0, 0, 0)
-            : copy(
-                target,
-                group,
-                instance,
-                taken,
-                (all, done) -> progress.accept(new BackupProgress(groups, doneGroups, all, done)));
+        return copyOnce(target, group, groups, doneGroups);
       } catch (IOException failed) {
-        if (attempt == ATTEMPTS || !(failed instanceof UnreadableException)) {
+        if (attempt == ATTEMPTS
+            || !(failed instanceof UnreadableException)
+            || failed instanceof NoCheckpointException) {
           throw new IOException(
-              "Group " + group + " cannot be backed up: " + failed.getMessage(), failed);
+              (group == Catalog.GROUP && source.isManaged() ? "The catalog" : "Group " + group)
+                  + " cannot be backed up: "
+                  + failed.getMessage(),
+              failed);
         }
       }
     }
+  }
+
+  private BackupManifest.Group copyOnce(
+      TargetDirectory target, int group, int groups, int doneGroups) throws IOException {
+    Instant taken = now();
+    long instance;
+    try {
+      instance = source.checkpoint(group);
+    } catch (InterruptedIOException interrupted) {
+      throw interrupted;
+    } catch (IOException failed) {
+      throw new NoCheckpointException(failed);
+    }
+    return instance == 0
+        ? new BackupManifest.Group(group, 0, taken, 0, 0, 0)
+        : copy(
+            target,
+            group,
+            instance,
+            taken,
+            (all, done) -> progress.accept(new BackupProgress(groups, doneGroups, all, done)));
   }
 
   /** Receives the progress of one group. */
@@ -257,12 +398,22 @@ public final class ClusterBackup {
   /**
    * Thrown if a checkpoint cannot be read to its end, so that a newer one may be copied instead.
    */
-  private static final class UnreadableException extends IOException {
+  private static class UnreadableException extends IOException {
 
     private static final long serialVersionUID = 1L;
 
     UnreadableException(IOException cause) {
       super(cause.getMessage(), cause);
+    }
+  }
+
+  /** Thrown if the source takes no checkpoint. An immediate repetition would fail too. */
+  private static final class NoCheckpointException extends UnreadableException {
+
+    private static final long serialVersionUID = 1L;
+
+    NoCheckpointException(IOException cause) {
+      super(cause);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.backup;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Node;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -11,12 +12,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** A node in this process, as the source of a backup. */
-record NodeSource(Node node) implements BackupSource {
+final class NodeSource implements BackupSource {
 
   /** The longest time for one checkpoint. Machines with much state take long. */
   private static final long CHECKPOINT_SECONDS = 3600;
 
   private static final long READ_SECONDS = 60;
+
+  private final Node node;
+
+  /** The node that has taken the last checkpoint. */
+  private int holder;
+
+  NodeSource(Node node) {
+    this.node = node;
+  }
+
+  @Override
+  public boolean isManaged() {
+    return ClusterBackup.isManaged(node);
+  }
 
   @Override
   public String clusterName() {
@@ -35,14 +50,24 @@ record NodeSource(Node node) implements BackupSource {
 
   @Override
   public long checkpoint(int group) throws IOException {
-    return await(ClusterBackup.checkpoint(node, group), CHECKPOINT_SECONDS);
+    if (!isManaged()) {
+      return await(ClusterBackup.checkpoint(node, group), CHECKPOINT_SECONDS);
+    }
+    Catalog.Taken taken = await(node.control().catalog().checkpoint(group), CHECKPOINT_SECONDS);
+    holder = taken.nodeId();
+    return taken.instance();
   }
 
   @Override
   public byte[] read(int group, long instance, int file, long offset, int length)
       throws IOException {
     return await(
-        node.control().readCheckpoint(group, instance, file, offset, length), READ_SECONDS);
+        isManaged()
+            ? node.control()
+                .catalog()
+                .readCheckpoint(group, new Catalog.Taken(holder, instance), file, offset, length)
+            : node.control().readCheckpoint(group, instance, file, offset, length),
+        READ_SECONDS);
   }
 
   private static <T> T await(CompletableFuture<T> future, long seconds) throws IOException {

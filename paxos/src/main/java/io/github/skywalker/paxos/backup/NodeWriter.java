@@ -5,19 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.hash.Hashing;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
-import io.github.skywalker.machine.Ballot;
-import io.github.skywalker.machine.BuiltInState;
-import io.github.skywalker.machine.GroupImage;
-import io.github.skywalker.paxos.backup.SavedGroup.SavedCheckpoint;
-import io.github.skywalker.paxos.codec.LogRecordCodec;
-import io.github.skywalker.paxos.core.Write;
+import io.github.skywalker.paxos.copy.GroupWriter;
+import io.github.skywalker.paxos.copy.SavedGroup;
 import io.github.skywalker.storage.Journal;
 import io.github.skywalker.storage.JournalOptions;
 import io.github.skywalker.storage.LogRecord;
-import io.github.skywalker.storage.LogWriter;
-import io.github.skywalker.storage.checkpoint.CheckpointManifest;
-import io.github.skywalker.storage.checkpoint.CheckpointManifest.Item;
-import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.index.MemoryIndex;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.Clock;
@@ -25,17 +17,16 @@ import io.github.skywalker.util.Progress;
 import io.github.skywalker.util.ThreadLoop;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 
 /**
  * Writes the data directory of one founding member of a new cluster. All founding members begin
- * with the same state. In each group, every instance up to the last saved one is chosen; nothing is
- * promised, and the membership is the founding one.
+ * with the same state.
  *
  * <p><b>Data ids.</b> The data ids of all founding members are computed from the saved content, the
  * name and the members of the cluster. Each directory contains the data ids of the other members.
@@ -52,24 +43,28 @@ final class NodeWriter {
 
   private final SavedCluster saved;
   private final String clusterName;
-  private final Membership members;
+  private final List<Member> nodes;
+  private final IntFunction<Membership> founders;
   private final TargetDirectory target;
   private final Consumer<BackupProgress> progress;
 
-  /** The records that are not appended to the log yet, and their size. */
-  private final List<LogRecord> records = new ArrayList<>();
-
-  private long recordBytes;
-
+  /**
+   * Creates the writer of one directory.
+   *
+   * @param nodes all nodes of the new cluster, ordered by id
+   * @param founders returns the founding members of a group
+   */
   NodeWriter(
       SavedCluster saved,
       String clusterName,
-      Membership members,
+      List<Member> nodes,
+      IntFunction<Membership> founders,
       TargetDirectory target,
       Consumer<BackupProgress> progress) {
     this.saved = saved;
     this.clusterName = clusterName;
-    this.members = members;
+    this.nodes = nodes;
+    this.founders = founders;
     this.target = target;
     this.progress = progress;
   }
@@ -89,16 +84,11 @@ final class NodeWriter {
                 background,
                 new MemoryIndex(),
                 Progress.silent())) {
-      int done = 0;
-      for (SavedGroup group : saved.groups()) {
-        write(group, journal, done);
-        done++;
-      }
-      append(journal);
+      writeGroups(journal);
       journal.sync();
     }
     Map<Integer, byte[]> peers = new TreeMap<>();
-    for (Member member : members.members()) {
+    for (Member member : nodes) {
       if (member.nodeId() != nodeId) {
         peers.put(member.nodeId(), dataId(member.nodeId()));
       }
@@ -109,65 +99,38 @@ final class NodeWriter {
   }
 
   private byte[] dataId(int nodeId) {
-    String text = saved.id() + '\n' + clusterName + '\n' + members.members() + '\n' + nodeId;
+    String text = saved.id() + '\n' + clusterName + '\n' + nodes + '\n' + nodeId;
     return Arrays.copyOf(Hashing.sha256().hashString(text, UTF_8).asBytes(), DATA_ID_BYTES);
   }
 
-  private void write(SavedGroup group, Journal journal, int done) throws IOException {
-    SavedCheckpoint checkpoint = group.checkpoint();
-    if (checkpoint != null) {
-      copy(checkpoint, done);
-    }
-    LogRecordCodec codec = new LogRecordCodec(group.id(), new BuiltInState(members));
-    LogRecordCodec.Stamp stamp =
-        new LogRecordCodec.Stamp(Ballot.ZERO, group.upTo(), journal.newestBatch());
-    List<Write> begin = new ArrayList<>();
-    begin.add(new Write.Promised(Ballot.ZERO, false, group.upTo()));
-    if (checkpoint != null) {
-      begin.add(new Write.Covered(checkpoint.manifest().instance(), group.upTo()));
-    }
-    add(codec.of(begin, stamp), journal);
-    ValueConverter converter = group.converter();
-    for (long instance = group.firstValue(); instance <= group.upTo(); instance++) {
-      Write value =
-          new Write.Chosen(
-              instance, converter.convert(instance, group.values().read(instance)), group.upTo());
-      add(codec.of(List.of(value), stamp), journal);
-    }
-  }
+  private void writeGroups(Journal journal) throws IOException {
+    GroupWriter writer =
+        new GroupWriter(
+            target.disk(),
+            target.path(),
+            new GroupWriter.Log() {
+              @Override
+              public void append(List<LogRecord> records) throws IOException {
+                journal.append(records);
+              }
 
-  private void add(List<LogRecord> more, Journal journal) throws IOException {
-    for (LogRecord record : more) {
-      records.add(record);
-      recordBytes += record.head().length + record.body().length;
+              @Override
+              public long newestBatch() {
+                return journal.newestBatch();
+              }
+            });
+    int groups = saved.groups().size();
+    for (int i = 0; i < groups; i++) {
+      int done = i;
+      SavedGroup group = saved.groups().get(i);
+      writer.write(
+          group,
+          group.id(),
+          founders.apply(group.id()),
+          copied ->
+              progress.accept(
+                  new BackupProgress(groups, done, group.bytes() - group.valueBytes(), copied)));
     }
-    if (recordBytes >= LogWriter.DEFAULT_MAX_BATCH_BYTES) {
-      append(journal);
-    }
-  }
-
-  private void append(Journal journal) throws IOException {
-    journal.append(List.copyOf(records));
-    records.clear();
-    recordBytes = 0;
-  }
-
-  /** Copies a checkpoint, and replaces the built-in state in it. */
-  private void copy(SavedCheckpoint from, int done) throws IOException {
-    CheckpointManifest manifest = from.manifest();
-    long instance = manifest.instance();
-    GroupCheckpoints into = GroupCheckpoints.open(target.disk(), target.path(), manifest.group());
-    Path directory = into.begin(instance, List.of());
-    long copied = 0;
-    for (Item item : manifest.files()) {
-      progress.accept(
-          new BackupProgress(saved.groups().size(), done, manifest.totalBytes(), copied));
-      from.place().copy(instance, item, target.disk(), directory.resolve(item.name()));
-      copied += item.size();
-    }
-    GroupImage image =
-        new GroupImage(
-            instance, members, members, null, Ballot.ZERO, new TreeMap<>(), from.image().time());
-    into.seal(instance, image.encode());
+    writer.flush();
   }
 }

@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.backup;
 
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
+import io.github.skywalker.paxos.copy.SavedGroup;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -56,12 +57,20 @@ public final class Restore implements Closeable {
   }
 
   /**
-   * Reads a backup, and verifies all its files.
+   * Reads a backup, and verifies all its files. Of the backup of a managed cluster, it reads only
+   * the static groups; see {@link ManagedRestore}.
    *
    * @throws IOException if the directory is no backup, or the backup is incomplete or damaged
    */
   public static Restore fromBackup(Path directory) throws IOException {
-    SavedCluster saved = BackupReader.read(directory);
+    BackupReader reader = new BackupReader(directory);
+    SavedCluster saved = reader.read(reader.staticGroups());
+    if (reader.manifest().isManaged() && saved.groups().isEmpty()) {
+      throw new IOException(
+          directory
+              + " is the backup of a managed cluster. Use \"skywalker restore-managed\", or"
+              + " ManagedRestore.");
+    }
     List<Group> groups = new ArrayList<>();
     for (SavedGroup group : saved.groups()) {
       groups.add(new Group(group.id(), group.upTo(), group.upTo(), group.upTo(), null));
@@ -143,7 +152,14 @@ public final class Restore implements Closeable {
               + "\". Otherwise nodes of the two clusters could connect to each other.");
     }
     try (TargetDirectory target = TargetDirectory.open(dataDirectory)) {
-      new NodeWriter(saved, clusterName, members, target, progress).write(nodeId);
+      new NodeWriter(
+              saved,
+              clusterName,
+              List.copyOf(members.members()),
+              group -> members,
+              target,
+              progress)
+          .write(nodeId);
       target.complete();
     }
   }

@@ -1,13 +1,17 @@
 package io.github.skywalker.paxos.backup;
 
-import io.github.skywalker.paxos.backup.SavedGroup.SavedCheckpoint;
 import io.github.skywalker.paxos.checkpoint.LastValueMark;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
+import io.github.skywalker.paxos.copy.SavedGroup;
+import io.github.skywalker.paxos.copy.SavedGroup.SavedCheckpoint;
+import io.github.skywalker.proto.NodeCard;
 import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.OfflineLog;
 import io.github.skywalker.storage.OfflineRecords;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;
+import io.github.skywalker.storage.disk.ReadOnlyDisk;
+import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.storage.node.NodeMeta;
 import java.io.Closeable;
 import java.io.IOException;
@@ -52,6 +56,12 @@ final class SurvivingNode implements Closeable {
     return node.meta();
   }
 
+  /** Returns the card of the node's managed cluster; null if it has joined none. */
+  @Nullable NodeCard cluster() throws IOException {
+    byte[] stored = NodeDirectory.readCluster(new ReadOnlyDisk(), directory());
+    return stored == null ? null : NodeCard.parseFrom(stored);
+  }
+
   OfflineRecords records() {
     return records;
   }
@@ -74,19 +84,7 @@ final class SurvivingNode implements Closeable {
 
   /** Returns the newest checkpoint of a group whose files are all intact; null if there is none. */
   @Nullable SavedCheckpoint checkpoint(int group) throws IOException {
-    GroupCheckpoints kept = GroupCheckpoints.openReadOnly(node.directory(), group);
-    for (long instance : kept.instances()) {
-      try {
-        return SavedCheckpoint.verified(kept, instance);
-      } catch (DamagedException damaged) {
-        log.warn(
-            "Group {}: the checkpoint of instance {} is damaged and not used: {}",
-            group,
-            instance,
-            damaged.getMessage());
-      }
-    }
-    return null;
+    return SavedGroup.newestCheckpoint(node.directory(), group);
   }
 
   /** Returns the checksum of the last value of each checkpoint that names it, by instance. */

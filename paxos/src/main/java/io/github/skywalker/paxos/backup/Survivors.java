@@ -1,10 +1,12 @@
 package io.github.skywalker.paxos.backup;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Membership;
-import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Value;
-import io.github.skywalker.paxos.backup.SavedGroup.SavedCheckpoint;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
+import io.github.skywalker.paxos.copy.SavedGroup;
+import io.github.skywalker.paxos.copy.SavedGroup.SavedCheckpoint;
+import io.github.skywalker.paxos.copy.ValueConverter;
 import io.github.skywalker.storage.disk.DamagedException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -53,8 +55,15 @@ final class Survivors implements Closeable {
       for (SurvivingNode node : nodes) {
         ids.addAll(node.groups());
       }
-      for (int group : ids) {
+      boolean isManaged = nodes.get(0).cluster() != null;
+      for (int group : isManaged ? ids.headSet(Catalog.GROUP) : ids) {
         add(group);
+      }
+      if (isManaged && groups.isEmpty()) {
+        throw new IOException(
+            nodes.get(0).directory()
+                + " belongs to a managed cluster. Use \"skywalker recover-group\" or \"skywalker"
+                + " recover-catalog\".");
       }
     } catch (IOException | RuntimeException failed) {
       close();
@@ -178,16 +187,14 @@ final class Survivors implements Closeable {
 
     /** Returns the value of an instance; null if no node has one. */
     @Nullable Value read(long instance) throws IOException {
-      LogRecordCodec.Held best = null;
+      List<Vote> votes = new ArrayList<>();
       for (Map.Entry<SurvivingNode, Long> host : hints.entrySet()) {
         LogRecordCodec.Held held = host.getKey().value(group, instance);
-        if (held != null && (held.chosen() || instance <= host.getValue())) {
-          return held.value();
+        if (held != null) {
+          votes.add(new Vote(held, instance <= host.getValue()));
         }
-        Ballot highest = best == null ? Ballot.ZERO : best.ballot();
-        best = held != null && (best == null || held.ballot().above(highest)) ? held : best;
       }
-      return best == null ? null : best.value();
+      return votes.isEmpty() ? null : Vote.decide(votes);
     }
 
     Value require(long instance) throws IOException {

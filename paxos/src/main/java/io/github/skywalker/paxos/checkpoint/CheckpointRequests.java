@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The file of a checkpoint with the executed requests (Rule E8). A checkpoint without requests has
  * no such file.
  */
-final class CheckpointRequests {
+public final class CheckpointRequests {
 
   private static final String FILE = "requests";
 
@@ -27,7 +27,7 @@ final class CheckpointRequests {
   }
 
   /** Reads the file; null if there is none. */
-  static byte @Nullable [] read(Disk disk, Path checkpoint) throws IOException {
+  public static byte @Nullable [] read(Disk disk, Path checkpoint) throws IOException {
     return DurableFiles.read(disk, checkpoint.resolve(FILE));
   }
 

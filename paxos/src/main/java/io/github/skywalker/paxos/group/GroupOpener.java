@@ -80,6 +80,16 @@ public final class GroupOpener {
     return open(true, originBoot);
   }
 
+  /**
+   * Opens a group whose log begins with the entries of another group. Those of this node have used
+   * sequence numbers of its boot count.
+   *
+   * @param originBoot a boot count that no group on this node has used
+   */
+  public Group openCopy(int originBoot) throws IOException {
+    return open(false, originBoot);
+  }
+
   private Group open(boolean isNew, int originBoot) throws IOException {
     LogStore store = storage.log();
     String lost = store.damageOf(group.id());

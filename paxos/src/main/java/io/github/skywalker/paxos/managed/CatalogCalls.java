@@ -17,8 +17,10 @@ import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogResult;
 import io.github.skywalker.proto.CreateGroup;
+import io.github.skywalker.proto.RecoverGroup;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -31,12 +33,15 @@ final class CatalogCalls implements Catalog {
   private final ClusterView view;
   private final RequestRouter<Integer> router;
   private final Supplier<Layout> layout;
+  private final Sources sources;
 
   CatalogCalls(
       ManagedOptions options,
       ClusterView view,
       RequestRouter<Integer> router,
+      Sources sources,
       Supplier<Layout> layout) {
+    this.sources = sources;
     this.types = options.groupTypes().keySet();
     this.view = view;
     this.router = router;
@@ -220,5 +225,57 @@ final class CatalogCalls implements Catalog {
   @Override
   public Layout layout() {
     return layout.get();
+  }
+
+  @Override
+  public CompletableFuture<List<Outage>> outages() {
+    return catchUp()
+        .thenApply(
+            applied ->
+                view.catalog().groups().stream()
+                    .map(sources::outage)
+                    .filter(Objects::nonNull)
+                    .toList());
+  }
+
+  @Override
+  public CompletableFuture<Integer> recoverGroup(int group) {
+    return catchUp()
+        .thenCompose(applied -> submit(CatalogCommand.newBuilder().setRecover(recoveryOf(group))))
+        .thenApply(CatalogResult::getGroup);
+  }
+
+  private RecoverGroup recoveryOf(int group) {
+    CatalogGroup row = group == GROUP ? null : view.catalog().group(group);
+    if (row == null) {
+      throw new NodeException(Status.INVALID_NODE, "the cluster has no group with the id " + group);
+    }
+    Outage outage = sources.outage(row);
+    if (outage == null) {
+      throw new NodeException(
+          Status.CONFLICT,
+          "the group \"" + row.getName() + "\" has a majority, and needs no recovery");
+    }
+    if (outage.survivor() == 0) {
+      throw new NodeException(
+          Status.UNAVAILABLE,
+          "no running node has a working replica of the group \""
+              + row.getName()
+              + "\". Start one of the nodes "
+              + row.getMembersList()
+              + ", or delete the group");
+    }
+    return RecoverGroup.newBuilder().setGroup(group).setNode(outage.survivor()).build();
+  }
+
+  @Override
+  public CompletableFuture<Taken> checkpoint(int group) {
+    return sources.checkpoint(group);
+  }
+
+  @Override
+  public CompletableFuture<byte[]> readCheckpoint(
+      int group, Taken checkpoint, int file, long offset, int length) {
+    return sources.read(group, checkpoint, file, offset, length);
   }
 }

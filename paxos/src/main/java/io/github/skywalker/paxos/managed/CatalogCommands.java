@@ -10,6 +10,7 @@ import io.github.skywalker.proto.CatalogPlan;
 import io.github.skywalker.proto.CatalogResult;
 import io.github.skywalker.proto.CreateGroup;
 import io.github.skywalker.proto.PlacedNode;
+import io.github.skywalker.proto.RecoverGroup;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -39,6 +40,7 @@ final class CatalogCommands {
       case DRAIN -> drain(command.getDrain(), CatalogNode.State.DRAINING);
       case UNDRAIN -> drain(command.getUndrain(), CatalogNode.State.ACTIVE);
       case PAUSE -> pause(command.getPause());
+      case RECOVER -> recover(command.getRecover());
       case PLAN -> plan(command.getPlan());
       // A command of a later version must not take effect on some nodes only.
       case COMMAND_NOT_SET ->
@@ -202,6 +204,31 @@ final class CatalogCommands {
       return refusal(Status.INVALID_NODE, noGroup(name));
     }
     state.remove(group);
+    return done(group);
+  }
+
+  /** Replaces a group by one with a new id, so that the former members cannot take part in it. */
+  private CatalogResult recover(RecoverGroup asked) {
+    CatalogGroup lost = state.group(asked.getGroup());
+    if (lost == null || lost.getId() == Catalog.GROUP) {
+      return refusal(
+          Status.INVALID_NODE, "the cluster has no group with the id " + asked.getGroup());
+    }
+    if (state.nextGroup() == Integer.MAX_VALUE) {
+      return refusal(Status.UNAVAILABLE, "the cluster has used all ids for groups");
+    }
+    CatalogGroup group =
+        CatalogGroup.newBuilder()
+            .setId(state.nextGroup())
+            .setName(lost.getName())
+            .setType(lost.getType())
+            .setReplicas(lost.getReplicas())
+            .addFounders(asked.getNode())
+            .addMembers(asked.getNode())
+            .setRecoveredFrom(lost.getId())
+            .build();
+    state.add(group); // First, so that the founder never sees only the deletion.
+    state.remove(lost);
     return done(group);
   }
 

@@ -43,7 +43,12 @@ final class CatalogMachine implements StateMachine, Checkpoint {
 
   /** Sets the state before the first command. Thread: any, before the group is opened. */
   void found(List<PlacedNode> founders) {
-    state = new CatalogState(self, CatalogState.founded(founders));
+    load(CatalogState.founded(founders));
+  }
+
+  /** Sets the state. Thread: any, before the group is opened. */
+  void load(CatalogImage image) {
+    state = new CatalogState(self, image);
   }
 
   /** Thread: any. */

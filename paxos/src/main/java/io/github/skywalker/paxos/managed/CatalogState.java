@@ -152,7 +152,7 @@ final class CatalogState {
   }
 
   void remove(CatalogGroup group) {
-    ids.remove(group.getName());
+    ids.remove(group.getName(), group.getId());
     count(groups.remove(group.getId()), -1);
     own.remove(group.getId());
   }

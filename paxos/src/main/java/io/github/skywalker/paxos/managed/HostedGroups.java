@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.managed;
 
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.Membership;
 import io.github.skywalker.paxos.group.Group;
 import java.util.SortedSet;
 import java.util.concurrent.Callable;
@@ -23,8 +24,20 @@ public interface HostedGroups {
    *
    * @param options creates the options, on a thread that may block
    * @param cleanUp runs before that if the group was removed, to delete the files of its machines
+   * @param isCopy whether the log of the group may hold entries that this process has proposed in
+   *     another group
    */
-  CompletableFuture<Void> openManaged(int group, Callable<GroupOptions> options, Runnable cleanUp);
+  CompletableFuture<Void> openManaged(
+      int group, Callable<GroupOptions> options, Runnable cleanUp, boolean isCopy);
+
+  /**
+   * Writes a group that is not open with the state and the votes of another group of this node.
+   * Does nothing if that was done before.
+   */
+  CompletableFuture<Void> copy(int from, int group, Membership founding);
+
+  /** Replaces the catalog, which is not open, by one that begins with an image. */
+  CompletableFuture<Void> replaceCatalog(Membership founding, String file, byte[] image);
 
   /** Removes a group if its members no longer need this node. Returns whether it was removed. */
   CompletableFuture<Boolean> removeFollower(int group);

@@ -1,15 +1,23 @@
 package io.github.skywalker.paxos.managed;
 
+import com.google.protobuf.ByteString;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.proto.NodeCard;
 import io.github.skywalker.storage.node.NodeDirectory;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The managed cluster that the data directory belongs to. Rule J2. Thread: any. */
 public final class JoinedCluster {
   private final NodeDirectory directory;
   private volatile @Nullable NodeCard card;
+
+  /**
+   * The image that the catalog must begin with; null unless a restore or a recovery has left one.
+   */
+  private volatile @Nullable ByteString replacement;
 
   /**
    * Reads the data directory.
@@ -24,7 +32,10 @@ public final class JoinedCluster {
           options.dataDirectory()
               + " belongs to a managed cluster. Start the node with NodeOptions.managed.");
     }
-    this.card = stored == null ? null : NodeCard.parseFrom(stored);
+    NodeCard read = stored == null ? null : NodeCard.parseFrom(stored);
+    this.replacement =
+        read != null && read.hasReplacement() ? read.getReplacement().getImage() : null;
+    this.card = read != null && read.hasReplacement() ? read.getReplacement().getCard() : read;
   }
 
   /** Returns the id of the cluster; empty if the node has joined none. */
@@ -41,7 +52,22 @@ public final class JoinedCluster {
   /** Joins a cluster for good. Thread: the one that writes the data directory. */
   void join(NodeCard of) throws IOException {
     directory.finalizeFormat(Math.max(Joining.LEAST_FORMAT, directory.finalizedFormat()));
-    directory.noteCluster(of.toByteArray());
+    directory.noteCluster(of.toBuilder().clearReplacement().build().toByteArray());
     card = of;
+  }
+
+  /** Returns the image that must replace the catalog before it is opened; null if there is none. */
+  @Nullable ByteString replacement() {
+    return replacement;
+  }
+
+  /** Stores that the catalog was replaced. Thread: the one that writes the data directory. */
+  void replaced() {
+    try {
+      join(Objects.requireNonNull(card));
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+    replacement = null;
   }
 }

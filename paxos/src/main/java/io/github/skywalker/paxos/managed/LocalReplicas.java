@@ -4,6 +4,7 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupType;
 import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupView;
@@ -91,7 +92,7 @@ final class LocalReplicas {
     CatalogGroup row = state.group(id);
     Group group = view.local(id);
     boolean isFirstCheck = unchecked.remove(id);
-    if (state.isDeleted(id) && groups.contains(id)) {
+    if (state.isDeleted(id) && groups.contains(id) && !awaitsCopy(state, id)) {
       tasks.run(
           id,
           "Deleting the replica",
@@ -123,6 +124,18 @@ final class LocalReplicas {
     tasks.settled(id);
   }
 
+  /** Whether this node has yet to copy a deleted group into the group that recovers it. */
+  private boolean awaitsCopy(CatalogState state, int deleted) {
+    return state.own().stream()
+        .filter(id -> view.local(id) == null)
+        .map(state::group)
+        .anyMatch(row -> row != null && isCopiedHere(row) && row.getRecoveredFrom() == deleted);
+  }
+
+  private boolean isCopiedHere(CatalogGroup row) {
+    return row.hasRecoveredFrom() && row.getFoundersList().contains(view.self());
+  }
+
   private boolean isSurplus(CatalogGroup row, GroupView replica) {
     int self = view.self();
     return row.getId() != Catalog.GROUP
@@ -145,6 +158,14 @@ final class LocalReplicas {
   /** Opens a replica. Each one gets the founding membership, also if it joins later. */
   CompletableFuture<Void> open(CatalogGroup row, GroupType type) {
     List<Member> founders = row.getFoundersList().stream().map(this::member).toList();
+    return isCopiedHere(row)
+        ? groups
+            .copy(row.getRecoveredFrom(), row.getId(), Membership.founding(founders))
+            .thenCompose(copied -> open(row, type, founders))
+        : open(row, type, founders);
+  }
+
+  private CompletableFuture<Void> open(CatalogGroup row, GroupType type, List<Member> founders) {
     return groups.openManaged(
         row.getId(),
         () -> {
@@ -161,7 +182,8 @@ final class LocalReplicas {
           options.checkFits(group);
           return group;
         },
-        () -> removed(row.getId()));
+        () -> removed(row.getId()),
+        row.hasRecoveredFrom());
   }
 
   private Member member(int id) {

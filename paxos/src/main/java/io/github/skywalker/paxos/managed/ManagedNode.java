@@ -1,10 +1,13 @@
 package io.github.skywalker.paxos.managed;
 
+import com.google.protobuf.ByteString;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.ManagedOptions;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
@@ -39,6 +42,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +78,8 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   private final Planner planner;
   private final LocalReplicas replicas;
   private final Joining joining;
+  private final HostedGroups groups;
+  private final Executor background;
 
   /**
    * Whether the node has started with static groups and without a cluster. It serves them at once.
@@ -100,7 +106,8 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
       Network network,
       PeerGroups peers,
       Grants grants,
-      HostedGroups groups) {
+      HostedGroups groups,
+      NodeCheckpoints checkpoints) {
     NodeOptions options = resources.options();
     ManagedOptions managed = options.managed().orElseThrow();
     this.loop = resources.loops().ofManagement();
@@ -108,13 +115,17 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
     this.periodNanos = options.heartbeatPeriod().toNanos() / 2;
     this.network = network;
     this.cluster = cluster;
+    this.groups = groups;
+    this.background = resources.loops().background();
     this.isConverting = cluster.card() == null && !groups.present().isEmpty();
     this.machine =
         new CatalogMachine(resources.nodeId(), resources.world().disk(), this::checkSoon);
     this.view = new ClusterView(resources, machine::state, groups, peers, grants);
     this.server = new RequestServer(options, view);
     this.routes = new NodeRoutes(resources, network, view, server);
-    this.calls = new CatalogCalls(managed, view, routes.router(), this::layout);
+    this.calls =
+        new CatalogCalls(
+            managed, view, routes.router(), new Sources(view, checkpoints), this::layout);
     this.tasks = new Tasks(loop, clock, options.lease().dividedBy(2), this::checkSoon);
     this.outages = new Outages(view, managed);
     this.planner = new Planner(options, view, machine, outages, tasks, calls);
@@ -200,6 +211,11 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
     if (isStopped || row == null) {
       return;
     }
+    ByteString replacement = cluster.replacement();
+    if (replacement != null) {
+      tasks.run(Catalog.GROUP, "Replacing the catalog", () -> replaceCatalog(replacement));
+      return;
+    }
     if (catalog == null) {
       tasks.run(
           Catalog.GROUP,
@@ -227,6 +243,16 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
         isStarted = true;
       }
     }
+  }
+
+  private CompletableFuture<Void> replaceCatalog(ByteString image) {
+    List<Member> founders =
+        Objects.requireNonNull(cluster.card()).getFoundersList().stream()
+            .map(node -> Members.read(node.getMember()))
+            .toList();
+    return groups
+        .replaceCatalog(Membership.founding(founders), CatalogMachine.FILE, image.toByteArray())
+        .thenRunAsync(cluster::replaced, background);
   }
 
   /** Connects to all nodes of the catalog. */

@@ -9,6 +9,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.GroupImage;
+import io.github.skywalker.paxos.copy.SavedGroup;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DurableFiles;
@@ -177,7 +178,14 @@ final class BadBackupTest {
         IOException.class,
         () -> {
           try (TargetDirectory opened = TargetDirectory.open(target)) {
-            new NodeWriter(saved, "new", FOUNDING, opened, unused -> {}).write(1);
+            new NodeWriter(
+                    saved,
+                    "new",
+                    List.copyOf(FOUNDING.members()),
+                    group -> FOUNDING,
+                    opened,
+                    unused -> {})
+                .write(1);
           }
         });
     assertFalse(Files.exists(target));

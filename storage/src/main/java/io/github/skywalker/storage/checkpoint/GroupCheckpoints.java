@@ -93,6 +93,11 @@ public final class GroupCheckpoints {
     return found;
   }
 
+  /** Returns the directory of a group, relative to the data directory. */
+  public static Path relativeDirectory(int group) {
+    return Path.of(GROUPS, Integer.toString(group));
+  }
+
   private static Path groupsIn(Path dataDirectory) {
     return dataDirectory.toAbsolutePath().normalize().resolve(GROUPS);
   }

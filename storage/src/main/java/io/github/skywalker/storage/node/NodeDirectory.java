@@ -286,18 +286,29 @@ public final class NodeDirectory implements Closeable {
   /** Stores durably which managed cluster the node has joined. Rule J2. */
   public void noteCluster(byte[] description) throws IOException {
     if (disk != null) {
-      ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + description.length);
-      DurableFiles.write(
-          disk,
-          directory.resolve(CLUSTER),
-          bytes.putInt(Checksum.of(description)).put(description).array());
+      writeCluster(disk, directory, description);
     }
+  }
+
+  /** Like {@link #noteCluster}, for the directory of a node that does not run. */
+  public static void writeCluster(Disk disk, Path directory, byte[] description)
+      throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + description.length);
+    DurableFiles.write(
+        disk,
+        directory.resolve(CLUSTER),
+        bytes.putInt(Checksum.of(description)).put(description).array());
   }
 
   /** Returns the bytes of {@link #noteCluster}; null if the node has joined no cluster. */
   public byte @Nullable [] cluster() throws IOException {
+    return disk == null ? null : readCluster(disk, directory);
+  }
+
+  /** Like {@link #cluster}, for the directory of a node that does not run. */
+  public static byte @Nullable [] readCluster(Disk disk, Path directory) throws IOException {
     Path stored = directory.resolve(CLUSTER);
-    byte[] bytes = disk == null ? null : DurableFiles.read(disk, stored);
+    byte[] bytes = DurableFiles.read(disk, stored);
     if (bytes == null) {
       return null;
     }

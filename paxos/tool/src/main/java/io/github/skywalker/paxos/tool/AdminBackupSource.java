@@ -5,6 +5,7 @@ import io.github.skywalker.paxos.backup.BackupSource;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.http.HttpResponse;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -16,7 +17,10 @@ final class AdminBackupSource implements BackupSource {
   private final JsonObject content;
   private final PrintWriter out;
 
-  /** Asks the first node that answers for its groups. The whole backup comes from this node. */
+  /** The node of a managed cluster that has taken the last checkpoint. */
+  private int holder;
+
+  /** Asks the first node that answers for its groups. The whole backup comes through this node. */
   AdminBackupSource(AdminClient client, PrintWriter out) throws IOException {
     HttpResponse<byte[]> answer =
         client.send(true, "/backup/content", Map.of(), AdminClient.READ_TIME);
@@ -24,7 +28,11 @@ final class AdminBackupSource implements BackupSource {
     this.client = client;
     this.out = out;
     client.stayWith(answer);
-    out.println("Copying the groups of the node at " + answer.uri().getAuthority());
+    out.println(
+        (isManaged()
+                ? "Copying the groups of the cluster through the node at "
+                : "Copying the groups of the node at ")
+            + answer.uri().getAuthority());
     out.flush();
   }
 
@@ -43,6 +51,11 @@ final class AdminBackupSource implements BackupSource {
     return ids("otherGroups");
   }
 
+  @Override
+  public boolean isManaged() {
+    return content.has("managed") && content.get("managed").getAsBoolean();
+  }
+
   private SortedSet<Integer> ids(String field) {
     SortedSet<Integer> ids = new TreeSet<>();
     content.getAsJsonArray(field).forEach(id -> ids.add(id.getAsInt()));
@@ -58,15 +71,30 @@ final class AdminBackupSource implements BackupSource {
             () ->
                 client.send(
                     true, "/backup/checkpoint", Map.of("group", group), AdminClient.CHANGE_TIME));
-    return AdminClient.json(answer, "instance").get("instance").getAsLong();
+    JsonObject taken = AdminClient.json(answer, "instance");
+    holder = taken.has("node") ? taken.get("node").getAsInt() : 0;
+    return taken.get("instance").getAsLong();
   }
 
   @Override
   public byte[] read(int group, long instance, int file, long offset, int length)
       throws IOException {
-    Map<String, ?> piece =
-        Map.of(
-            "group", group, "instance", instance, "file", file, "offset", offset, "length", length);
+    Map<String, Object> piece =
+        new HashMap<>(
+            Map.of(
+                "group",
+                group,
+                "instance",
+                instance,
+                "file",
+                file,
+                "offset",
+                offset,
+                "length",
+                length));
+    if (holder != 0) {
+      piece.put("node", holder);
+    }
     HttpResponse<byte[]> answer = client.send(true, "/backup/piece", piece, AdminClient.READ_TIME);
     if (answer.statusCode() != 200) {
       throw AdminClient.refusal(answer);

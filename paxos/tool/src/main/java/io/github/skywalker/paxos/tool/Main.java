@@ -76,6 +76,9 @@ public final class Main {
         .addSubcommand(new BackupCommand())
         .addSubcommand(new RestoreCommand(plain))
         .addSubcommand(new RecoverCommand(plain))
+        .addSubcommand(new RestoreManagedCommand())
+        .addSubcommand(new ExportCatalogCommand())
+        .addSubcommand(new RecoverCatalogCommand())
         .addSubcommand(new LogCommand())
         .addSubcommand(new CommandLine.HelpCommand());
     String version = "skywalker " + PaxosNode.version();
@@ -98,9 +101,10 @@ public final class Main {
       name = "backup",
       mixinStandardHelpOptions = true,
       description = {
-        "Copies all groups of a running node to a directory on this machine.",
+        "Copies all groups of a running node, or of its managed cluster, to a directory on this"
+            + " machine.",
         "The backup contains every change that was acknowledged before the command. \"skywalker"
-            + " restore\" makes a new cluster from it."
+            + " restore\" or \"restore-managed\" makes a new cluster from it."
       })
   private static final class BackupCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();

@@ -78,10 +78,7 @@ public class RecoverCommand implements Callable<Integer> {
       }
       show(restore, out);
       if (!accepted) {
-        spec.commandLine()
-            .getErr()
-            .println("Nothing was created. To continue, add --accept-data-loss.");
-        return 1;
+        return unconfirmed(spec, "created");
       }
       layout.create(restore, node, out);
       if (!restore.usedNodeIds().isEmpty()) {
@@ -93,6 +90,17 @@ public class RecoverCommand implements Callable<Integer> {
       out.flush();
     }
     return 0;
+  }
+
+  /** Asks for the option {@code --accept-data-loss}, and returns the exit code. */
+  static int unconfirmed(CommandSpec command, String effect) {
+    command.commandLine().getOut().flush();
+    command
+        .commandLine()
+        .getErr()
+        .println("Nothing was " + effect + ". To continue, add --accept-data-loss.");
+    command.commandLine().getErr().flush();
+    return 1;
   }
 
   private static void show(Restore restore, PrintWriter out) {

@@ -1,18 +1,24 @@
-package io.github.skywalker.paxos.backup;
+package io.github.skywalker.paxos.copy;
 
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.MalformedValueException;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.paxos.codec.LogRecordCodec;
+import io.github.skywalker.storage.LogRecord;
+import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;
 import java.io.IOException;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The state of one group that a new cluster begins with: a checkpoint, and the values after it.
+ * The state that a restored or recovered group begins with: a checkpoint, and the values after it.
  *
  * @param id the id of the group
  * @param checkpoint the checkpoint; null if the values begin at instance 1
@@ -21,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param values reads the values after the checkpoint
  * @param valueBytes the total size of these values
  */
-record SavedGroup(
+public record SavedGroup(
     int id,
     @Nullable SavedCheckpoint checkpoint,
     Membership founding,
@@ -29,20 +35,24 @@ record SavedGroup(
     Values values,
     long valueBytes) {
 
+  private static final Logger log = LoggerFactory.getLogger(SavedGroup.class);
+
   /** Reads the value of an instance from {@link #firstValue} to {@link #upTo}. */
-  interface Values {
+  public interface Values {
     Value read(long instance) throws IOException;
   }
 
   /** A verified checkpoint with its files. */
-  record SavedCheckpoint(GroupCheckpoints place, CheckpointManifest manifest, GroupImage image) {
+  public record SavedCheckpoint(
+      GroupCheckpoints place, CheckpointManifest manifest, GroupImage image) {
 
     /**
      * Reads a checkpoint, and compares all its files with their checksums.
      *
      * @throws DamagedException if a file is missing or damaged
      */
-    static SavedCheckpoint verified(GroupCheckpoints place, long instance) throws IOException {
+    public static SavedCheckpoint verified(GroupCheckpoints place, long instance)
+        throws IOException {
       CheckpointManifest manifest = place.manifest(instance);
       place.verify(manifest);
       try {
@@ -55,7 +65,7 @@ record SavedGroup(
   }
 
   /** Returns a group that consists of a checkpoint only. */
-  static SavedGroup of(SavedCheckpoint checkpoint) {
+  public static SavedGroup of(SavedCheckpoint checkpoint) {
     GroupImage image = checkpoint.image();
     return new SavedGroup(
         checkpoint.manifest().group(),
@@ -67,12 +77,60 @@ record SavedGroup(
   }
 
   /** Returns a group that has executed nothing. */
-  static SavedGroup empty(int id, Membership founding) {
+  public static SavedGroup empty(int id, Membership founding) {
     return new SavedGroup(id, null, founding, 0, SavedGroup::none, 0);
   }
 
+  /** Returns the newest checkpoint of a group whose files are all intact; null if there is none. */
+  public static @Nullable SavedCheckpoint newestCheckpoint(Path dataDirectory, int group)
+      throws IOException {
+    GroupCheckpoints kept = GroupCheckpoints.openReadOnly(dataDirectory, group);
+    for (long instance : kept.instances()) {
+      try {
+        return SavedCheckpoint.verified(kept, instance);
+      } catch (DamagedException damaged) {
+        log.warn(
+            "Group {}: the checkpoint of instance {} is damaged and not used: {}",
+            group,
+            instance,
+            damaged.getMessage());
+      }
+    }
+    return null;
+  }
+
+  /** Returns a group of a running node, with its values and votes up to the first missing one. */
+  public static SavedGroup stored(Path dataDirectory, LogStore store, int id) throws IOException {
+    LogRecord record = store.state(id);
+    LogRecordCodec.State state = record == null ? null : LogRecordCodec.readState(record);
+    SavedCheckpoint checkpoint = newestCheckpoint(dataDirectory, id);
+    SavedGroup begin =
+        checkpoint != null
+            ? of(checkpoint)
+            : empty(id, state == null ? LogRecordCodec.NO_FOUNDERS : state.founding());
+    if ((state != null && state.dropped()) || begin.upTo() < store.cleanedUpTo(id)) {
+      throw new DamagedException(
+          "this node has neither an intact checkpoint of group " + id + " nor its whole log");
+    }
+    long upTo = begin.upTo();
+    long bytes = 0;
+    for (LogRecord next = store.read(id, upTo + 1); next != null; next = store.read(id, upTo + 1)) {
+      upTo++;
+      bytes += next.body().length;
+    }
+    return begin.extended(upTo, instance -> read(store, id, instance), bytes);
+  }
+
+  private static Value read(LogStore store, int group, long instance) throws IOException {
+    LogRecord record = store.read(group, instance);
+    if (record == null) {
+      throw new IOException("the log of group " + group + " no longer holds instance " + instance);
+    }
+    return LogRecordCodec.readHeld(record).value();
+  }
+
   /** Returns this group with more values after the checkpoint. */
-  SavedGroup extended(long newUpTo, Values more, long bytes) {
+  public SavedGroup extended(long newUpTo, Values more, long bytes) {
     return new SavedGroup(id, checkpoint, founding, newUpTo, more, bytes);
   }
 
@@ -86,12 +144,12 @@ record SavedGroup(
   }
 
   /** Returns the size of the checkpoint and the values in bytes. */
-  long bytes() {
+  public long bytes() {
     return valueBytes + (checkpoint == null ? 0 : checkpoint.manifest().totalBytes());
   }
 
   /** Creates a converter for the values, which must be passed to it in order. */
-  ValueConverter converter() {
+  public ValueConverter converter() {
     BuiltInState former = new BuiltInState(founding);
     if (checkpoint != null) {
       former.restore(checkpoint.image());

@@ -1,4 +1,4 @@
-package io.github.skywalker.paxos.backup;
+package io.github.skywalker.paxos.copy;
 
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.BuiltInState.Verdict;
@@ -25,7 +25,7 @@ import java.util.TreeMap;
  *   <li>The time of a value stays: Rule T1.
  * </ul>
  */
-final class ValueConverter {
+public final class ValueConverter {
 
   private final BuiltInState former;
 
@@ -42,7 +42,7 @@ final class ValueConverter {
   }
 
   /** Converts the next value. */
-  Value convert(long instance, Value value) {
+  public Value convert(long instance, Value value) {
     List<Verdict> verdicts = former.execute(instance, value);
     List<Entry> entries = value.entries();
     List<Entry> kept = new ArrayList<>();
@@ -71,12 +71,12 @@ final class ValueConverter {
   }
 
   /** Returns the table of origins of the new cluster after the last value. */
-  SortedMap<Integer, Row> origins() {
+  public SortedMap<Integer, Row> origins() {
     return origins;
   }
 
   /** Returns the highest boot count in the former cluster's table of origins. */
-  int highestBoot() {
+  public int highestBoot() {
     return former.origins().rows().values().stream().mapToInt(Row::boot).max().orElse(0);
   }
 }

@@ -1,0 +1,80 @@
+package io.github.skywalker.machine;
+
+import io.github.skywalker.api.StateMachine;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Executes the values of a group on one machine, without a node. Not thread-safe. */
+public final class OfflineExecution {
+
+  private final StateMachines machines;
+  private final BuiltInState state;
+
+  /**
+   * Creates the execution of the values after a state.
+   *
+   * @param machine a machine that holds the same instance as the state
+   * @param state the built-in state; it is changed
+   * @param requests the file of the requests in the checkpoint of that instance; null if there is
+   *     none
+   */
+  public OfflineExecution(
+      int group, StateMachine machine, BuiltInState state, byte @Nullable [] requests)
+      throws IOException {
+    this.machines = new StateMachines(group, List.of(machine), () -> 0, () -> false);
+    this.state = state;
+    try {
+      machines.restore(state.executedUpTo(), state.time(), new OnlyRequests(requests), false);
+    } catch (StateMachines.ExecutionFailedException failed) {
+      throw new IOException(failed.getMessage(), failed);
+    }
+  }
+
+  /** Executes the value of the next instance. */
+  public void execute(Value value) throws IOException {
+    long instance = state.executedUpTo() + 1;
+    List<BuiltInState.Verdict> verdicts = state.execute(instance, value);
+    try {
+      machines.execute(instance, state.time(), value.entries(), verdicts);
+    } catch (StateMachines.ExecutionFailedException failed) {
+      throw new IOException(failed.getMessage(), failed);
+    }
+  }
+
+  /** A checkpoint without machines. */
+  private static final class OnlyRequests implements CheckpointSource {
+    private final byte @Nullable [] requests;
+
+    OnlyRequests(byte @Nullable [] requests) {
+      this.requests = requests;
+    }
+
+    @Override
+    public boolean contains(int machine) {
+      return false;
+    }
+
+    @Override
+    public boolean isUsed(int machine) {
+      return true;
+    }
+
+    @Override
+    public byte @Nullable [] requests() {
+      return requests;
+    }
+
+    @Override
+    public void begin() {}
+
+    @Override
+    public Path directoryOf(int machine) {
+      throw new IllegalStateException("The checkpoint contains no machine");
+    }
+
+    @Override
+    public void end() {}
+  }
+}

@@ -1,0 +1,282 @@
+package io.github.skywalker.paxos.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.collect.Maps;
+import com.google.common.hash.Hashing;
+import io.github.skywalker.api.Address;
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Membership;
+import io.github.skywalker.paxos.codec.MessageCodec;
+import io.github.skywalker.paxos.managed.CatalogImages;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogImage;
+import io.github.skywalker.proto.NodeCard;
+import io.github.skywalker.proto.PlacedNode;
+import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
+import io.github.skywalker.storage.node.NodeDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+
+/**
+ * Makes a new managed cluster from the backup of one, with any number of nodes. It writes the data
+ * directory of each node before its first start. The groups keep their names and ids.
+ *
+ * <pre>{@code
+ * List<Host> nodes = Stream.of("db1:7001=a", "db2:7001=b", "db3:7001=c").map(Host::parse).toList();
+ * ManagedRestore.of(Path.of("/backups/monday"), nodes)
+ *     .createNode(Address.parse("db1:7001"), Path.of("/data"));
+ * }</pre>
+ *
+ * <p>The id of the cluster, the ids of the nodes and the placement depend only on the backup and
+ * the set of nodes. So each node can be created on its own machine, from the files of {@link
+ * #pathsFor}.
+ *
+ * <p>Not thread-safe.
+ */
+public final class ManagedRestore {
+
+  /** As for the random ids of new nodes. */
+  private static final int LEAST_NODE_ID = 100_000_000;
+
+  /**
+   * A node of the new cluster.
+   *
+   * @param address its {@code ManagedOptions.address}
+   * @param zone its {@code ManagedOptions.zone}
+   */
+  public record Host(Address address, String zone) {
+
+    /**
+     * Checks the zone.
+     *
+     * @throws IllegalArgumentException if it is no valid name
+     */
+    public Host {
+      Catalog.checkName("the zone of " + address, zone);
+    }
+
+    /**
+     * Parses {@code host:port=zone}, or {@code host:port} for the default zone.
+     *
+     * @throws IllegalArgumentException if the text has another format
+     */
+    public static Host parse(String text) {
+      String[] parts = text.split("=", 2);
+      return new Host(Address.parse(parts[0]), parts.length == 1 ? "default" : parts[1].strip());
+    }
+  }
+
+  private final BackupReader reader;
+  private final String clusterId;
+  private final Map<Address, Member> nodes = new LinkedHashMap<>();
+  private final CatalogImage catalog;
+  private final List<String> missing = new ArrayList<>();
+  private final List<Integer> staticGroups;
+  private String clusterName;
+  private boolean acceptsMissing;
+  private Consumer<BackupProgress> progress = unused -> {};
+
+  private ManagedRestore(BackupReader reader, List<Host> hosts) throws IOException {
+    BackupManifest manifest = reader.manifest();
+    this.reader = reader;
+    this.clusterName = manifest.clusterName();
+    this.clusterId =
+        CatalogImages.clusterId(
+            (manifest.id()
+                    + hosts.stream().map(host -> host.address() + "=" + host.zone()).toList())
+                .getBytes(UTF_8));
+    List<PlacedNode> placed = new ArrayList<>();
+    Set<Integer> ids = new HashSet<>();
+    for (Host host : hosts) {
+      Member node = new Member(newId(host, ids), host.address().host(), host.address().port());
+      if (nodes.put(host.address(), node) != null) {
+        throw new IllegalArgumentException("The list of nodes names " + host.address() + " twice");
+      }
+      placed.add(
+          PlacedNode.newBuilder().setMember(MessageCodec.write(node)).setZone(host.zone()).build());
+    }
+    CatalogImage former = reader.catalog();
+    List<Integer> saved = manifest.groups().stream().map(BackupManifest.Group::id).toList();
+    this.catalog = CatalogImages.restored(former, new HashSet<>(saved), placed);
+    this.staticGroups = saved.stream().filter(CatalogImages.staticGroups(former)::test).toList();
+    former.getGroupsList().stream()
+        .filter(row -> manifest.omittedGroups().contains(row.getId()))
+        .forEach(row -> missing.add(row.getName()));
+  }
+
+  private int newId(Host host, Set<Integer> used) {
+    for (int attempt = 0; ; attempt++) {
+      long hash =
+          Hashing.sha256()
+              .hashString(clusterId + " " + host.address() + " " + attempt, UTF_8)
+              .asLong();
+      int id = LEAST_NODE_ID + Math.floorMod(hash, 9 * LEAST_NODE_ID);
+      if (used.add(id)) {
+        return id;
+      }
+    }
+  }
+
+  /**
+   * Reads the manifest and the catalog of a backup, and places its groups.
+   *
+   * @param backup the directory of the backup; the files of the other groups may be missing
+   * @param nodes all nodes of the new cluster, in any order
+   * @throws IllegalArgumentException if there is no node, if there are too many, or if an address
+   *     is repeated
+   * @throws IOException if the directory is no backup of a managed cluster, or is damaged
+   */
+  public static ManagedRestore of(Path backup, Collection<Host> nodes) throws IOException {
+    BackupReader reader = new BackupReader(backup);
+    if (!reader.manifest().isManaged()) {
+      throw new IOException(
+          backup + " is the backup of a static cluster. Use \"skywalker restore\", or Restore.");
+    }
+    return new ManagedRestore(
+        reader,
+        nodes.stream().sorted(Comparator.comparing(host -> host.address().toString())).toList());
+  }
+
+  /** Returns the id of the new cluster. Nodes with different ids refuse each other. */
+  public String clusterId() {
+    return clusterId;
+  }
+
+  /** Returns the {@code NodeOptions.clusterName} of the new nodes. */
+  public String clusterName() {
+    return clusterName;
+  }
+
+  /**
+   * Sets the {@code NodeOptions.clusterName} of the new nodes. Default: that of the former cluster.
+   */
+  public ManagedRestore clusterName(String name) {
+    this.clusterName = name;
+    return this;
+  }
+
+  /** Returns the names of the managed groups that an incomplete backup lacks. */
+  public List<String> missingGroups() {
+    return List.copyOf(missing);
+  }
+
+  /** Lets {@link #createNode} create a cluster without the {@link #missingGroups}. */
+  public ManagedRestore acceptMissingGroups() {
+    this.acceptsMissing = true;
+    return this;
+  }
+
+  /**
+   * Returns the static groups in the backup. This class leaves them out; {@link Restore} reads
+   * them.
+   */
+  public List<Integer> staticGroups() {
+    return staticGroups;
+  }
+
+  /** Sets the receiver of the progress of {@link #createNode}, which calls it for each file. */
+  public ManagedRestore onProgress(Consumer<BackupProgress> receiver) {
+    this.progress = receiver;
+    return this;
+  }
+
+  private Member nodeAt(Address address) {
+    Member node = nodes.get(address);
+    if (node == null) {
+      throw new IllegalArgumentException(address + " is not one of the nodes " + nodes.keySet());
+    }
+    return node;
+  }
+
+  /**
+   * Returns the ids of the groups that a node gets, without the catalog.
+   *
+   * @throws IllegalArgumentException if the address is not that of a node
+   */
+  public SortedSet<Integer> groupsOf(Address node) {
+    int id = nodeAt(node).nodeId();
+    return catalog.getGroupsList().stream()
+        .filter(row -> row.getId() != Catalog.GROUP && row.getMembersList().contains(id))
+        .map(CatalogGroup::getId)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /**
+   * Returns the files and directories that {@link #createNode} needs for a node, relative to the
+   * directory of the backup. {@link #of} needs the first two.
+   *
+   * @throws IllegalArgumentException if the address is not that of a node
+   */
+  public List<Path> pathsFor(Address node) {
+    SortedSet<Integer> groups = groupsOf(node);
+    List<Path> paths =
+        new ArrayList<>(
+            List.of(
+                Path.of(BackupManifest.FILE), GroupCheckpoints.relativeDirectory(Catalog.GROUP)));
+    reader.manifest().groups().stream()
+        .filter(group -> group.instance() > 0 && groups.contains(group.id()))
+        .forEach(group -> paths.add(GroupCheckpoints.relativeDirectory(group.id())));
+    return paths;
+  }
+
+  /**
+   * Verifies the files of the groups of a node, and writes its data directory.
+   *
+   * @param address the address of the node
+   * @param dataDirectory an empty directory, or a new one. If the call fails, its content is
+   *     deleted.
+   * @throws IllegalArgumentException if the address is not that of a node
+   * @throws IOException if a file of the backup is missing or damaged, if there are {@link
+   *     #missingGroups} that were not accepted, or if the directory cannot be used or has too
+   *     little space
+   */
+  public void createNode(Address address, Path dataDirectory) throws IOException {
+    Member self = nodeAt(address);
+    if (!missing.isEmpty() && !acceptsMissing) {
+      throw new IOException(
+          "The backup is incomplete: it lacks the groups "
+              + missing
+              + ". Use another backup, or call acceptMissingGroups.");
+    }
+    Set<Integer> share = groupsOf(address);
+    SavedCluster saved = reader.read(share::contains);
+    SortedMap<Integer, Member> byId =
+        new TreeMap<>(Maps.uniqueIndex(nodes.values(), Member::nodeId));
+    Map<Integer, CatalogGroup> rows =
+        Maps.uniqueIndex(catalog.getGroupsList(), CatalogGroup::getId);
+    IntFunction<Membership> founders =
+        group ->
+            Membership.founding(
+                Objects.requireNonNull(rows.get(group)).getFoundersList().stream()
+                    .map(node -> Objects.requireNonNull(byId.get(node)))
+                    .toList());
+    try (TargetDirectory target = TargetDirectory.open(dataDirectory)) {
+      NodeCard card =
+          NodeCard.newBuilder()
+              .setReplacement(CatalogImages.replacement(clusterId, catalog))
+              .build();
+      NodeDirectory.writeCluster(target.disk(), target.path(), card.toByteArray());
+      new NodeWriter(saved, clusterName, List.copyOf(byId.values()), founders, target, progress)
+          .write(self.nodeId());
+      target.complete();
+    }
+  }
+}

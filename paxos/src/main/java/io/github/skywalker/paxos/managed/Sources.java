@@ -1,0 +1,98 @@
+package io.github.skywalker.paxos.managed;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.proto.CatalogGroup;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Chooses the replicas that backups and recoveries read. Thread: any. */
+final class Sources {
+
+  private final ClusterView view;
+  private final NodeCheckpoints checkpoints;
+
+  Sources(ClusterView view, NodeCheckpoints checkpoints) {
+    this.view = view;
+    this.checkpoints = checkpoints;
+  }
+
+  /**
+   * Takes a checkpoint on this node if it can, else on a member that does not lead, else on the
+   * master.
+   */
+  CompletableFuture<Catalog.Taken> checkpoint(int group) {
+    CatalogGroup row = view.catalog().group(group);
+    if (row == null || group == Catalog.GROUP) {
+      return checkpoint(group, List.of(view.self()));
+    }
+    if (!view.hasMajority(row)) {
+      return CompletableFuture.failedFuture(
+          new NodeException(
+              Status.UNAVAILABLE, "no majority of its members " + row.getMembersList() + " votes"));
+    }
+    int leader = view.leader(row);
+    return checkpoint(
+        group,
+        row.getMembersList().stream()
+            .sorted(
+                Comparator.<Integer, Boolean>comparing(
+                        node -> !view.replica(node, group).isVoting())
+                    .thenComparing(node -> node != view.self())
+                    .thenComparing(node -> node == leader))
+            .limit(
+                Math.max(
+                    1,
+                    row.getMembersList().stream()
+                        .filter(node -> view.replica(node, group).isVoting())
+                        .count()))
+            .toList());
+  }
+
+  private CompletableFuture<Catalog.Taken> checkpoint(int group, List<Integer> nodes) {
+    int node = nodes.get(0);
+    CompletableFuture<Catalog.Taken> taken =
+        checkpoints.take(node, group).thenApply(instance -> new Catalog.Taken(node, instance));
+    return nodes.size() == 1
+        ? taken
+        : taken.exceptionallyCompose(failure -> checkpoint(group, nodes.subList(1, nodes.size())));
+  }
+
+  CompletableFuture<byte[]> read(
+      int group, Catalog.Taken checkpoint, int file, long offset, int length) {
+    return checkpoints.read(group, checkpoint, file, offset, length);
+  }
+
+  /** Returns the state of a group without a majority; null if it has one, or is the catalog. */
+  Catalog.@Nullable Outage outage(CatalogGroup row) {
+    if (row.getId() == Catalog.GROUP || view.hasMajority(row)) {
+      return null;
+    }
+    // The last change of the members may not have reached the catalog.
+    Layout.Replica newest =
+        view.runningNodes()
+            .map(node -> view.replica(node.getMember().getNode(), row.getId()))
+            .filter(
+                replica ->
+                    replica.isVoting()
+                        && (replica.chosenUpTo() > 0
+                            || row.getMembersList().contains(replica.nodeId())))
+            .max(Comparator.comparingLong(Layout.Replica::chosenUpTo))
+            .orElse(new Layout.Replica(0, false, 0));
+    long reported =
+        row.getMembersList().stream()
+            .mapToLong(node -> view.replica(node, row.getId()).chosenUpTo())
+            .max()
+            .orElse(0);
+    return new Catalog.Outage(
+        row.getId(),
+        row.getName(),
+        newest.nodeId(),
+        newest.chosenUpTo(),
+        Math.max(reported, newest.chosenUpTo()));
+  }
+}

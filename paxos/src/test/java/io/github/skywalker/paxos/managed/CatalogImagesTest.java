@@ -1,0 +1,93 @@
+package io.github.skywalker.paxos.managed;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.paxos.codec.MessageCodec;
+import io.github.skywalker.proto.CatalogCommand;
+import io.github.skywalker.proto.CatalogCopy;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogImage;
+import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.proto.CreateGroup;
+import io.github.skywalker.proto.PlacedNode;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The catalogs that restored and recovered clusters begin with. */
+final class CatalogImagesTest {
+
+  private static final int FIRST = Catalog.GROUP + 1;
+
+  private static List<PlacedNode> nodes(int count) {
+    return IntStream.rangeClosed(1, count)
+        .mapToObj(
+            id ->
+                PlacedNode.newBuilder()
+                    .setMember(MessageCodec.write(new Member(id, "db" + id, 7001)))
+                    .setZone("zone-" + id % 3)
+                    .build())
+        .toList();
+  }
+
+  private static CatalogState withGroups(int count) {
+    CatalogState state = new CatalogState(0, CatalogState.founded(nodes(3)));
+    for (int i = 0; i < count; i++) {
+      new CatalogCommands(state)
+          .execute(
+              CatalogCommand.newBuilder()
+                  .setCreate(CreateGroup.newBuilder().setName("g" + i).setType("t").setReplicas(3))
+                  .build());
+    }
+    return state;
+  }
+
+  @Test
+  void aRestoredClusterNeedsNoMoves() {
+    CatalogImage former = withGroups(100).image();
+    Set<Integer> all =
+        former.getGroupsList().stream().map(CatalogGroup::getId).collect(Collectors.toSet());
+    for (int count = 3; count <= 12; count++) {
+      CatalogState restored =
+          new CatalogState(0, CatalogImages.restored(former, all, nodes(count)));
+      List<Placement.Site> sites =
+          restored.nodes().map(node -> Placement.Site.of(node, true, false)).toList();
+      assertEquals(100, restored.namedGroups());
+      assertEquals(
+          List.of(), Placement.plan(sites, restored.groups(), group -> true, 8), count + " nodes");
+    }
+  }
+
+  @Test
+  void aRecoveredCatalogKeepsAHostedGroupThatItHasMissed() throws IOException {
+    CatalogState former = withGroups(2);
+    new CatalogCommands(former).execute(CatalogCommand.newBuilder().setDelete("g0").build());
+    CatalogCopy.Builder copy = CatalogCopy.newBuilder().setNode(1);
+    IntStream.of(FIRST, FIRST + 1, FIRST + 5)
+        .forEach(id -> copy.addHostedBuilder().setId(id).addAllFounders(List.of(1, 2, 3)));
+
+    CatalogState recovered =
+        new CatalogState(1, CatalogImages.recovered(former.image(), List.of(copy.build())));
+
+    assertTrue(recovered.isDeleted(FIRST));
+    assertFalse(recovered.isDeleted(FIRST + 5));
+    assertEquals(CatalogImages.UNKNOWN_TYPE, recovered.group(FIRST + 5).getType());
+    assertEquals(FIRST + 6 + CatalogImages.SKIPPED_IDS, recovered.nextGroup());
+    assertEquals(List.of(1), recovered.group(Catalog.GROUP).getMembersList());
+    assertEquals(CatalogNode.State.LOST, recovered.node(2).getState());
+  }
+
+  @Test
+  void nodesThatHaveNeverRegisteredCannotFoundTheCatalog() {
+    List<CatalogCopy> copies = List.of(CatalogCopy.newBuilder().setNode(9).build());
+    assertThrows(IOException.class, () -> CatalogImages.recovered(withGroups(0).image(), copies));
+  }
+}

@@ -1,0 +1,129 @@
+package io.github.skywalker.paxos.tool;
+
+import io.github.skywalker.api.Address;
+import io.github.skywalker.paxos.backup.BackupManifest;
+import io.github.skywalker.paxos.backup.ManagedRestore;
+import io.github.skywalker.storage.disk.Directories;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The command {@code restore-managed}. */
+@Command(
+    name = "restore-managed",
+    mixinStandardHelpOptions = true,
+    footer = {
+      "Example:",
+      "  skywalker restore-managed --from monday --nodes a:7001=east,b:7001=west --address a:7001"
+          + " --data b"
+    },
+    description = {
+      "Creates the data directory of a node of a new managed cluster from a backup.",
+      "Run it once for each node, with the same backup and nodes. Never use it to replace a node of"
+          + " a running cluster."
+    })
+final class RestoreManagedCommand implements Callable<Integer> {
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Option(
+      names = "--from",
+      paramLabel = "DIR",
+      required = true,
+      description =
+          "directory that \"skywalker backup\" has written, or the part of it that --list-files"
+              + " names")
+  private Path backup = Path.of("");
+
+  @Option(
+      names = "--nodes",
+      paramLabel = "HOST:PORT=ZONE",
+      split = ",",
+      required = true,
+      description = "all nodes of the new cluster")
+  private List<String> nodes = List.of();
+
+  @Option(
+      names = "--address",
+      paramLabel = "HOST:PORT",
+      required = true,
+      description = "the node to create")
+  private String address = "";
+
+  @Option(
+      names = "--data",
+      paramLabel = "DIR",
+      description = "data directory of the new node: an empty directory, or a new one")
+  private @Nullable Path data;
+
+  @Option(
+      names = "--list-files",
+      description = "in place of --data: prints the paths in the backup that the node needs")
+  private boolean listsFiles;
+
+  @Option(
+      names = "--cluster",
+      paramLabel = "NAME",
+      description = "name of the new cluster; default: that of the former cluster")
+  private @Nullable String name;
+
+  @Option(
+      names = "--accept-data-loss",
+      description = "restores an incomplete backup, without the groups that it lacks")
+  private boolean accepted;
+
+  @Override
+  public Integer call() throws IOException {
+    if (listsFiles == (data != null)) {
+      throw new IllegalArgumentException("Give either --data or --list-files.");
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    Address node = Address.parse(address);
+    ManagedRestore restore =
+        ManagedRestore.of(
+            Directories.resolve(backup, BackupManifest.FILE),
+            nodes.stream().map(ManagedRestore.Host::parse).toList());
+    if (data == null) {
+      restore.pathsFor(node).forEach(out::println);
+      out.flush();
+      return 0;
+    }
+    if (!restore.staticGroups().isEmpty()) {
+      out.println(
+          "The static groups "
+              + restore.staticGroups()
+              + " are left out. \"skywalker restore\" makes a cluster of them.");
+    }
+    if (!restore.missingGroups().isEmpty()) {
+      out.println(
+          "The backup is incomplete. The new cluster will lack the groups "
+              + restore.missingGroups()
+              + ".");
+      if (!accepted) {
+        return RecoverCommand.unconfirmed(spec, "created");
+      }
+    }
+    Path directory = Directories.resolve(data);
+    restore
+        .clusterName(name == null ? restore.clusterName() : name)
+        .acceptMissingGroups()
+        .onProgress(new ProgressLines(out)::show)
+        .createNode(node, directory);
+    out.printf(
+        "Node %s is ready in %s, with %d groups. Start it with the cluster name \"%s\".%n",
+        node, directory, restore.groupsOf(node).size(), restore.clusterName());
+    out.println(
+        "The id of the new cluster is "
+            + restore.clusterId()
+            + ". It must be the same on all nodes.");
+    out.flush();
+    return 0;
+  }
+}
