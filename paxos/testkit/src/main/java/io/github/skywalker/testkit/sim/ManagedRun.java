@@ -65,6 +65,9 @@ final class ManagedRun {
           .scheduler()
           .after(random.nextLong(isLate ? swarm.runNanos / 2 : swarm.leaseNanos), host::start);
     }
+    if (agenda.draws().of("founder cut off").nextInt(6) == 0) {
+      cutOffAtFirst(hosts.get(0));
+    }
     managed.watch();
     if (random.nextInt(4) != 0) {
       for (int left = FOUNDING_LEASES; left > 0 && !managed.hasJoined(hosts.get(0)); left--) {
@@ -109,6 +112,15 @@ final class ManagedRun {
     }
     script.await("running nodes", () -> hosts.stream().allMatch(Host::isOpen));
     return true;
+  }
+
+  /** Keeps a founder from all other nodes for longer than the founding delay. Rule J3. */
+  private void cutOffAtFirst(Host founder) {
+    for (Host other : hosts) {
+      fabric.conditions().cut(founder.id(), other.id());
+      fabric.conditions().cut(other.id(), founder.id());
+    }
+    fabric.scheduler().after(FOUNDING_LEASES * swarm.leaseNanos, fabric.conditions()::healAll);
   }
 
   private void awaitSilence() {

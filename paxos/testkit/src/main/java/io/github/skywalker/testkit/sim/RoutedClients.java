@@ -18,6 +18,7 @@ import java.util.function.IntConsumer;
 final class RoutedClients {
 
   private static final int MAX_BURST = 6;
+  private static final List<ReadConsistency> CONSISTENCIES = List.of(ReadConsistency.values());
 
   private final Script script;
   private final Agenda agenda;
@@ -62,7 +63,7 @@ final class RoutedClients {
             query(
                 host,
                 group.id,
-                ReadConsistency.values()[random.nextInt(ReadConsistency.values().length)],
+                CONSISTENCIES.get(random.nextInt(CONSISTENCIES.size())),
                 count -> {}));
   }
 
