@@ -29,6 +29,9 @@ public final class NodeOptions {
   /** A frame must hold 1 MiB of log entries, or a heartbeat with the state of 10,000 groups. */
   private static final int LEAST_FRAME_BYTES = 2 << 20;
 
+  /** The size of the largest command of the catalog. */
+  private static final int LEAST_MANAGED_PENDING_BYTES = 128 << 10;
+
   /** Where a node stores its log. */
   public enum Storage {
     /** In files in the data directory. Acknowledged values survive a crash. The default. */
@@ -813,6 +816,16 @@ public final class NodeOptions {
         required("self", self);
         return;
       }
+      Checks.that(
+          maxFrameBytes >= LEAST_FRAME_BYTES && maxPendingBytes >= LEAST_MANAGED_PENDING_BYTES,
+          "A managed node needs a NodeOptions.maxFrameBytes of at least "
+              + LEAST_FRAME_BYTES
+              + ", and a maxPendingBytes of at least "
+              + LEAST_MANAGED_PENDING_BYTES
+              + "; got "
+              + maxFrameBytes
+              + " and "
+              + maxPendingBytes);
       Address address = managed.address().orElse(null);
       Checks.that(self != null || address != null, "ManagedOptions.address is required");
       Checks.that(

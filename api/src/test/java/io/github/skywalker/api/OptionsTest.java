@@ -41,4 +41,16 @@ class OptionsTest {
         .machine(execution -> execution.group())
         .build();
   }
+
+  @Test
+  void aManagedNodeNeedsAnAddressAndRoomForTheCatalog() {
+    ManagedOptions.Builder managed = ManagedOptions.builder().join(" db1:7001, [::1]:7002 ");
+    NodeOptions.Builder node =
+        NodeOptions.builder().dataDirectory(Path.of("data")).managed(managed.build());
+    assertThrows(IllegalArgumentException.class, node::build);
+
+    node.managed(managed.address("db4:7001").build());
+    assertEquals(new Member(7, "db4", 7001), node.build().withNodeId(7).self());
+    assertThrows(IllegalArgumentException.class, node.maxPendingBytes(1000)::build);
+  }
 }
