@@ -4,7 +4,6 @@ import static io.netty.handler.codec.http.HttpResponseStatus.CONFLICT;
 import static io.netty.handler.codec.http.HttpResponseStatus.OK;
 
 import io.github.skywalker.api.Node;
-import io.github.skywalker.paxos.backup.ClusterBackup;
 import io.github.skywalker.paxos.operations.Operation;
 import io.github.skywalker.paxos.operations.Operations;
 import io.github.skywalker.paxos.operations.Parameter;
@@ -16,11 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Serves the table {@link Operations}, and the pieces of a backup. Thread: any. */
+/** Serves the table {@link Operations}. Thread: any. */
 record OperationRoutes(Node node) {
 
   private static final String NODE = "node";
-  private static final int MAX_PIECE_BYTES = 1 << 20;
 
   /** Describes all operations, for the page and for scripts. */
   static Response table() {
@@ -103,40 +101,5 @@ record OperationRoutes(Node node) {
                     : Response.text(
                         request.operation().isSuccess(report) ? OK : CONFLICT,
                         (request.show(report) + request.complaint(report)).strip()));
-  }
-
-  /** Returns the name of the cluster, and the groups that a backup of this node has and lacks. */
-  Response backupContent() {
-    return Response.json(
-        OK,
-        Map.of(
-            "cluster",
-            node.clusterName(),
-            "groups",
-            node.groups(),
-            "otherGroups",
-            node.control().otherGroups().keySet()));
-  }
-
-  CompletableFuture<Response> backupCheckpoint(Parameters given) {
-    return orRefusal(
-        ClusterBackup.checkpoint(node, given.number("group"))
-            .thenApply(instance -> Response.json(OK, Map.of("instance", instance))));
-  }
-
-  CompletableFuture<Response> backupPiece(Parameters given) {
-    return orRefusal(
-        node.control()
-            .readCheckpoint(
-                given.number("group"),
-                given.longNumber("instance"),
-                given.number("file"),
-                given.longNumber("offset"),
-                Math.min(given.number("length"), MAX_PIECE_BYTES))
-            .thenApply(piece -> new Response(OK, "application/octet-stream", piece)));
-  }
-
-  private static CompletableFuture<Response> orRefusal(CompletableFuture<Response> answer) {
-    return answer.exceptionally(failure -> Response.error(CONFLICT, Request.reason(failure)));
   }
 }

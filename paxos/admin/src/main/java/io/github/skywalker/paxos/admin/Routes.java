@@ -51,6 +51,7 @@ final class Routes {
   private final ClusterWatch watch;
   private final Probes probes;
   private final OperationRoutes operations;
+  private final BackupRoutes backups;
   private final PrometheusMeterRegistry metrics =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
@@ -63,6 +64,7 @@ final class Routes {
     this.watch = watch;
     this.probes = new Probes(node);
     this.operations = new OperationRoutes(node);
+    this.backups = new BackupRoutes(node);
     this.files =
         Map.of(
             "/",
@@ -232,9 +234,11 @@ final class Routes {
       case "/actions/reset-time" -> operations.action("reset-time", 0);
       case "/actions/checkpoint" ->
           operations.action("checkpoint", given.node(), given.text("group"));
-      case "/backup/content" -> done(operations.backupContent());
-      case "/backup/checkpoint" -> operations.backupCheckpoint(given);
-      case "/backup/piece" -> operations.backupPiece(given);
+      case "/backup/content" -> done(backups.content());
+      case "/backup/checkpoint" -> backups.checkpoint(given);
+      case "/backup/piece" -> backups.piece(given);
+      case "/backup/outages" -> backups.outages();
+      case "/backup/recover" -> backups.recover(given);
       default -> done(notFound());
     };
   }

@@ -77,6 +77,7 @@ public final class Main {
         .addSubcommand(new RestoreCommand(plain))
         .addSubcommand(new RecoverCommand(plain))
         .addSubcommand(new RestoreManagedCommand())
+        .addSubcommand(new RecoverGroupCommand())
         .addSubcommand(new ExportCatalogCommand())
         .addSubcommand(new RecoverCatalogCommand())
         .addSubcommand(new LogCommand())

@@ -1,0 +1,110 @@
+package io.github.skywalker.paxos.admin;
+
+import static io.netty.handler.codec.http.HttpResponseStatus.CONFLICT;
+import static io.netty.handler.codec.http.HttpResponseStatus.OK;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.paxos.backup.ClusterBackup;
+import io.github.skywalker.paxos.operations.Request;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Serves the pieces of a backup, and the recovery of managed groups. Thread: any. */
+record BackupRoutes(Node node) {
+
+  private static final String NODE = "node";
+  private static final int MAX_PIECE_BYTES = 1 << 20;
+
+  /** Returns the name of the cluster, and the groups that this node has and lacks. */
+  Response content() {
+    return Response.json(
+        OK,
+        Map.of(
+            "cluster",
+            node.clusterName(),
+            "managed",
+            ClusterBackup.isManaged(node),
+            "groups",
+            node.groups(),
+            "otherGroups",
+            node.control().otherGroups().keySet()));
+  }
+
+  CompletableFuture<Response> checkpoint(Parameters given) {
+    int group = given.number("group");
+    return orRefusal(
+        () ->
+            ClusterBackup.isManaged(node)
+                ? node.control()
+                    .catalog()
+                    .checkpoint(group)
+                    .thenApply(
+                        taken ->
+                            Response.json(
+                                OK, Map.of("instance", taken.instance(), NODE, taken.nodeId())))
+                : ClusterBackup.checkpoint(node, group)
+                    .thenApply(instance -> Response.json(OK, Map.of("instance", instance))));
+  }
+
+  CompletableFuture<Response> piece(Parameters given) {
+    int holder = given.has(NODE) ? given.node() : 0;
+    int group = given.number("group");
+    long instance = given.longNumber("instance");
+    int file = given.number("file");
+    long offset = given.longNumber("offset");
+    int length = Math.min(given.number("length"), MAX_PIECE_BYTES);
+    return orRefusal(
+        () ->
+            (holder == 0
+                    ? node.control().readCheckpoint(group, instance, file, offset, length)
+                    : node.control()
+                        .catalog()
+                        .readCheckpoint(
+                            group, new Catalog.Taken(holder, instance), file, offset, length))
+                .thenApply(piece -> new Response(OK, "application/octet-stream", piece)));
+  }
+
+  CompletableFuture<Response> outages() {
+    return orRefusal(
+        () ->
+            node.control()
+                .catalog()
+                .outages()
+                .thenApply(
+                    all ->
+                        Response.json(
+                            OK, Map.of("outages", all.stream().map(BackupRoutes::json).toList()))));
+  }
+
+  private static Map<String, Object> json(Catalog.Outage outage) {
+    return Map.of(
+        "group",
+        outage.group(),
+        "name",
+        outage.name(),
+        "survivor",
+        outage.survivor(),
+        "chosenUpTo",
+        outage.chosenUpTo(),
+        "reportedUpTo",
+        outage.reportedUpTo());
+  }
+
+  CompletableFuture<Response> recover(Parameters given) {
+    int group = given.number("group");
+    return orRefusal(
+        () ->
+            node.control()
+                .catalog()
+                .recoverGroup(group)
+                .thenApply(id -> Response.json(OK, Map.of("group", id))));
+  }
+
+  private static CompletableFuture<Response> orRefusal(Supplier<CompletableFuture<Response>> call) {
+    return CompletableFuture.completedFuture(call)
+        .thenCompose(Supplier::get)
+        .exceptionally(failure -> Response.error(CONFLICT, Request.reason(failure)));
+  }
+}

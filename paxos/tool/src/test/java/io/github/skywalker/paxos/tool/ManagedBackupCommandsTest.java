@@ -1,0 +1,132 @@
+package io.github.skywalker.paxos.tool;
+
+import static io.github.skywalker.paxos.ManagedCluster.TYPE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.ManagedCluster;
+import io.github.skywalker.paxos.admin.AdminOptions;
+import io.github.skywalker.paxos.admin.AdminServer;
+import io.github.skywalker.util.Await;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands of api/docs/managed-backup.md, against a managed cluster in this process. */
+@Tag("extended")
+class ManagedBackupCommandsTest {
+  private static final String TOKEN = "0123456789abcdef";
+
+  @TempDir Path directory;
+
+  private String printed = "";
+
+  private void expect(int code, String line, String text) {
+    StringWriter out = new StringWriter();
+    int result =
+        Main.program(null)
+            .setOut(new PrintWriter(out))
+            .setErr(new PrintWriter(out))
+            .execute(line.split(" "));
+    printed = out.toString();
+    assertEquals(code, result, printed);
+    assertTrue(printed.contains(text), printed);
+  }
+
+  private static String valuesOf(Node node, String name) {
+    node.ready().join();
+    return ManagedCluster.text(
+        node.query(
+                node.control().catalog().findGroup(name).join(),
+                new byte[0],
+                ReadConsistency.LINEARIZABLE)
+            .join());
+  }
+
+  @Test
+  void aClusterIsBackedUpRecoveredAndRestored() throws IOException {
+    Path whole = directory.resolve("whole");
+    Path incomplete = directory.resolve("incomplete");
+    try (ManagedCluster cluster =
+        new ManagedCluster(directory.resolve("former"), 3).startFirst(3)) {
+      for (String name : List.of("pair", "single")) {
+        int group = cluster.catalog(0).createGroup(name, TYPE, name.equals("pair") ? 2 : 1).join();
+        assertEquals(
+            Status.OK, cluster.node(0).propose(group, name.getBytes(UTF_8)).join().status());
+      }
+      Layout layout = cluster.awaitSettled(0, all -> true);
+      int door = cluster.placeOf(layout.group("single").orElseThrow().master());
+      cluster.awaitSettled(door, all -> all.groups().size() == 3);
+      try (AdminServer server =
+          AdminServer.start(cluster.node(door), AdminOptions.onLoopback(0).withToken(TOKEN))) {
+        String access =
+            " --admin 127.0.0.1:"
+                + server.address().getPort()
+                + " --admin-token-file "
+                + Files.writeString(directory.resolve("token"), TOKEN);
+        expect(0, "backup --to " + whole + access, "3 groups");
+        expect(0, "recover-group --all" + access, "All groups have a majority");
+        expect(1, "recover-group pair --accept-data-loss" + access, "has a majority");
+        expect(2, "recover-group" + access, "either");
+
+        cluster.stop((door + 1) % 3);
+        Await.seconds(30)
+            .untilAsserted(
+                () -> expect(1, "recover-group pair" + access, "add --accept-data-loss"));
+        expect(1, "backup --to " + incomplete + access, "INCOMPLETE");
+        expect(
+            0,
+            "recover-group --all --accept-data-loss" + access,
+            "\"pair\" continues with the number 1000003");
+        assertEquals("pair", valuesOf(cluster.node(door), "pair"));
+      }
+
+      cluster.stop(door);
+      cluster.stop((door + 2) % 3);
+      String data = " --data " + cluster.dataDirectory(door);
+      Path export = directory.resolve("export");
+      expect(0, "export-catalog --to " + export + data, "The catalog of node");
+      expect(1, "export-catalog --to " + export + data, "exists");
+      expect(1, "recover-catalog --from " + export + data, "recover-group\": [pair]");
+      expect(
+          0, "recover-catalog --accept-data-loss --from " + export + data, "new id of the cluster");
+      cluster.start(door);
+      cluster.awaitLayout(
+          door, all -> all.group("single").filter(group -> group.master() != 0).isPresent());
+      cluster.catalog(door).deleteGroup("pair").join();
+      Await.seconds(30).until(() -> cluster.node(door).health().isReady());
+      assertEquals("single", valuesOf(cluster.node(door), "single"));
+    }
+
+    try (ManagedCluster restored = new ManagedCluster(directory.resolve("new"), 1)) {
+      String node = " --nodes " + restored.address(0) + "=zone-0 --address " + restored.address(0);
+      String data = " --data " + restored.dataDirectory(0);
+      expect(
+          0,
+          "restore-managed --list-files --from " + whole + node,
+          Path.of("groups", "1000002").toString());
+      expect(2, "restore-managed --from " + whole + node, "either");
+      expect(
+          1, "restore-managed --from " + incomplete + node + data, "will lack the groups [pair]");
+      expect(
+          1,
+          "restore --cluster b --id 1 --members 1=127.0.0.1:1 --from " + whole + data,
+          "restore-managed");
+      assertFalse(Files.exists(restored.dataDirectory(0)));
+      expect(0, "restore-managed --from " + whole + node + data, "with 2 groups");
+      assertEquals("pair", valuesOf(restored.start(0), "pair"));
+    }
+  }
+}
