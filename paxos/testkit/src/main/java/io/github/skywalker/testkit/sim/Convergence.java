@@ -1,6 +1,5 @@
 package io.github.skywalker.testkit.sim;
 
-import com.google.common.collect.Sets;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Node;
@@ -66,7 +65,8 @@ final class Convergence {
             log ->
                 Stream.of(log.version(), log.versionAfter(Math.max(0, log.size() - 1)))
                     .map(log::members))
-        .anyMatch(members -> 2 * Sets.intersection(members, survivors).size() <= members.size());
+        .anyMatch(
+            members -> 2 * members.stream().filter(survivors::contains).count() <= members.size());
   }
 
   private String missing(int drained) {

@@ -1,6 +1,5 @@
 package io.github.skywalker.testkit.sim;
 
-import com.google.common.primitives.Ints;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.QueryMachine;
@@ -37,12 +36,12 @@ final class CountingMachine implements QueryMachine, Checkpoint {
   @Override
   public byte[] execute(Execution execution) {
     history.executed(host, count, execution.instance(), Payload.operation(execution.value()));
-    return Ints.toByteArray(++count);
+    return ByteBuffer.allocate(Integer.BYTES).putInt(++count).array();
   }
 
   @Override
   public byte[] query(byte[] question) {
-    return Ints.toByteArray(count);
+    return ByteBuffer.allocate(Integer.BYTES).putInt(count).array();
   }
 
   @Override

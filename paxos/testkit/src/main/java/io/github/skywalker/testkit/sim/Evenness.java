@@ -1,7 +1,5 @@
 package io.github.skywalker.testkit.sim;
 
-import com.google.common.collect.HashMultiset;
-import com.google.common.collect.Multiset;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
 import java.util.Collections;
@@ -21,7 +19,7 @@ final class Evenness {
   private final Map<Integer, String> zones = new TreeMap<>();
 
   /** The number of replicas on each node, without the catalog. */
-  private final Multiset<Integer> loads = HashMultiset.create();
+  private final Map<Integer, Integer> loads = new TreeMap<>();
 
   private Evenness(Layout layout) {
     this.layout = layout;
@@ -30,7 +28,7 @@ final class Evenness {
         .forEach(node -> zones.put(node.member().nodeId(), node.zone()));
     layout.groups().stream()
         .filter(group -> group.id() != Catalog.GROUP)
-        .forEach(group -> loads.addAll(members(group)));
+        .forEach(group -> members(group).forEach(node -> loads.merge(node, 1, Integer::sum)));
   }
 
   /**
@@ -70,7 +68,8 @@ final class Evenness {
       for (int to : zones.keySet()) {
         int there = Collections.frequency(others, zones.get(to));
         boolean evensCounts =
-            group.id() != Catalog.GROUP && loads.count(from) > loads.count(to) + 1;
+            group.id() != Catalog.GROUP
+                && loads.getOrDefault(from, 0) > loads.getOrDefault(to, 0) + 1;
         if (!members.contains(to) && (there < crowd || (there == crowd && evensCounts))) {
           return "a move of "
               + group

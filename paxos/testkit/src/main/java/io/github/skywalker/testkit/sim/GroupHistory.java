@@ -1,8 +1,8 @@
 package io.github.skywalker.testkit.sim;
 
-import com.google.common.primitives.Ints;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -125,7 +125,7 @@ final class GroupHistory {
           case APPLIED ->
               result.instance() == proposal.instance
                   && result.output() instanceof byte[] output
-                  && Ints.fromByteArray(output) == proposal.place;
+                  && ByteBuffer.wrap(output).getInt() == proposal.place;
           case NEVER -> proposal.place == 0;
           case UNKNOWN -> true;
         };

@@ -1,10 +1,10 @@
 package io.github.skywalker.testkit.sim;
 
-import com.google.common.primitives.Ints;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -126,7 +126,7 @@ final class RoutedClients {
                 (answer, failure) -> {
                   asking.remove(process);
                   figures.count(failure == null ? "query: OK" : "query: failed");
-                  int count = failure == null ? Ints.fromByteArray(answer) : -1;
+                  int count = failure == null ? ByteBuffer.wrap(answer).getInt() : -1;
                   if (failure == null && (count < least || count > history.executions())) {
                     judge.fail(
                         "no read misses a value",
