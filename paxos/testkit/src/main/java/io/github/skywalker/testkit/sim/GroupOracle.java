@@ -620,7 +620,6 @@ final class GroupOracle {
   private void voted(Ballot ballot, long instance, ObservedReplica observed) {
     if (ballots.voted(ballot, instance, observed.nodeId())) {
       leases.chosen(ballot);
-      moves.chosen();
     }
   }
 

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 /** Checks the steps by which the nodes of a managed cluster move one group. Rules G2, G3. */
 final class Moves {
 
-  /** A new member must have all values that were chosen this many leases ago. */
+  /** A new member must have all values that a replica knew this many leases ago. */
   private static final int LEASES_OF_LAG = 3;
 
   private final int group;
@@ -20,7 +20,7 @@ final class Moves {
   private final Judge judge;
   private final Figures figures;
 
-  /** The number of chosen instances, by true time. */
+  /** The highest instance that any replica knew to be chosen, by true time. */
   private final TreeMap<Long, Long> chosenAt = new TreeMap<>(Map.of(Long.MIN_VALUE, 0L));
 
   /** The highest instance that each node has ever known. */
@@ -36,14 +36,12 @@ final class Moves {
     this.figures = figures;
   }
 
-  /** Notes that more values are chosen. */
-  void chosen() {
-    chosenAt.put(scheduler.now(), chosen.size());
-  }
-
   /** Checks a step of a replica. */
   void stepped(ObservedReplica observed, Replica replica, Event event, boolean isDeleted) {
     known.merge(observed.nodeId(), replica.chosenUpTo(), Math::max);
+    if (replica.chosenUpTo() > chosenAt.lastEntry().getValue()) {
+      chosenAt.put(scheduler.now(), replica.chosenUpTo());
+    }
     if (event instanceof Event.Drop && !isDeleted) {
       checkSurplus(observed, chosen.versionAfter(replica.chosenUpTo()));
     } else if (event instanceof Event.ChangeMembership asked) {
@@ -83,7 +81,7 @@ final class Moves {
     if (known.getOrDefault(target, -1L) < due) {
       judge.fail(
           "a new member has caught up",
-          "group %d, host %d adds node %d, which knows %s values; %d were chosen %d leases ago",
+          "group %d, host %d adds node %d, which knows %s values; %d were known %d leases ago",
           group,
           master.host().id(),
           target,
