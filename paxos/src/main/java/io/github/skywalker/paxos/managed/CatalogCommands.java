@@ -207,7 +207,10 @@ final class CatalogCommands {
     return done(group);
   }
 
-  /** Replaces a group by one with a new id, so that the former members cannot take part in it. */
+  /**
+   * Replaces a group by one with a new id, so that the former members cannot take part in it. Rule
+   * G6.
+   */
   private CatalogResult recover(RecoverGroup asked) {
     CatalogGroup lost = state.group(asked.getGroup());
     if (lost == null || lost.getId() == Catalog.GROUP) {

@@ -188,7 +188,7 @@ public final class CatalogImages {
   /**
    * Returns the catalog of the remaining nodes. All other nodes are lost. A group that one of the
    * nodes hosts, and whose creation the former catalog has missed, gets a row, so that it is not
-   * deleted.
+   * deleted. Rule G7.
    *
    * @throws IOException if the former catalog knows none of the nodes
    */
