@@ -2,6 +2,7 @@ package io.github.skywalker.paxos;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.NodeOptions;
@@ -65,9 +66,11 @@ final class MessageRouterTest {
   @Test
   void aNodeHasAHandlerForEachKindThatTheNetworkPassesOn(@TempDir Path directory)
       throws IOException {
+    String address = "127.0.0.1:" + FreePorts.find();
     NodeOptions options =
         NodeOptions.builder()
-            .self(new Member(1, "127.0.0.1", FreePorts.find()))
+            .self(Member.parse("1=" + address))
+            .managed(ManagedOptions.builder().join(address).build())
             .dataDirectory(directory)
             .storage(NodeOptions.Storage.MEMORY)
             .build();

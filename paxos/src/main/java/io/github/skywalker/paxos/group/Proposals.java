@@ -118,7 +118,7 @@ public final class Proposals {
   }
 
   /**
-   * Queues a proposal of a session, like {@link #propose}. The output of its result is a {@link
+   * Queues a proposal of a session, like {@link #propose}. The output of its result is a {@code
    * SessionResult}. Rule E10.
    *
    * @param value the value for the machine; null to open the session, or to cancel a proposal
