@@ -1,7 +1,5 @@
 package io.github.skywalker.examples.torture;
 
-import io.github.skywalker.examples.torture.cluster.ServiceSettings;
-import io.github.skywalker.examples.torture.service.Retry;
 import io.github.skywalker.examples.torture.cluster.Cluster;
 import io.github.skywalker.examples.torture.cluster.Connection;
 import io.github.skywalker.examples.torture.cluster.GroupStatus;
@@ -9,11 +7,13 @@ import io.github.skywalker.examples.torture.cluster.MembershipClient;
 import io.github.skywalker.examples.torture.cluster.Resources;
 import io.github.skywalker.examples.torture.cluster.Results;
 import io.github.skywalker.examples.torture.cluster.RunSettings;
+import io.github.skywalker.examples.torture.cluster.ServiceSettings;
 import io.github.skywalker.examples.torture.fault.NodeRecovery;
 import io.github.skywalker.examples.torture.history.OperationKind;
 import io.github.skywalker.examples.torture.history.Step;
 import io.github.skywalker.examples.torture.node.Command;
 import io.github.skywalker.examples.torture.node.NodeAnswer;
+import io.github.skywalker.examples.torture.service.Retry;
 import io.github.skywalker.examples.torture.workload.Keys;
 import io.github.skywalker.examples.torture.workload.Workload;
 import java.io.IOException;
