@@ -235,8 +235,7 @@ final class ManagedRegistry implements HostedGroups {
   @Override
   public CompletableFuture<Void> copy(int from, int group, Membership founding) {
     LogStore log = resources.storage().log();
-    // A damaged log may have lost the state record of a copy that has voted since.
-    return call(loops.slowTasks(), () -> log.state(group) != null || log.damageOf(group) != null)
+    return call(loops.slowTasks(), () -> isCopied(log, from, group))
         .thenCompose(
             exists ->
                 exists
@@ -249,6 +248,23 @@ final class ManagedRegistry implements HostedGroups {
                                 group,
                                 founding,
                                 copied -> {})));
+  }
+
+  private static boolean isCopied(LogStore log, int from, int group) throws IOException {
+    if (log.state(group) != null || log.damageOf(group) == null) {
+      return log.state(group) != null;
+    }
+    // A damaged log may have lost the state record of a copy that has voted since, so the copy
+    // must not be repeated. Opening the group without it would let this node delete the source.
+    if (log.state(from) != null) {
+      throw new IOException(
+          "the log is damaged, so this node cannot copy group "
+              + from
+              + " into group "
+              + group
+              + ". Keep its data directory, which may hold the last replica, and restore a backup");
+    }
+    return true;
   }
 
   @Override

@@ -231,7 +231,9 @@ public final class ClusterBackup {
       CatalogImage catalog = copyCatalog(target, copied);
       SortedMap<Integer, String> names = new TreeMap<>();
       for (CatalogGroup row : catalog.getGroupsList()) {
+        // A static group may have been converted meanwhile.
         if (round == 1
+            || row.getId() < Catalog.GROUP
             || wanted.contains(row.getId())
             || (row.hasRecoveredFrom() && wanted.contains(row.getRecoveredFrom()))) {
           names.put(row.getId(), row.getName());

@@ -256,6 +256,19 @@ final class CatalogCalls implements Catalog {
           Status.CONFLICT,
           "the group \"" + row.getName() + "\" has a majority, and needs no recovery");
     }
+    for (int member : row.getMembersList()) {
+      // That replica may be the newest one, or may complete the majority.
+      if (view.isUp(member) && !view.hasOpened(member, group)) {
+        throw new NodeException(
+            Status.UNAVAILABLE,
+            "node "
+                + member
+                + " runs, but has not opened its replica of the group \""
+                + row.getName()
+                + "\". Wait until it has, or look for the cause in its log. To give up that"
+                + " replica, stop the node");
+      }
+    }
     if (outage.survivor() == 0) {
       throw new NodeException(
           Status.UNAVAILABLE,

@@ -42,8 +42,8 @@ public final class CatalogImages {
   static final String UNKNOWN_TYPE = "unknown";
 
   /**
-   * The number of ids that a recovered catalog skips, because the lost nodes may have assigned
-   * them.
+   * The number of ids that a recovered or restored catalog skips, because the former cluster may
+   * have assigned them.
    */
   static final int SKIPPED_IDS = 1_000_000;
 
@@ -110,7 +110,7 @@ public final class CatalogImages {
         new CatalogState(
             0,
             CatalogImage.newBuilder()
-                .setNextGroup(former.getNextGroup())
+                .setNextGroup(afterSkippedIds(former.getNextGroup()))
                 .addAllAdopted(former.getAdoptedList())
                 .build());
     nodes.forEach(
@@ -220,9 +220,7 @@ public final class CatalogImages {
         }
       }
     }
-    return state.image().toBuilder()
-        .setNextGroup((int) Math.min(Integer.MAX_VALUE, next + SKIPPED_IDS))
-        .build();
+    return state.image().toBuilder().setNextGroup(afterSkippedIds(next)).build();
   }
 
   private static CatalogGroup missed(CatalogState state, CatalogGroup hosted, int host) {
@@ -238,5 +236,9 @@ public final class CatalogImages {
         .setReplicas(members.size())
         .addAllMembers(members)
         .build();
+  }
+
+  private static int afterSkippedIds(long nextGroup) {
+    return (int) Math.min(Integer.MAX_VALUE, nextGroup + SKIPPED_IDS);
   }
 }

@@ -76,6 +76,11 @@ final class ClusterView {
             node, hosted.participation() == Participation.VOTES && isUp(node), hosted.chosenUpTo());
   }
 
+  /** Whether a node has opened a replica of a group, as far as it has reported. */
+  boolean hasOpened(int node, int group) {
+    return node == self ? local(group) != null : peers.find(node, group) != null;
+  }
+
   /** Whether a majority of the members of a group votes. */
   boolean hasMajority(CatalogGroup group) {
     return 2

@@ -81,7 +81,10 @@ final class Sources {
                     replica.isVoting()
                         && (replica.chosenUpTo() > 0
                             || row.getMembersList().contains(replica.nodeId())))
-            .max(Comparator.comparingLong(Layout.Replica::chosenUpTo))
+            .max(
+                Comparator.comparingLong(Layout.Replica::chosenUpTo)
+                    // Only a member has votes for the instances that follow.
+                    .thenComparing(replica -> row.getMembersList().contains(replica.nodeId())))
             .orElse(new Layout.Replica(0, false, 0));
     long reported =
         row.getMembersList().stream()

@@ -135,6 +135,25 @@ final class ManagedRecoveryTest {
     assertRefused("no running node has", () -> cluster.catalog(lost).recoverGroup(single).join());
   }
 
+  @Test
+  void aGroupIsNotRecoveredWhileARunningMemberLacksItsReplica() throws IOException {
+    cluster.startFirst(3);
+    int pair = cluster.catalog(0).createGroup("pair", TYPE, 2).join();
+    List<Integer> places = placesOf(cluster.awaitSettled(0, layout -> true), "pair");
+    int asked = places.get(0);
+    append(cluster.node(asked), pair, "old");
+    cluster.stop(places.get(1));
+    cluster.awaitLayout(asked, layout -> !layout.nodes().stream().allMatch(Layout.Host::isUp));
+    cluster.groupOptions =
+        group -> {
+          throw new IllegalStateException("The storage of the machine is not mounted");
+        };
+    cluster.start(places.get(1));
+    cluster.awaitLayout(asked, layout -> layout.nodes().stream().allMatch(Layout.Host::isUp));
+
+    assertRefused("has not opened", () -> cluster.catalog(asked).recoverGroup(pair).join());
+  }
+
   private Path export(int place) throws IOException {
     Path file = Files.createTempDirectory(directory, "export").resolve("catalog");
     CatalogRecovery.export(cluster.dataDirectory(place), file);
@@ -217,6 +236,13 @@ final class ManagedRecoveryTest {
             () ->
                 catalog.outages().join().stream()
                     .anyMatch(outage -> outage.group() == wide && outage.survivor() != 0));
+    cluster.awaitLayout(
+        remaining.get(0),
+        layout ->
+            layout.group("wide").orElseThrow().replicas().stream()
+                    .filter(Layout.Replica::isVoting)
+                    .count()
+                == 2);
     catalog.recoverGroup(wide).join();
     catalog.resumeMoves().join();
     cluster.start(lost.get(0));

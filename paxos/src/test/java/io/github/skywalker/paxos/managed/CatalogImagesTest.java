@@ -61,6 +61,7 @@ final class CatalogImagesTest {
       List<Placement.Site> sites =
           restored.nodes().map(node -> Placement.Site.of(node, true, false)).toList();
       assertEquals(100, restored.namedGroups());
+      assertEquals(former.getNextGroup() + CatalogImages.SKIPPED_IDS, restored.nextGroup());
       assertEquals(
           List.of(), Placement.plan(sites, restored.groups(), group -> true, 8), count + " nodes");
     }
