@@ -151,7 +151,12 @@ final class ManagedRecoveryTest {
     cluster.start(places.get(1));
     cluster.awaitLayout(asked, layout -> layout.nodes().stream().allMatch(Layout.Host::isUp));
 
-    assertRefused("has not opened", () -> cluster.catalog(asked).recoverGroup(pair).join());
+    // Until the first heartbeat after the restart, the former replica counts as a vote.
+    Await.seconds(30)
+        .untilAsserted(
+            () ->
+                assertRefused(
+                    "has not opened", () -> cluster.catalog(asked).recoverGroup(pair).join()));
   }
 
   private Path export(int place) throws IOException {
