@@ -1,8 +1,9 @@
 package io.github.skywalker.paxos.backup;
 
 import static io.github.skywalker.paxos.ManagedCluster.TYPE;
-import static io.github.skywalker.paxos.ManagedCluster.text;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.github.skywalker.paxos.backup.ManagedCalls.append;
+import static io.github.skywalker.paxos.backup.ManagedCalls.assertRefused;
+import static io.github.skywalker.paxos.backup.ManagedCalls.valuesOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -12,9 +13,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Node;
-import io.github.skywalker.api.ProposeResult;
-import io.github.skywalker.api.ReadConsistency;
-import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.ManagedCluster;
 import io.github.skywalker.util.Await;
 import java.io.IOException;
@@ -33,7 +31,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups of managed clusters, and the clusters that are made from them. */
@@ -57,25 +54,6 @@ final class ManagedBackupTest {
   void close() {
     cluster.close();
     restored.close();
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(UTF_8);
-  }
-
-  private static void append(Node node, int group, String value) {
-    ProposeResult result = node.propose(group, bytes(value)).join();
-    assertEquals(Status.OK, result.status(), result.detail());
-  }
-
-  private static String valuesOf(Node node, String name) {
-    int group = node.control().catalog().findGroup(name).join();
-    return text(node.query(group, new byte[0], ReadConsistency.LINEARIZABLE).join());
-  }
-
-  private static void assertRefused(String text, Executable call) {
-    String message = assertThrows(Exception.class, call).getMessage();
-    assertTrue(message.contains(text), message);
   }
 
   private int create(String name, int replicas) {
