@@ -49,6 +49,12 @@ final class InlineWork {
   /** A loop that needs longer for one pass over its own tasks is busy, and takes no guests. */
   private static final Duration MAX_OWN_WORK = Duration.ofNanos(200_000);
 
+  /**
+   * The time without guests after a sign of high load. Single tasks can be short under such a load
+   * too, but they would delay the messages behind them.
+   */
+  static final long HIGH_LOAD_NANOS = 20_000_000;
+
   private static final Logger log = LoggerFactory.getLogger(InlineWork.class);
 
   private enum State {
@@ -70,6 +76,9 @@ final class InlineWork {
 
   /** The thread that runs the loop now; null if there is none. */
   private volatile @Nullable Thread runner;
+
+  /** The time from which the load counts as light again. */
+  private long lightFrom = System.nanoTime();
 
   // Guarded by `this`.
   private final Queue<Guest> guests = new ArrayDeque<>();
@@ -127,8 +136,17 @@ final class InlineWork {
   }
 
   /** See {@link InlineRunner#offer}. */
-  synchronized boolean offer(Guest guest) {
-    boolean takes = (state == State.AT_LOOP || state == State.AT_GUEST) && ownWork.isShort();
+  boolean offer(Guest guest) {
+    return ownWork.isShort() && System.nanoTime() - lightFrom >= 0 && take(guest);
+  }
+
+  /** See {@link InlineRunner#noteHighLoad}. */
+  void noteHighLoad() {
+    lightFrom = System.nanoTime() + HIGH_LOAD_NANOS;
+  }
+
+  private synchronized boolean take(Guest guest) {
+    boolean takes = state == State.AT_LOOP || state == State.AT_GUEST;
     if (takes && !guests.contains(guest)) {
       guests.add(guest);
     }

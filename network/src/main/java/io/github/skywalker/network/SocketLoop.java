@@ -103,6 +103,11 @@ public final class SocketLoop implements RunLoop {
     }
 
     @Override
+    public void noteHighLoad() {
+      inline.noteHighLoad();
+    }
+
+    @Override
     public boolean offer(Guest loop) {
       return guests.test(loop) && inline.offer(loop);
     }

@@ -3,6 +3,7 @@ package io.github.skywalker.network;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -104,6 +105,26 @@ class InlineWorkTest {
     release.countDown();
     behind.get();
     Await.until("the return of the thread", () -> threadOf(sockets).getName().equals(OWN));
+  }
+
+  @Test
+  void afterALongTaskOtherLoopsKeepTheirThreadsForAWhile() throws Exception {
+    for (int judged = 0; judged < 5; ) {
+      inline(guest("machines"), () -> {});
+      CompletableFuture<String> thread = new CompletableFuture<>();
+      CompletableFuture<Long> nanos = new CompletableFuture<>();
+      sockets.execute(
+          () -> {
+            long start = System.nanoTime();
+            log.executeLong(() -> {});
+            guest("machines").execute(() -> thread.complete(Thread.currentThread().getName()));
+            nanos.complete(System.nanoTime() - start);
+          });
+      if (nanos.get() < InlineWork.HIGH_LOAD_NANOS) { // Otherwise, the machine has paused.
+        assertNotEquals(OWN, thread.get());
+        judged++;
+      }
+    }
   }
 
   @Test

@@ -27,6 +27,9 @@ public interface InlineRunner {
    */
   boolean offer(Guest loop);
 
+  /** Refuses all offers for a while, because the load is high. Thread: this one. */
+  void noteHighLoad();
+
   /** Offers a loop to the calling thread. Returns false if that thread does not take it. */
   static boolean offerToCallingThread(Guest loop) {
     return Thread.currentThread() instanceof InlineRunner runner && runner.offer(loop);

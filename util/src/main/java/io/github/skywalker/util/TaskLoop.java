@@ -41,7 +41,10 @@ public interface TaskLoop extends Executor, AutoCloseable {
     execute(task);
   }
 
-  /** Like {@link #execute}, for a long task, which is not offered to an {@link InlineRunner}. */
+  /**
+   * Like {@link #execute}, for a task that is long because the load is high. If the caller is an
+   * {@link InlineRunner}, it runs neither this task nor, for a while, those of other loops.
+   */
   default void executeLong(Runnable task) {
     execute(task);
   }

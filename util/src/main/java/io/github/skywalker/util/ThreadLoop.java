@@ -71,6 +71,9 @@ public final class ThreadLoop implements RunLoop, InlineRunner.Guest {
 
   @Override
   public void executeLong(Runnable task) {
+    if (Thread.currentThread() instanceof InlineRunner caller) {
+      caller.noteHighLoad();
+    }
     gather(task);
     wakeOwnThread();
   }
