@@ -1,5 +1,6 @@
 package io.github.skywalker.network;
 
+import io.github.skywalker.api.Member;
 import io.github.skywalker.proto.Hello;
 import io.github.skywalker.proto.RefusalKind;
 import io.github.skywalker.proto.StartRecord;
@@ -95,6 +96,14 @@ public interface Admission {
    * names a member with the id and the address of this node. Thread: network loop.
    */
   default void otherDirectoryExpected(int byNode) {}
+
+  /**
+   * Called when a node with the same cluster name has connected, before it is admitted or refused.
+   * Thread: network loop.
+   *
+   * @param expectedNode the id of the node that the caller expects at this address
+   */
+  default void called(Member caller, int expectedNode) {}
 
   /**
    * Returns the handler of clients and visits; null if this node has none. Thread: network loop.

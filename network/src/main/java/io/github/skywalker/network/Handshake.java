@@ -94,6 +94,9 @@ final class Handshake {
   /** Returns the reason to refuse a connecting node; null if there is none. */
   @Nullable String flawOfIntroduction(Hello hello) {
     String flaw = flaw(hello);
+    if (flaw == null) {
+      admission.called(identity(hello).member(), hello.getExpectedNode());
+    }
     if (flaw == null && hello.getExpectedNode() != self.nodeId()) {
       flaw =
           "the connection is for node "

@@ -95,7 +95,7 @@ final class IncomingConnection extends Connection {
     if (flaw == null && hello.getClient()) {
       flaw = clients.refusal();
     }
-    if (flaw != null || visitors == null) {
+    if (flaw != null || visitors == null || (hello.getClient() && !visitors.servesClients())) {
       refused(flaw != null ? flaw : "this node is starting, or lacks NodeOptions.managed");
       return;
     }

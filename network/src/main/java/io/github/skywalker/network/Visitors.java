@@ -16,6 +16,11 @@ public interface Visitors {
   /** Called with the card of a node that has visited this one. */
   void visited(NodeCard visitor);
 
+  /** Whether the node accepts clients, besides visits. */
+  default boolean servesClients() {
+    return true;
+  }
+
   /** Called with the requests of a client. */
   void received(Requester client, List<GroupRequest> requests);
 }

@@ -41,12 +41,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -190,6 +192,16 @@ public final class PaxosNode implements Node {
         },
         MessageCase.CONTROL_REQUEST,
         MessageCase.CONTROL_ANSWER);
+  }
+
+  /** See {@link Visits#of}. */
+  Visits serveVisits(Function<Set<Integer>, byte[]> note) {
+    if (managed != null) {
+      throw new IllegalArgumentException("A managed node uses its visits to find its cluster");
+    }
+    peers.admission.serve(
+        new Visits.Host(() -> note.apply(resources.storage().directory().peerIds())));
+    return new Visits(peers.network, () -> {});
   }
 
   private ManagedNode startManaged(BackupCalls backups) {

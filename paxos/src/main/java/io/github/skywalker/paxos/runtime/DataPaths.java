@@ -1,6 +1,8 @@
 package io.github.skywalker.paxos.runtime;
 
 import io.github.skywalker.storage.disk.Directories;
+import io.github.skywalker.storage.disk.DurableFiles;
+import io.github.skywalker.storage.disk.FileDisk;
 import io.github.skywalker.storage.node.NodeDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,5 +28,21 @@ public final class DataPaths {
   /** See {@link Directories#create}. */
   public static void create(Path directory) throws IOException {
     Directories.create(directory);
+  }
+
+  /** Returns the id of the node that a data directory belongs to; 0 if it belongs to none. */
+  public static int nodeId(Path directory) throws IOException {
+    return NodeDirectory.storedNodeId(new FileDisk(), directory);
+  }
+
+  /** Gives an empty data directory to a node. Afterwards, the program may add files of its own. */
+  public static void format(Path directory, String clusterName, int nodeId) throws IOException {
+    World world = new SystemWorld();
+    NodeDirectory.open(world.disk(), directory, clusterName, nodeId, world.freshDataId()).close();
+  }
+
+  /** Replaces a small file atomically and durably. */
+  public static void write(Path file, byte[] content) throws IOException {
+    DurableFiles.write(new FileDisk(), file, content);
   }
 }

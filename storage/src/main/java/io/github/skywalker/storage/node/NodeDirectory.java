@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -449,6 +450,11 @@ public final class NodeDirectory implements Closeable {
   /** Returns whether any peer was ever admitted. */
   public boolean hasPeers() {
     return !meta.peers().isEmpty();
+  }
+
+  /** Returns the ids of all peers that were ever admitted. */
+  public Set<Integer> peerIds() {
+    return Set.copyOf(meta.peers().keySet());
   }
 
   /** Returns the facts that are stored about a peer; null if the peer was never admitted. */
