@@ -47,7 +47,7 @@ class RedisComparisonTest {
   @TempDir Path directory;
 
   private final List<String> differences = new ArrayList<>();
-  private Process process;
+  private RedisProcess process;
   private RespConnection redis;
 
   private interface Journey {
@@ -56,35 +56,13 @@ class RedisComparisonTest {
 
   @BeforeEach
   void startRedis() throws IOException {
-    int port = FreePorts.find();
-    ProcessBuilder builder =
-        new ProcessBuilder(
-            "redis-server",
-            "--port",
-            "" + port,
-            "--bind",
-            "127.0.0.1",
-            "--save",
-            "",
-            "--databases",
-            "1",
-            "--zset-max-listpack-entries",
-            "10000",
-            "--zset-max-listpack-value",
-            "10000",
-            "--hash-max-listpack-entries",
-            "10000",
-            "--hash-max-listpack-value",
-            "10000");
-    builder.environment().put("LC_ALL", "C");
-    process = builder.directory(directory.toFile()).redirectErrorStream(true).start();
-    assertTrue(process.inputReader().lines().anyMatch(line -> line.contains("Ready to accept")));
-    redis = new RespConnection(port);
+    process = new RedisProcess(directory, "--databases", "1");
+    redis = new RespConnection(process.port);
   }
 
   @AfterEach
   void stopRedis() throws Exception {
-    process.destroyForcibly().waitFor();
+    process.close();
     redis.close();
   }
 

@@ -23,12 +23,24 @@ final class RespConnection implements AutoCloseable {
   }
 
   Resp call(String... words) throws IOException {
+    send(words);
+    return read();
+  }
+
+  Resp read() throws IOException {
+    return Resp.read(in);
+  }
+
+  boolean hasReply() throws IOException {
+    return in.available() > 0;
+  }
+
+  void send(String... words) throws IOException {
     StringBuilder request = new StringBuilder("*" + words.length + "\r\n");
     for (String word : words) {
       request.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
     }
     socket.getOutputStream().write(Bytes.of(request.toString()));
-    return Resp.read(in);
   }
 
   /** Sends a command. A blocking one goes into a transaction, where it does not wait. */
