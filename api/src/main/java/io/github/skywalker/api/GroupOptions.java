@@ -95,6 +95,17 @@ public final class GroupOptions {
   }
 
   /**
+   * Whether this node takes proposals while it is a follower, and forwards them to the master. They
+   * have the guarantees of a member's proposals, and take one more round trip. If false, a follower
+   * refuses them with {@link Status#INVALID_NODE}.
+   *
+   * <p>Default: false.
+   */
+  public boolean followersPropose() {
+    return values.followersPropose;
+  }
+
+  /**
    * Whether the master of this group may move to another member, so that all members lead an equal
    * number of groups. It has an effect only if {@link #useMaster} and {@link #forwardToMaster} are
    * true. Use the same value on all nodes. {@link NodeOptions#masterPriority} prefers some members.
@@ -338,6 +349,7 @@ public final class GroupOptions {
     private List<StateMachine> machines = new ArrayList<>();
     private boolean useMaster = true;
     private boolean forwardToMaster = true;
+    private boolean followersPropose;
     private boolean balanceMaster = true;
     private boolean fastFailover;
     private int windowInstances = 32;
@@ -390,8 +402,8 @@ public final class GroupOptions {
     /**
      * Makes this node a follower of a group that other nodes founded. A follower learns and applies
      * all values, serves reads after {@link Node#readBarrier}, and helps other nodes to catch up.
-     * It does not vote or propose. It becomes a member when a membership change adds it. A member
-     * that is removed becomes a follower.
+     * It does not vote, and proposes only with {@link GroupOptions#followersPropose}. It becomes a
+     * member when a membership change adds it. A member that is removed becomes a follower.
      *
      * @param nodes the nodes to learn from first, in addition to {@link NodeOptions#seeds}; at
      *     least one. They can be members, followers or former members: this node finds the present
@@ -420,6 +432,12 @@ public final class GroupOptions {
     /** Sets {@link GroupOptions#forwardToMaster}. */
     public Builder forwardToMaster(boolean forward) {
       this.forwardToMaster = forward;
+      return this;
+    }
+
+    /** Sets {@link GroupOptions#followersPropose}. */
+    public Builder followersPropose(boolean propose) {
+      this.followersPropose = propose;
       return this;
     }
 

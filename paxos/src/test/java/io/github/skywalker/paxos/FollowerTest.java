@@ -16,6 +16,7 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,6 +25,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -92,6 +94,41 @@ final class FollowerTest {
       cluster.node(master).propose(0, TestCluster.bytes("alone"), soon, alone::complete);
       assertNotEquals(Status.OK, alone.get(30, TimeUnit.SECONDS).status());
       assertFalse(cluster.world(4).hasVoted(0), "A follower was asked for a vote, and gave it");
+    }
+  }
+
+  /** Rule E13. The follower receives no heartbeat once it knows the master. */
+  @Test
+  void proposalsOfAFollowerAreExecutedOnceAndInOrderWithoutWaitingForHeartbeats() throws Exception {
+    followed.put(4, List.of(1));
+    try (TestCluster cluster = cluster(3, 4)) {
+      cluster.groupOptions = group -> group.followersPropose(true).balanceMaster(false);
+      AtomicBoolean isDeaf = new AtomicBoolean();
+      cluster.world(4).drops = message -> message.hasHeartbeat() && isDeaf.get();
+      cluster.startFounders().start(4);
+      propose(cluster, 4, "first", 1);
+      isDeaf.set(true);
+      propose(cluster, 4, "second", 20);
+      isDeaf.set(false);
+
+      int master = cluster.master();
+      List<String> values = IntStream.range(0, 200).mapToObj(i -> "third " + i).toList();
+      List<CompletableFuture<ProposeResult>> results = new ArrayList<>();
+      for (String value : values) {
+        results.add(cluster.node(4).propose(0, TestCluster.bytes(value)));
+        if (results.size() == 100) {
+          cluster.stop(master);
+        }
+      }
+      for (CompletableFuture<ProposeResult> result : results) {
+        assertEquals(Status.OK, result.get(60, TimeUnit.SECONDS).status());
+      }
+      int member = master % 3 + 1;
+      cluster.catchUp(member);
+      List<String> executed = cluster.machine(member).executed;
+      assertEquals(values, executed.subList(21, executed.size()));
+      assertEquals(executed, cluster.machine(4).executed);
+      assertFalse(cluster.world(4).hasVoted(0));
     }
   }
 

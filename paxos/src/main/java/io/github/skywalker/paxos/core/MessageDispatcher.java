@@ -265,7 +265,10 @@ final class MessageDispatcher implements Message.Handler {
     Phase2 present = proposer.phase2();
     if (present == null) {
       electionTimer.demand(now);
-    } else if (entryQueues.forward(from, asked.entries())) {
+      return;
+    }
+    present.forwardedBy(from, now);
+    if (entryQueues.forward(from, asked.entries())) {
       present.sendCount(from);
     }
   }

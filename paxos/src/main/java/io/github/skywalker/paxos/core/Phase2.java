@@ -6,6 +6,8 @@ import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.core.Message.Accept;
 import io.github.skywalker.paxos.peers.Grants;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,9 @@ final class Phase2 {
   /** The largest value that is sent again in answer to each Canvass. Rule A7. */
   private static final int MAX_LAST_VALUE_BYTES = 1 << 10;
 
+  /** How long after its last Forward a follower is sent each new count. */
+  private static final long FOLLOWER_NANOS = 1_000_000_000L;
+
   private final Ballot ballot;
   private final long first;
   private final Voters voters;
@@ -45,6 +50,12 @@ final class Phase2 {
   private final StepOutput out;
   private final Window window;
   private final RetryTimer retry;
+
+  /** For each follower that has forwarded entries, until when it is sent the count. Rule E13. */
+  private final Map<Integer, Long> followers = new TreeMap<>();
+
+  /** The count that the {@link #followers} were sent last. */
+  private long followersUpTo;
 
   /** The first instance for a new value. The ones before it get the reported values. */
   private final long ownFirst;
@@ -255,6 +266,22 @@ final class Phase2 {
       out.sendAll(voters, new Message.Chosen(ballot, announcedUpTo));
     }
     acceptSent = false;
+  }
+
+  /** Sends the count to the followers that have forwarded entries. Rule E13. */
+  void announceToFollowers(long now) {
+    if (!followers.isEmpty() && window.counted() > followersUpTo) {
+      followersUpTo = window.counted();
+      followers.values().removeIf(until -> until - now < 0);
+      followers.keySet().forEach(this::sendCount);
+    }
+  }
+
+  /** A node has forwarded entries. A follower gets no Accepts, so it needs the count. */
+  void forwardedBy(int node, long now) {
+    if (!voters.contains(node)) {
+      followers.put(node, now + FOLLOWER_NANOS);
+    }
   }
 
   /** Sends the members the count at the end of the ballot, since no other node may know it. */

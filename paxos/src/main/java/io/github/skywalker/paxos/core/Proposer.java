@@ -414,6 +414,7 @@ final class Proposer {
       return;
     }
     present.announce();
+    present.announceToFollowers(now);
     present.planWakeUp(phase == Phase.PREPARED, now);
     if (changes.isFull()) {
       end(now, "the ballot has refused too many membership changes");

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>The node is closed, or the group is not open on it: INVALID_NODE.
  *   <li>The group has halted, or does not vote on this node: UNAVAILABLE.
- *   <li>This node is not a member of the group: INVALID_NODE.
+ *   <li>This node is not a member of the group, and followers do not propose: INVALID_NODE.
  *   <li>Too many proposals of this node are neither executed nor cancelled: OVERLOADED.
  *   <li>The value is too large: TOO_LARGE.
  *   <li>The options do not name a machine of the group: an exception.
@@ -137,7 +137,7 @@ public final class ProposalCheck {
     if (now.haltReason() != null) {
       return ProposeResult.of(Status.UNAVAILABLE, now.haltReason());
     }
-    if (!isMember(now.membership()) && !mayBecomeMember(now)) {
+    if (!isMember(now.membership()) && !mayBecomeMember(now) && !options.followersPropose()) {
       return notMember(now);
     }
     // This also counts proposals whose callers have got a timeout, until their sequence numbers are
