@@ -413,6 +413,15 @@ public final class NodeOptions {
   }
 
   /**
+   * The application's own TLS between nodes. It excludes {@link #tls} and {@link #managed}.
+   *
+   * <p>Default: empty.
+   */
+  public Optional<TlsProvider> tlsProvider() {
+    return Optional.ofNullable(values.tlsProvider);
+  }
+
+  /**
    * The longest pause before the first attempt to reconnect to a peer. The actual pause is random.
    * The longest pause doubles with each failed attempt, up to 20 times this value. It is at most 4
    * times this value while nothing listens at the address of a member.
@@ -505,6 +514,7 @@ public final class NodeOptions {
     private int maxContendingGroups = 256;
     private boolean tcpNoDelay = true;
     private @Nullable TlsOptions tls;
+    private @Nullable TlsProvider tlsProvider;
     private Duration reconnectPeriod = Duration.ofMillis(50);
     private long catchUpBytesPerSecond = 64L << 20;
     private int catchUpPieceBytes; // 0 means the default.
@@ -725,6 +735,12 @@ public final class NodeOptions {
       return this;
     }
 
+    /** Sets {@link NodeOptions#tlsProvider}. Either all nodes of a cluster use TLS, or none. */
+    public Builder tlsProvider(TlsProvider provider) {
+      this.tlsProvider = provider;
+      return this;
+    }
+
     /** Sets {@link NodeOptions#reconnectPeriod}: 1 ms to 1 minute. */
     public Builder reconnectPeriod(Duration time) {
       this.reconnectPeriod =
@@ -766,6 +782,9 @@ public final class NodeOptions {
     public NodeOptions build() {
       checkIdentity();
       required("dataDirectory", dataDirectory);
+      Checks.that(
+          tlsProvider == null || (tls == null && managed == null),
+          "NodeOptions.tlsProvider cannot be combined with tls or managed");
       if (heartbeatPeriod != null) {
         Checks.between(
             "NodeOptions.heartbeatPeriod (at most a third of the lease)",

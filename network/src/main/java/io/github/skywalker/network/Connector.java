@@ -71,7 +71,7 @@ final class Connector {
               @Override
               protected void initChannel(Channel channel) {
                 if (tls != null) {
-                  channel.pipeline().addLast(tls.handler(true));
+                  channel.pipeline().addLast(tls.handler(true, address));
                 }
                 channel.pipeline().addLast(new FrameDecoder(Handshake.MAX_HELLO_BYTES), connection);
               }

@@ -190,7 +190,7 @@ public final class Dialer implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel made) {
                       if (tls != null) {
-                        made.pipeline().addLast(tls.handler(true));
+                        made.pipeline().addLast(tls.handler(true, address));
                       }
                       made.pipeline()
                           .addLast(new FrameDecoder(Handshake.MAX_CARD_BYTES), new Handler());

@@ -4,6 +4,7 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.Network.Receiver;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
+import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -76,7 +77,7 @@ final class IncomingConnections extends ChannelInitializer<Channel> {
     greeting.add(incoming);
     count = greeting.size() + open.size();
     if (tls != null) {
-      channel.pipeline().addLast(tls.handler(false));
+      channel.pipeline().addLast(tls.handler(false, (InetSocketAddress) channel.remoteAddress()));
     }
     channel.pipeline().addLast(new FrameDecoder(maxHelloBytes), incoming);
   }

@@ -1,15 +1,19 @@
 package io.github.skywalker.network;
 
+import static java.util.Objects.requireNonNull;
+
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.api.TlsOptions;
+import io.github.skywalker.api.TlsProvider;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertPathValidatorException.BasicReason;
@@ -61,8 +65,11 @@ final class Tls implements AutoCloseable {
   private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
   private static final String ANY_USAGE = "2.5.29.37.0";
 
-  private final TlsFiles files;
-  private final Path certificate;
+  /** Null if the application provides the engines. Then each peer that they trust is a node. */
+  private final @Nullable TlsFiles files;
+
+  private final TlsProvider engines;
+  private final @Nullable Path certificate;
   private final String clusterName;
 
   /** The certificate of this program must contain one of these. */
@@ -75,15 +82,18 @@ final class Tls implements AutoCloseable {
   private final ThreadPoolExecutor threads;
 
   private Tls(
-      TlsOptions where,
+      @Nullable TlsOptions where,
+      @Nullable TlsProvider provider,
       String clusterName,
       List<String> ownUris,
       boolean isManaged,
       Reporter reporter,
       String threadName)
       throws IOException {
-    this.files = TlsFiles.read(where);
-    this.certificate = where.certificate();
+    TlsFiles read = where == null ? null : TlsFiles.read(where);
+    this.files = read;
+    this.engines = read == null ? requireNonNull(provider) : (client, peer) -> read.engine(client);
+    this.certificate = where == null ? null : where.certificate();
     this.clusterName = clusterName;
     this.ownUris = ownUris;
     this.isManaged = isManaged;
@@ -109,7 +119,7 @@ final class Tls implements AutoCloseable {
    * @throws IOException if the files cannot be used, or belong to another node
    */
   static @Nullable Tls start(NodeOptions options, Reporter reporter) throws IOException {
-    if (options.tls().isEmpty()) {
+    if (options.tls().isEmpty() && options.tlsProvider().isEmpty()) {
       return null;
     }
     String name = options.clusterName();
@@ -120,7 +130,14 @@ final class Tls implements AutoCloseable {
             ? List.of(TlsOptions.nodeUri(name), TlsOptions.nodeUri(name, self))
             : List.of(TlsOptions.nodeUri(name, self));
     Tls tls =
-        new Tls(options.tls().get(), name, uris, isManaged, reporter, "skywalker-tls-" + self);
+        new Tls(
+            options.tls().orElse(null),
+            options.tlsProvider().orElse(null),
+            name,
+            uris,
+            isManaged,
+            reporter,
+            "skywalker-tls-" + self);
     tls.checkUsages();
     return tls;
   }
@@ -129,6 +146,7 @@ final class Tls implements AutoCloseable {
   static Tls ofClient(TlsOptions where, String clusterName) throws IOException {
     return new Tls(
         where,
+        null,
         clusterName,
         List.of(TlsOptions.clientUri(clusterName)),
         true,
@@ -140,12 +158,12 @@ final class Tls implements AutoCloseable {
     return ownUris.contains(TlsOptions.clientUri(clusterName));
   }
 
-  TlsFiles files() {
+  @Nullable TlsFiles files() {
     return files;
   }
 
   private boolean isOwnCertificate() {
-    return !Collections.disjoint(TlsFiles.uris(files.certificate()), ownUris);
+    return files == null || !Collections.disjoint(TlsFiles.uris(files.certificate()), ownUris);
   }
 
   private String wrongCertificate() {
@@ -163,7 +181,7 @@ final class Tls implements AutoCloseable {
   private void checkUsages() {
     List<String> allowed;
     try {
-      allowed = files.certificate().getExtendedKeyUsage();
+      allowed = files == null ? null : files.certificate().getExtendedKeyUsage();
     } catch (CertificateParsingException unreadable) {
       allowed = List.of();
     }
@@ -197,7 +215,7 @@ final class Tls implements AutoCloseable {
 
   private void refresh() {
     try {
-      if (files.refresh()) {
+      if (files != null && files.refresh()) {
         log.info("The TLS files have changed. New connections use their new contents.");
         if (!isOwnCertificate()) {
           reporter.once(
@@ -218,8 +236,8 @@ final class Tls implements AutoCloseable {
    *
    * @param client whether this node has opened the connection
    */
-  SslHandler handler(boolean client) {
-    return new SslHandler(files.engine(client), threads);
+  SslHandler handler(boolean client, InetSocketAddress peer) {
+    return new SslHandler(engines.engine(client, peer), threads);
   }
 
   /**
@@ -242,10 +260,15 @@ final class Tls implements AutoCloseable {
 
   /** Like {@link #flaw}, for a client. */
   @Nullable String flawOfClient(Channel channel) {
-    return flaw(channel, TlsOptions.clientUri(clusterName)::equals, "a client");
+    return files == null
+        ? "this node takes no clients"
+        : flaw(channel, TlsOptions.clientUri(clusterName)::equals, "a client");
   }
 
   private @Nullable String flaw(Channel channel, Predicate<String> accepted, String expected) {
+    if (files == null) {
+      return null;
+    }
     try {
       SslHandler handler = channel.pipeline().get(SslHandler.class);
       X509Certificate certificate =
