@@ -14,11 +14,11 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -127,8 +127,17 @@ final class ServerCommand implements Callable<Integer> {
     }
     TlsOptions files = tls.options();
     Supplier<Optional<AdminOptions>> page = admin.options(settings.self().member().host(), files);
-    openPortWarning(settings.self().clientAddress(), files != null)
-        .ifPresent(warning -> LoggerFactory.getLogger(ServerCommand.class).warn("{}", warning));
+    if (files != null && settings.quorumTls().isPresent()) {
+      throw new IllegalArgumentException("Give either sslQuorum=true or --tls-cert, not both");
+    }
+    Stream.concat(
+            config.warnings().stream(),
+            settings
+                .clientAddresses()
+                .plain()
+                .flatMap(port -> openPortWarning(port, files != null))
+                .stream())
+        .forEach(warning -> LoggerFactory.getLogger(ServerCommand.class).warn("{}", warning));
     Server server = Server.start(settings, joins, files);
     return lifetime.run(
         server.node(),
@@ -153,10 +162,7 @@ final class ServerCommand implements Callable<Integer> {
 
   private ConfigFile readConfig() throws IOException {
     ConfigFile config = new ConfigFile();
-    // ZooKeeper takes these settings from system properties.
-    for (String key : List.of("jute.maxbuffer", "znode.container.checkIntervalMs")) {
-      setIfGiven(config, key, System.getProperty(key));
-    }
+    config.loadProperties(System.getProperties());
     if (file != null) {
       config.load(file);
     }

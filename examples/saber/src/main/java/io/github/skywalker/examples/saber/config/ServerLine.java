@@ -1,56 +1,63 @@
 package io.github.skywalker.examples.saber.config;
 
 import com.google.common.base.Strings;
+import com.google.common.net.InetAddresses;
 import io.github.skywalker.api.Member;
-import java.net.InetSocketAddress;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The setting {@code server.N=host:port[:electionPort][:participant][;[clientHost:]clientPort]}.
+ * The setting {@code server.N=host:port[:electionPort][:role][;[clientHost:]clientPort]}.
  *
+ * @param id the number N, which is the {@code myid} of the server
  * @param electionPort not used, but shown in {@code /zookeeper/config}; 0 if the line has none
  * @param clientHost empty if the line has none
  * @param clientPort 0 if the line has none
  */
-public record ServerLine(Member member, int electionPort, String clientHost, int clientPort) {
+public record ServerLine(
+    int id,
+    String host,
+    int port,
+    int electionPort,
+    boolean isObserver,
+    String clientHost,
+    int clientPort) {
+
+  /** The node id of server 0, because the library counts from 1. No line can have this number. */
+  public static final int NODE_OF_ZERO = 1_000_000_000;
 
   static final String PREFIX = "server.";
+  static final String ALL_ADDRESSES = "0.0.0.0";
 
   private static final String HOST = "(?:\\[[^\\]]+]|[^:;|\\s]+)";
   private static final Pattern LINE =
       Pattern.compile(
-          "server\\.(\\d{1,9}="
+          "server\\.(\\d{1,9})=("
               + HOST
-              + ":\\d{1,5})(?::(\\d{1,5}))?(?::participant)?(?:\\s*;\\s*(?:("
+              + ":\\d{1,5})(?::(\\d{1,5}))?(?::(participant|observer))?(?:\\s*;\\s*(?:("
               + HOST
               + "):)?(\\d{1,5}))?",
           Pattern.CASE_INSENSITIVE);
 
   /** Parses a line, or throws an {@link IllegalArgumentException} that names the format. */
   public static ServerLine parse(String line) {
-    if (line.matches(".*:observer(;.*)?")) {
-      throw new IllegalArgumentException(
-          line + ": saber has no observers. Remove the line, or \":observer\"");
-    }
-    if (line.contains("=0.0.0.0:")) {
-      throw new IllegalArgumentException(
-          line
-              + ": give the host under which other servers and clients reach this server. To listen"
-              + " on all addresses, set quorumListenOnAllIPs=true");
-    }
     Matcher parts = LINE.matcher(line.strip());
     if (!parts.matches()) {
       throw new IllegalArgumentException(
           line + " must have the form server.1=host:2888:3888 or server.1=host:2888:3888;2181");
     }
     try {
+      int id = Integer.parseInt(parts.group(1));
+      Member member = Member.parse(nodeOf(id) + "=" + parts.group(2));
       return new ServerLine(
-          Member.parse(parts.group(1)),
-          port(parts.group(2)),
-          Strings.nullToEmpty(parts.group(3)),
-          port(parts.group(4)));
+          id,
+          member.host(),
+          member.port(),
+          port(parts.group(3)),
+          "observer".equalsIgnoreCase(parts.group(4)),
+          Strings.nullToEmpty(parts.group(5)).replaceAll("^\\[|]$", ""),
+          port(parts.group(6)));
     } catch (IllegalArgumentException invalid) {
       throw new IllegalArgumentException(line + ": " + invalid.getMessage(), invalid);
     }
@@ -64,25 +71,48 @@ public record ServerLine(Member member, int electionPort, String clientHost, int
     return port;
   }
 
+  private static int nodeOf(int id) {
+    return id == 0 ? NODE_OF_ZERO : id;
+  }
+
+  /**
+   * Returns the {@code myid} of the server with this node id. Ids from {@link #NODE_OF_ZERO} on end
+   * with it.
+   */
+  public static int idOf(int nodeId) {
+    return nodeId < NODE_OF_ZERO ? nodeId : nodeId % 1000;
+  }
+
+  /** Returns the node with which this server founds a cluster. */
+  public Member member() {
+    return new Member(nodeOf(id), host, port);
+  }
+
+  /** Whether the host is {@code 0.0.0.0} or {@code ::}, which names no machine. */
+  public boolean hasWildcardHost() {
+    return InetAddresses.isInetAddress(host) && InetAddresses.forString(host).isAnyLocalAddress();
+  }
+
+  ServerLine withHost(String newHost) {
+    return new ServerLine(id, newHost, port, electionPort, isObserver, clientHost, clientPort);
+  }
+
   /**
    * Returns the text after the equals sign, as ZooKeeper writes it in {@code /zookeeper/config}.
    */
   public String addresses() {
     String peers =
-        bracketed(member.host()) + ":" + member.port() + ":" + electionPort + ":participant";
-    return clientPort == 0 ? peers : peers + ";" + bracketed(listenHost()) + ":" + clientPort;
+        shown(host) + ":" + port + ":" + electionPort + (isObserver ? ":observer" : ":participant");
+    String clients = shown(clientHost.isEmpty() ? ALL_ADDRESSES : clientHost) + ":" + clientPort;
+    return clientPort == 0 ? peers : peers + ";" + clients;
   }
 
-  /** Returns the address on which the server listens for clients. */
-  public InetSocketAddress clientAddress() {
-    return new InetSocketAddress(listenHost(), clientPort);
-  }
-
-  private String listenHost() {
-    return clientHost.isEmpty() ? "0.0.0.0" : clientHost;
-  }
-
-  private static String bracketed(String host) {
-    return host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
+  /** ZooKeeper writes all eight groups of an IPv6 address. */
+  private static String shown(String host) {
+    if (!host.contains(":")) {
+      return host;
+    }
+    boolean isPlain = !host.contains("%") && InetAddresses.isInetAddress(host);
+    return "[" + (isPlain ? InetAddresses.forString(host).getHostAddress() : host) + "]";
   }
 }

@@ -1,7 +1,6 @@
 package io.github.skywalker.examples.saber.config;
 
 import io.github.skywalker.api.Member;
-import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.examples.service.net.ListenAddress;
 import io.github.skywalker.paxos.runtime.DataPaths;
 import java.io.IOException;
@@ -9,21 +8,38 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The checked settings of a server. Times are in milliseconds.
  *
+ * @param self the line of this server, with a name of this machine in place of a wildcard host
+ * @param guessesOwnHost whether the line had such a host
+ * @param servers the lines of all servers, including {@code self}
+ * @param published the content of {@code /zookeeper/config} by this file; empty for a standalone
+ *     server
  * @param listen the address on which the server listens for other servers
+ * @param clientTls the stores of the secure client port, if that port is open
+ * @param quorumTls the stores for connections between servers, if {@code sslQuorum} is set
  * @param maxConnectionsPerHost 0 for no limit
- * @param superDigest the identity of the user with all permissions; empty for none
+ * @param readOnlyMode whether the server answers reads while it has no contact with a majority
  * @param finalizeUpgrade whether the server switches the cluster to the newest format
+ * @param adminServer the address for the monitoring commands over HTTP, if that port is open
+ * @param commandUrl the path below which those commands are, without a slash at its end
  */
 public record Settings(
     ServerLine self,
-    List<Member> members,
+    boolean guessesOwnHost,
+    List<ServerLine> servers,
+    String published,
     Path data,
     String clusterName,
     InetSocketAddress listen,
+    ClientAddresses clientAddresses,
+    Optional<KeyStores> clientTls,
+    Optional<KeyStores> quorumTls,
+    AccessRules access,
     int masterLease,
     int masterPriority,
     int minSessionTimeout,
@@ -34,25 +50,22 @@ public record Settings(
     int sweepInterval,
     int checkpointInstances,
     int digestInstances,
-    String superDigest,
+    long maxTreeBytes,
     boolean reconfigEnabled,
-    boolean finalizeUpgrade) {
+    boolean readOnlyMode,
+    boolean finalizeUpgrade,
+    Optional<InetSocketAddress> adminServer,
+    String commandUrl) {
 
-  /** The highest value of {@code jute.maxbuffer}. */
+  /** The highest effective value of {@code jute.maxbuffer}. */
   public static final int MAX_REQUEST_BYTES = 15 << 20;
+
+  static final String READ_ONLY_MODE = "readonlymode.enabled";
 
   /** The directory of the node within {@code dataDir}. */
   private static final String SUBDIRECTORY = "saber";
 
   private static final int DAY = 86_400_000;
-
-  /** If saber ignored one of these, it would admit clients or servers that ZooKeeper refuses. */
-  private static final List<String> PROTECTIONS =
-      List.of(
-          "sslQuorum",
-          "quorum.auth.enableSasl",
-          "sessionRequireClientSASLAuth",
-          "enforce.auth.enabled");
 
   /**
    * Reads the settings.
@@ -60,24 +73,16 @@ public record Settings(
    * @throws IllegalArgumentException if a setting is missing or invalid
    */
   public static Settings of(ConfigFile file) throws IOException {
-    refuseProtections(file);
-    String directory = file.text("dataDir", "");
-    if (directory.isEmpty()) {
-      throw new IllegalArgumentException(
-          "The data directory is missing: set dataDir in zoo.cfg, or give --data");
-    }
-    Path data = Path.of(directory);
-    if (Files.exists(data.resolve(DataPaths.NODE_FILE))) {
-      throw new IllegalArgumentException(
-          data
-              + " is the directory of a node, which saber expects in "
-              + data.resolve(SUBDIRECTORY)
-              + ". Move its content there, or name its parent as dataDir");
-    }
-    List<ServerLine> servers = file.servers();
-    ServerLine self =
-        withClientAddress(servers.isEmpty() ? single(file) : find(servers, file, data), file);
-    Member member = self.member();
+    Protections.check(file);
+    Path data = dataDirectory(file);
+    List<ServerLine> lines = file.servers();
+    ServerLine own = ServerLines.own(lines, file, data);
+    ServerLine self = ServerLines.reachable(own, lines);
+    boolean isStandalone =
+        file.flag("standaloneEnabled", true) ? lines.size() <= 1 : lines.isEmpty();
+    file.text("peerType", ""); // As in ZooKeeper, the role in the server's line takes precedence.
+    ClientAddresses clients = ClientAddresses.of(file, self);
+    boolean hasSecurePort = clients.securePort() != 0;
     int tick = file.number("tickTime", 2000, 10, 600_000);
     int minTimeout = file.number("minSessionTimeout", 2 * tick, 1, DAY);
     int maxTimeout =
@@ -86,109 +91,105 @@ public record Settings(
     int connections = file.number("maxCnxns", 0, 0, Integer.MAX_VALUE);
     return new Settings(
         self,
-        servers.isEmpty() ? List.of(member) : servers.stream().map(ServerLine::member).toList(),
+        own.hasWildcardHost(),
+        lines.isEmpty()
+            ? List.of(self)
+            : lines.stream().map(line -> line.equals(own) ? self : line).toList(),
+        isStandalone ? "" : ServerLines.published(lines, file),
         DataPaths.resolve(data, SUBDIRECTORY + "/" + DataPaths.NODE_FILE).resolve(SUBDIRECTORY),
         file.text("clusterName", "saber"),
-        listenAddress(file, member),
+        listenAddress(file, own),
+        clients,
+        hasSecurePort ? Optional.of(KeyStores.forClients(file)) : Optional.empty(),
+        file.flag("sslQuorum") ? Optional.of(KeyStores.forServers(file)) : Optional.empty(),
+        AccessRules.of(file, hasSecurePort),
         file.number("masterLease", 1000, 200, 60_000),
         file.number("masterPriority", 0, -100, 100),
         minTimeout,
         maxTimeout,
-        file.number("jute.maxbuffer", 0xfffff, 1024, MAX_REQUEST_BYTES),
+        maxRequestBytes(file),
         connections == 0 ? Integer.MAX_VALUE : connections,
         file.number("maxClientCnxns", 0, 0, Integer.MAX_VALUE),
         file.number("znode.container.checkIntervalMs", 60_000, 1, DAY),
         file.number("snapCount", 100_000, 2, Integer.MAX_VALUE),
         file.number("digestCount", 100_000, 1, Integer.MAX_VALUE),
-        file.text("DigestAuthenticationProvider.superDigest", ""),
+        file.longNumber(
+            "maxTreeBytes", Runtime.getRuntime().maxMemory() / 4, 65_536, Long.MAX_VALUE),
         file.flag("reconfigEnabled"),
-        file.flag("finalizeUpgrade"));
+        file.flag(READ_ONLY_MODE),
+        file.flag("finalizeUpgrade"),
+        adminServer(file),
+        file.text("admin.commandURL", "/commands")
+            .replaceFirst("^/*", "/")
+            .replaceFirst("/+$", ""));
   }
 
-  private static InetSocketAddress listenAddress(ConfigFile file, Member self) {
-    String host = file.flag("quorumListenOnAllIPs") ? "0.0.0.0" : self.host();
-    return ListenAddress.parse(file.text("quorumListenAddress", host), self.port());
-  }
-
-  private static void refuseProtections(ConfigFile file) {
-    for (String key : PROTECTIONS) {
-      if (file.flag(key)) {
-        throw unsupported(key);
-      }
-    }
-    if (!file.text("secureClientPort", "").isEmpty()) {
-      throw unsupported("secureClientPort");
-    }
-  }
-
-  private static IllegalArgumentException unsupported(String key) {
-    return new IllegalArgumentException(
-        "saber does not support "
-            + key
-            + ". Remove the setting; to protect the ports, use --tls-cert, --tls-key and --tls-ca");
-  }
-
-  /**
-   * Returns the line of a standalone server. Its node still needs a port for other servers, which
-   * is 1000 below the client port if possible.
-   */
-  private static ServerLine single(ConfigFile file) {
-    int port = file.number("clientPort", 2181, 1, 65_535);
-    int below = port - Addresses.CLIENT_PORT_OFFSET;
-    int id = file.number("myid", 1, 1, Integer.MAX_VALUE);
-    return new ServerLine(
-        new Member(id, "127.0.0.1", below >= 1024 ? below : port + 1024), 0, "", 0);
-  }
-
-  private static ServerLine find(List<ServerLine> servers, ConfigFile file, Path data)
-      throws IOException {
-    if (file.text("myid", "").isEmpty()) {
-      Path idFile = data.resolve("myid");
-      if (!Files.exists(idFile)) {
-        throw new IllegalArgumentException(
-            "The id of this server is missing: write it to " + idFile + ", or give --id");
-      }
-      file.set("myid", ConfigFile.readText(idFile));
-    }
-    int id = file.number("myid", -1, 1, Integer.MAX_VALUE);
-    return servers.stream()
-        .filter(server -> server.member().nodeId() == id)
-        .findAny()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "This server has the id "
-                        + id
-                        + ", but the setting server."
-                        + id
-                        + " is missing"));
-  }
-
-  private static ServerLine withClientAddress(ServerLine line, ConfigFile file) {
-    int port =
-        file.number("clientPort", line.clientPort() == 0 ? 2181 : line.clientPort(), 1, 65_535);
-    ServerLine self =
-        new ServerLine(
-            line.member(),
-            line.electionPort(),
-            file.text("clientPortAddress", line.clientHost()),
-            port);
-    // The server waits for its own name.
-    if (!self.clientHost().equals(self.member().host()) && self.clientAddress().isUnresolved()) {
+  private static Path dataDirectory(ConfigFile file) {
+    String directory = file.text("dataDir", "");
+    if (directory.isEmpty()) {
       throw new IllegalArgumentException(
-          "Cannot resolve \"" + self.clientHost() + "\", the host of the client port");
+          "The data directory is missing: set dataDir in zoo.cfg, or give --data");
     }
-    return self;
+    Path data = Path.of(directory);
+    if (!file.flag("datadir.autocreate", true) && !Files.isDirectory(data)) {
+      throw new IllegalArgumentException(
+          data + " does not exist, and datadir.autocreate is false. Create the directory");
+    }
+    if (Files.exists(data.resolve(DataPaths.NODE_FILE))) {
+      throw new IllegalArgumentException(
+          data
+              + " is the directory of a node, which saber expects in "
+              + data.resolve(SUBDIRECTORY)
+              + ". Move its content there, or name its parent as dataDir");
+    }
+    return data;
   }
 
-  /**
-   * Whether this is a standalone server that accepts clients on all addresses, but has 127.0.0.1 as
-   * its host. That host must not be published in {@code /zookeeper/config}, because remote clients
-   * cannot reach it.
-   */
-  public boolean lacksPublicAddress() {
-    return members.size() == 1
-        && self.member().host().equals("127.0.0.1")
-        && self.clientAddress().getAddress().isAnyLocalAddress();
+  private static InetSocketAddress listenAddress(ConfigFile file, ServerLine own) {
+    String host = file.flag("quorumListenOnAllIPs") ? ServerLine.ALL_ADDRESSES : own.host();
+    return ListenAddress.parse(file.text("quorumListenAddress", host), own.port());
+  }
+
+  private static int maxRequestBytes(ConfigFile file) {
+    int wanted = file.number("jute.maxbuffer", 0xfffff, 1024, Integer.MAX_VALUE);
+    if (wanted > MAX_REQUEST_BYTES) {
+      file.warn(
+          "jute.maxbuffer is "
+              + wanted
+              + ", but saber accepts requests of at most "
+              + MAX_REQUEST_BYTES
+              + " bytes (15 MiB).");
+    }
+    return Math.min(wanted, MAX_REQUEST_BYTES);
+  }
+
+  private static Optional<InetSocketAddress> adminServer(ConfigFile file) {
+    boolean isConfigured =
+        Stream.of("admin.serverAddress", "admin.serverPort", "admin.commandURL")
+            .anyMatch(key -> !file.text(key, "").isEmpty());
+    if (!file.flag("admin.enableServer", isConfigured)) {
+      return Optional.empty();
+    }
+    for (String key : List.of("admin.forceHttps", "admin.needClientAuth")) {
+      Protections.refuseFlag(
+          file, key, "admin.serverAddress=127.0.0.1 or admin.enableServer=false protects the port");
+    }
+    String host = file.text("admin.serverAddress", ServerLine.ALL_ADDRESSES);
+    return Optional.of(
+        new InetSocketAddress(host, file.number("admin.serverPort", 8080, 0, 65_535)));
+  }
+
+  /** Returns the founding nodes of the servers that vote. */
+  public List<Member> members() {
+    return servers.stream().filter(line -> !line.isObserver()).map(ServerLine::member).toList();
+  }
+
+  public boolean isObserver() {
+    return self.isObserver();
+  }
+
+  /** Whether ZooKeeper would run this file as a single server without an ensemble. */
+  public boolean isStandalone() {
+    return published.isEmpty();
   }
 }

@@ -68,7 +68,7 @@ public final class Sessions {
     }
   }
 
-  @Nullable Session find(long id) {
+  public @Nullable Session find(long id) {
     return sessions.get(id);
   }
 

@@ -8,14 +8,13 @@ import io.github.skywalker.examples.saber.machine.Commands;
 import io.github.skywalker.examples.saber.machine.LocalClients;
 import io.github.skywalker.examples.saber.machine.Session;
 import io.github.skywalker.examples.saber.machine.Sessions;
-import io.github.skywalker.examples.saber.wire.Decoder;
+import io.github.skywalker.examples.saber.wire.ConnectCall;
 import io.github.skywalker.examples.saber.wire.Encoder;
 import io.github.skywalker.examples.saber.wire.RequestException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -25,8 +24,10 @@ import org.apache.zookeeper.Watcher.Event.EventType;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.data.Id;
+import org.apache.zookeeper.proto.AuthPacket;
 import org.apache.zookeeper.proto.ConnectRequest;
 import org.apache.zookeeper.proto.ConnectResponse;
+import org.apache.zookeeper.proto.GetSASLRequest;
 import org.apache.zookeeper.proto.ReplyHeader;
 import org.apache.zookeeper.proto.WatcherEvent;
 import org.jspecify.annotations.Nullable;
@@ -68,11 +69,18 @@ final class Client implements LocalClients.Receiver {
     CLOSED
   }
 
-  /**
-   * An unanswered request. If {@code refusal} is set, that error code is the answer. Otherwise the
-   * machine answers a write, and {@link Reads} answers a read.
-   */
-  private record Open(Request request, boolean isWrite, long weight, @Nullable Code refusal) {}
+  /** Who answers an open request. */
+  private enum Kind {
+    /** {@link Reads}, unless the answer is known already. */
+    READ,
+    /** The machine. */
+    WRITE,
+    /** Nobody: this server has added the write before the request, to store identities. */
+    OWN_WRITE
+  }
+
+  /** An unanswered request. */
+  private record Open(Request request, Kind kind, long weight, @Nullable Answer answer) {}
 
   private final Shared server;
   private final InetSocketAddress address;
@@ -84,6 +92,11 @@ final class Client implements LocalClients.Receiver {
   private final Queue<Open> open = new ArrayDeque<>(2);
   private Phase phase = Phase.NEW;
   private @Nullable Session session;
+  private @Nullable ConnectCall connectCall;
+
+  /** The session of a client in read-only mode, in place of {@link #session}. */
+  private @Nullable ConnectResponse readOnly;
+
   private byte @Nullable [] proposal;
   private @Nullable Encoder batch;
   private long batches;
@@ -103,8 +116,8 @@ final class Client implements LocalClients.Receiver {
     this.outbox = outbox;
     id = server.clients().nextId();
     traffic = new Traffic(server.clients().traffic());
-    reads = new Reads(server.machine().tree(), server.clients().watches(), this);
-    authentication = new Authentication(server.settings().superDigest(), address.getAddress());
+    reads = new Reads(server, this);
+    authentication = new Authentication(server.settings().access(), address.getAddress());
   }
 
   long id() {
@@ -127,8 +140,12 @@ final class Client implements LocalClients.Receiver {
     return session;
   }
 
+  Authentication authentication() {
+    return authentication;
+  }
+
   List<Id> identities() {
-    return requireNonNull(session).identities();
+    return session == null ? authentication.identities() : session.identities();
   }
 
   int openRequests() {
@@ -150,8 +167,8 @@ final class Client implements LocalClients.Receiver {
    * must call {@link #takeProposal} afterwards.
    */
   int admit(Queue<Request> input, int inputBytes) {
-    if (!input.isEmpty() && !server.heartbeat().hasLease()) {
-      close(Heartbeat.NO_LEASE);
+    if (!input.isEmpty()) {
+      checkLease(server.heartbeat().hasLease());
     }
     int taken = 0;
     while (!input.isEmpty() && hasRoom() && taken < TURN_BYTES && outbox.size() < TURN_BYTES) {
@@ -160,6 +177,10 @@ final class Client implements LocalClients.Receiver {
       traffic.countRequest();
       if (phase == Phase.NEW) {
         connect(request);
+      } else if (!authentication.permits(request.type())) {
+        endWith(request, Answer.of(Code.SESSIONCLOSEDREQUIRESASLAUTH));
+      } else if (readOnly != null && ReadOnlySessions.refuses(request.type())) {
+        read(request, Answer.of(Code.NOTREADONLY));
       } else if (request.type() == OpCode.sync && synced == 0) {
         synced = input.size() + 1;
         await(
@@ -177,6 +198,13 @@ final class Client implements LocalClients.Receiver {
     return taken;
   }
 
+  /** Closes the connection if its session has begun in another mode than the server has now. */
+  void checkLease(boolean hasLease) {
+    if (phase != Phase.NEW && hasLease == (readOnly != null)) {
+      close(hasLease ? "this server has left read-only mode" : Heartbeat.NO_LEASE);
+    }
+  }
+
   /** Returns the command for the requests that were just admitted, if they need one. */
   byte @Nullable [] takeProposal() {
     byte[] taken = batch == null ? proposal : batch.toArray();
@@ -186,16 +214,13 @@ final class Client implements LocalClients.Receiver {
   }
 
   private void connect(Request first) {
-    ConnectRequest request;
     try {
-      // Older clients do not send the last field, a boolean.
-      request =
-          new Decoder(Arrays.copyOf(first.frame(), first.frame().length + 1))
-              .read(new ConnectRequest());
+      connectCall = ConnectCall.decode(first.frame());
     } catch (IOException malformed) {
       expel("its connect request is malformed: " + malformed.getMessage());
       return;
     }
+    ConnectRequest request = connectCall.request();
     Settings settings = server.settings();
     request.setTimeOut(
         Math.max(
@@ -205,84 +230,106 @@ final class Client implements LocalClients.Receiver {
       request.setPasswd(new byte[PASSWORD_BYTES]);
       RANDOM.nextBytes(request.getPasswd());
     }
-    phase = Phase.WAITING;
-    proposal =
-        Commands.connect(
-            server.clients().process(), id, request, address.getAddress().getHostAddress());
+    if (server.heartbeat().hasLease()) {
+      phase = Phase.WAITING;
+      proposal =
+          Commands.connect(
+              server.clients().process(), id, request, address.getAddress().getHostAddress());
+      return;
+    }
+    readOnly = server.isReadOnly() ? ReadOnlySessions.open(request, server.machine()) : null;
+    if (readOnly == null) {
+      close(Heartbeat.NO_LEASE);
+    } else {
+      greet(readOnly);
+    }
   }
 
   @Override
   public void connected(@Nullable Session result) {
     session = result;
     if (result == null) {
-      send(new ConnectResponse(0, 0, 0, new byte[PASSWORD_BYTES], false), null);
+      greet(new ConnectResponse(0, 0, 0, new byte[PASSWORD_BYTES], false));
       close("the session has expired");
     } else {
-      phase = Phase.SERVING;
-      send(result.response(), null);
+      greet(result.response());
     }
+  }
+
+  private void greet(ConnectResponse response) {
+    phase = Phase.SERVING;
+    send(requireNonNull(connectCall).reply(response), null);
+    connectCall = null;
   }
 
   private void dispatch(Request request, int batchBytes) {
+    List<Id> unstored = authentication.takeUnstored(server.node());
+    if (!unstored.isEmpty() && readOnly == null) {
+      write(request, Kind.OWN_WRITE, Commands.authenticated(0, unstored), batchBytes);
+    }
     switch (request.type()) {
-      case OpCode.create,
-          OpCode.create2,
-          OpCode.createContainer,
-          OpCode.createTTL,
-          OpCode.delete,
-          OpCode.setData,
-          OpCode.setACL,
-          OpCode.multi ->
-          write(request, request.frame(), batchBytes);
       case OpCode.closeSession -> {
         phase = Phase.ENDING;
-        write(request, request.frame(), batchBytes);
+        write(request, Kind.WRITE, request.frame(), batchBytes);
       }
-      case OpCode.auth -> {
-        List<Id> identities = authentication.authenticate(request);
-        if (identities.isEmpty()) {
-          endWith(request, Code.AUTHFAILED);
-        } else {
-          write(request, Commands.authenticated(request.xid(), identities), batchBytes);
-        }
-      }
-      case OpCode.sasl -> endWith(request, Code.AUTHFAILED);
+      case OpCode.auth, OpCode.sasl -> logIn(request, batchBytes);
       case OpCode.reconfig ->
           await(request, new Reconfiguration(server).start(request, authentication.identities()));
       default -> {
-        if (Reads.answers(request.type())) {
+        if (Request.isWrite(request.type())) {
+          write(request, Kind.WRITE, request.frame(), batchBytes);
+        } else if (Reads.answers(request.type())) {
           read(request, null);
         } else {
-          endWith(request, Code.UNIMPLEMENTED);
+          endWith(request, Answer.of(Code.UNIMPLEMENTED));
         }
       }
     }
   }
 
-  private void write(Request request, byte[] frame, int batchBytes) {
+  private void logIn(Request request, int batchBytes) {
+    try {
+      if (request.type() == OpCode.sasl) {
+        Answer answer = authentication.sasl(request.body().read(new GetSASLRequest()));
+        phase = answer.code() == Code.OK ? phase : Phase.ENDING;
+        read(request, answer);
+        return;
+      }
+      List<Id> identities = authentication.authenticate(request.body().read(new AuthPacket()));
+      if (identities.isEmpty()) {
+        endWith(request, Answer.of(Code.AUTHFAILED));
+      } else {
+        write(request, Kind.WRITE, Commands.authenticated(request.xid(), identities), batchBytes);
+      }
+    } catch (IOException malformed) {
+      expel("its login is malformed: " + malformed.getMessage());
+    }
+  }
+
+  private void write(Request request, Kind kind, byte[] frame, int batchBytes) {
+    if (readOnly != null) { // A login or the end of a session, which only this connection knows.
+      read(request, Answer.of(Code.OK));
+      return;
+    }
     if (batch == null) {
       batch = Commands.batch(requireNonNull(session).id(), id, batches++, batchBytes);
     }
     batch.putBuffer(frame);
     largestOpenWrite = Math.max(largestOpenWrite, frame.length);
-    enqueue(new Open(request, true, request.weight(), null));
+    enqueue(new Open(request, kind, request.weight(), null));
   }
 
-  private void read(Request request, @Nullable Code refusal) {
+  private void read(Request request, @Nullable Answer known) {
     if (open.isEmpty()) {
-      answer(request, refusal);
+      answer(request, known);
     } else {
       // The open writes can make the reply larger than it would be now.
-      enqueue(
-          new Open(
-              request,
-              false,
-              request.weight() + reads.replyBytes(request) + largestOpenWrite,
-              refusal));
+      long weight = request.weight() + reads.replyBytes(request) + largestOpenWrite;
+      enqueue(new Open(request, Kind.READ, weight, known));
     }
   }
 
-  private void endWith(Request request, Code refusal) {
+  private void endWith(Request request, Answer refusal) {
     phase = Phase.ENDING;
     read(request, refusal);
   }
@@ -312,7 +359,7 @@ final class Client implements LocalClients.Receiver {
                   close(failure.toString());
                 } else if (phase == Phase.WAITING) {
                   phase = Phase.SERVING;
-                  read(request, code == Code.OK ? null : code);
+                  read(request, code == Code.OK ? null : Answer.of(code));
                   outbox.wake();
                 }
               }
@@ -324,16 +371,19 @@ final class Client implements LocalClients.Receiver {
     if (isClosed()) {
       return;
     }
-    reply(dequeue().request(), code, body);
-    while (!open.isEmpty() && !open.element().isWrite()) {
+    Open write = dequeue();
+    if (write.kind() == Kind.WRITE) {
+      reply(write.request(), code, body);
+    }
+    while (!open.isEmpty() && open.element().kind() == Kind.READ) {
       Open read = dequeue();
-      answer(read.request(), read.refusal());
+      answer(read.request(), read.answer());
     }
   }
 
-  private void answer(Request request, @Nullable Code refusal) {
-    if (refusal != null) {
-      reply(request, refusal, null);
+  private void answer(Request request, @Nullable Answer known) {
+    if (known != null) {
+      reply(request, known.code(), known.body());
       return;
     }
     try {
@@ -344,7 +394,11 @@ final class Client implements LocalClients.Receiver {
   }
 
   private void reply(Request request, Code code, @Nullable Record body) {
-    long zxid = request.type() == OpCode.auth ? 0 : server.machine().tree().zxid();
+    boolean isLogin =
+        request.type() == OpCode.auth
+            || request.type() == OpCode.sasl
+            || code == Code.SESSIONCLOSEDREQUIRESASLAUTH;
+    long zxid = isLogin ? 0 : server.machine().tree().zxid();
     traffic.countReply(request, zxid);
     send(new ReplyHeader(request.xid(), zxid, code.intValue()), body);
     if (phase == Phase.ENDING && open.isEmpty()) {
@@ -384,8 +438,11 @@ final class Client implements LocalClients.Receiver {
   boolean countSilence() {
     boolean waits = phase == Phase.WAITING || !open.isEmpty();
     silentMillis = waits ? 0 : silentMillis + Sessions.HEARTBEAT_MILLIS;
-    return silentMillis - Sessions.HEARTBEAT_MILLIS
-        >= (session == null ? HANDSHAKE_MILLIS : session.timeoutMillis());
+    int timeout =
+        session != null
+            ? session.timeoutMillis()
+            : readOnly != null ? readOnly.getTimeOut() : HANDSHAKE_MILLIS;
+    return silentMillis - Sessions.HEARTBEAT_MILLIS >= timeout;
   }
 
   /** Closes the connection. Thread: any. Takes the monitor of the machine. */

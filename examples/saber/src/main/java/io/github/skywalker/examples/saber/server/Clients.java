@@ -43,9 +43,15 @@ final class Clients implements LocalClients {
   private final RateLimiter warnings = RateLimiter.create(5);
   private final Set<Client> backlogged = new HashSet<>();
   private long lastId = process;
+  private final long start = System.nanoTime();
 
   long process() {
     return process;
+  }
+
+  /** The time since the start of this server. Thread: any. */
+  long ageMillis() {
+    return (System.nanoTime() - start) / 1_000_000;
   }
 
   long nextId() {

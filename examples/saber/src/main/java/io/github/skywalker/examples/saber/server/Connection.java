@@ -9,6 +9,8 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -16,6 +18,8 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.security.auth.x500.X500Principal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,9 +73,30 @@ final class Connection extends ChannelInboundHandlerAdapter {
         channel.config().setAutoRead(false);
       }
     } else {
-      channel.write(
-          Unpooled.copiedBuffer(new FourLetterWords(server).answer((String) message), UTF_8));
+      channel.write(Unpooled.copiedBuffer(answer((String) message), UTF_8));
       closeAfterOutput();
+    }
+  }
+
+  private String answer(String word) {
+    return server.settings().access().allowsWord(word)
+        ? new FourLetterWords(server).answer(word)
+        : word + " is not executed because it is not in the whitelist.\n";
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (event instanceof SslHandshakeCompletionEvent handshake
+        && handshake.isSuccess()
+        && context.pipeline().get(ClientPorts.SECURE) instanceof SslHandler tls) {
+      try {
+        X500Principal subject = (X500Principal) tls.engine().getSession().getPeerPrincipal();
+        synchronized (server.machine()) {
+          client.authentication().certify(subject);
+        }
+      } catch (SSLPeerUnverifiedException none) { // The setting ssl.clientAuth allows this.
+        LOG.debug("The client {} has no certificate", client.address(), none);
+      }
     }
   }
 

@@ -30,7 +30,7 @@ final class FourLetterWords {
   String answer(String word) {
     return switch (word) {
       case "ruok" -> "imok";
-      case "isro" -> server.heartbeat().hasLease() ? "rw" : "null";
+      case "isro" -> server.heartbeat().hasLease() ? "rw" : server.isReadOnly() ? "ro" : "null";
       case "srvr" -> ifServing(() -> "Zookeeper version: " + VERSION + "\n" + summary());
       case "stat" ->
           ifServing(
@@ -54,7 +54,7 @@ final class FourLetterWords {
   }
 
   private String ifServing(Supplier<String> report) {
-    if (!server.heartbeat().hasLease()) {
+    if (!server.heartbeat().hasLease() && !server.isReadOnly()) {
       return "This ZooKeeper instance is not currently serving requests\n";
     }
     synchronized (server.machine()) {
@@ -63,6 +63,12 @@ final class FourLetterWords {
   }
 
   private String mode() {
+    if (server.isReadOnly()) {
+      return "read-only";
+    }
+    if (!server.node().membership(Shared.GROUP).contains(server.node().self().nodeId())) {
+      return "observer";
+    }
     if (server.node().membership(Shared.GROUP).members().size() == 1) {
       return "standalone";
     }
@@ -162,10 +168,10 @@ final class FourLetterWords {
         maxSessionTimeout=%d
         serverId=%d
         """,
-        settings.self().clientPort(),
+        settings.clientAddresses().port(),
         settings.maxConnectionsPerHost(),
         settings.minSessionTimeout(),
         settings.maxSessionTimeout(),
-        settings.self().member().nodeId());
+        settings.self().id());
   }
 }

@@ -118,8 +118,8 @@ final class Heartbeat implements AutoCloseable {
           if (session != null) {
             lost.add(new Commands.LostClient(session.id(), client.id(), 0));
           }
-        } else if (!serves && client.traffic().received() > 0) {
-          client.close(NO_LEASE);
+        } else {
+          client.checkLease(serves);
         }
       }
       machine
@@ -139,8 +139,9 @@ final class Heartbeat implements AutoCloseable {
 
   private void announce() {
     int id = settings.self().member().nodeId();
-    String addresses = settings.lacksPublicAddress() ? "" : settings.self().addresses();
     Set<Integer> members = memberIds(node);
+    boolean isListed = members.contains(id) && !(settings.isStandalone() && members.size() == 1);
+    String addresses = isListed ? settings.self().addresses() : "";
     if (!machine.isAnnounced(id, addresses, members)
         && !addresses.isEmpty()
         && node.health().isReady()) {

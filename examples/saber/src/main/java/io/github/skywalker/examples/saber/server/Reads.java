@@ -1,7 +1,6 @@
 package io.github.skywalker.examples.saber.server;
 
-import static java.util.Objects.requireNonNull;
-
+import io.github.skywalker.examples.saber.machine.Session;
 import io.github.skywalker.examples.saber.tree.Acl;
 import io.github.skywalker.examples.saber.tree.Tree;
 import io.github.skywalker.examples.saber.tree.Znode;
@@ -58,13 +57,15 @@ final class Reads {
   /** The assumed size of a name or an ACL entry in a reply. */
   private static final int NAME_BYTES = 128;
 
+  private final Shared server;
   private final Tree tree;
   private final Watches watches;
   private final Client client;
 
-  Reads(Tree tree, Watches watches, Client client) {
-    this.tree = tree;
-    this.watches = watches;
+  Reads(Shared server, Client client) {
+    this.server = server;
+    this.tree = server.machine().tree();
+    this.watches = server.clients().watches();
     this.client = client;
   }
 
@@ -141,11 +142,7 @@ final class Reads {
           new GetAllChildrenNumberResponse(
               tree.descendants(readable(in.read(new GetAllChildrenNumberRequest()).getPath())));
       case OpCode.getACL -> {
-        Znode node =
-            tree.access(
-                in.read(new GetACLRequest()).getPath(),
-                Perms.READ | Perms.ADMIN,
-                client.identities());
+        Znode node = access(in.read(new GetACLRequest()).getPath(), Perms.READ | Perms.ADMIN);
         yield new GetACLResponse(node.acl().shownTo(client.identities()), node.stat());
       }
       case OpCode.getEphemerals -> ephemerals(in.read(new GetEphemeralsRequest()).getPrefixPath());
@@ -153,6 +150,7 @@ final class Reads {
       case OpCode.whoAmI ->
           new WhoAmIResponse(
               client.identities().stream()
+                  .filter(client.authentication()::isShown)
                   .map(id -> new ClientInfo(id.getScheme(), Acl.nameOf(id)))
                   .toList());
       case OpCode.reconfig -> data(readable(Tree.CONFIG));
@@ -161,7 +159,12 @@ final class Reads {
   }
 
   private Znode readable(String path) throws RequestException {
-    return tree.access(path.isEmpty() ? "/" : path, Perms.READ, client.identities());
+    return access(path, Perms.READ);
+  }
+
+  private Znode access(String path, int permissions) throws RequestException {
+    Znode node = tree.access(path.isEmpty() ? "/" : path, permissions, client.identities());
+    return path.equals(Tree.CONFIG) ? ConfigView.of(node, server) : node;
   }
 
   private Znode watched(String path, boolean watch, int kind) throws RequestException {
@@ -186,7 +189,8 @@ final class Reads {
   }
 
   private GetEphemeralsResponse ephemerals(String prefix) {
-    List<String> all = tree.ephemerals(requireNonNull(client.session()).id());
+    Session session = client.session();
+    List<String> all = session == null ? List.of() : tree.ephemerals(session.id());
     return new GetEphemeralsResponse(
         all.stream().filter(path -> prefix.isBlank() || path.startsWith(prefix)).toList());
   }

@@ -8,10 +8,7 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.examples.saber.config.Settings;
 import io.github.skywalker.examples.saber.machine.SaberMachine;
-import io.github.skywalker.examples.service.net.ClientPort;
-import io.github.skywalker.examples.service.net.ClientTls;
 import io.github.skywalker.paxos.PaxosNode;
-import io.netty.channel.Channel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -24,12 +21,12 @@ public final class Server implements AutoCloseable {
   private final Closer closer;
 
   private final Node node;
-  private final ClientPort port;
+  private final ClientPorts ports;
 
-  private Server(Closer closer, Node node, ClientPort port) {
+  private Server(Closer closer, Node node, ClientPorts ports) {
     this.closer = closer;
     this.node = node;
-    this.port = port;
+    this.ports = ports;
   }
 
   /**
@@ -50,22 +47,16 @@ public final class Server implements AutoCloseable {
       closer.register(node::close);
       Heartbeat heartbeat = new Heartbeat(settings, node, machine, clients);
       closer.register(heartbeat::close);
-      ClientTls clientTls = tls == null ? null : ClientTls.start(tls);
-      if (clientTls != null) {
-        closer.register(clientTls::close);
-      }
       Shared shared = new Shared(settings, node, machine, clients, new Proposer(node), heartbeat);
-      ClientPort port =
-          ClientPort.open(
-              settings.self().clientAddress(), new ZooKeeperProtocol(shared), clientTls);
-      closer.register(port::close);
+      ClientPorts ports = ClientPorts.open(shared, tls);
+      closer.register(ports::close);
       heartbeat.start();
       if (settings.finalizeUpgrade()) {
         UpgradeFinalizer finalizer = new UpgradeFinalizer(node);
         closer.register(finalizer::close);
         finalizer.start();
       }
-      return new Server(closer, node, port);
+      return new Server(closer, node, ports);
     } catch (IOException | RuntimeException failure) {
       closer.close();
       throw failure;
@@ -78,13 +69,14 @@ public final class Server implements AutoCloseable {
     GroupOptions.Builder group =
         GroupOptions.builder(Shared.GROUP)
             .fastFailover(true)
+            .followersPropose(settings.isObserver())
             .machine(machine)
             .maxProposalBytes(Settings.MAX_REQUEST_BYTES + (1 << 20))
             .maxElectionDelay(Duration.ofMillis(125))
             .checkpointInstances(settings.checkpointInstances())
             .digestInstances(settings.digestInstances())
             .keptInstances(settings.checkpointInstances() / 10);
-    if (joins) {
+    if (joins || settings.isObserver()) {
       group.follow(settings.members().stream().filter(member -> !member.equals(self)).toList());
     } else {
       group.foundingMembers(settings.members());
@@ -103,23 +95,8 @@ public final class Server implements AutoCloseable {
     if (tls != null) {
       options.tls(tls);
     }
+    settings.quorumTls().ifPresent(options::tlsProvider);
     return options.build();
-  }
-
-  private record ZooKeeperProtocol(Shared server) implements ClientPort.Protocol {
-    @Override
-    public int maxConnections() {
-      return server.settings().maxConnections();
-    }
-
-    @Override
-    public void accept(Channel client) {
-      client
-          .pipeline()
-          .addLast(
-              new FrameDecoder(server.settings().maxRequestBytes()),
-              new Connection(client, server));
-    }
   }
 
   public Node node() {
@@ -127,7 +104,7 @@ public final class Server implements AutoCloseable {
   }
 
   public InetSocketAddress clientAddress() {
-    return port.address();
+    return ports.address();
   }
 
   /** Stops the server. Its sessions continue on other servers. A second call does nothing. */

@@ -15,4 +15,17 @@ record Shared(
 
   /** The id of the only group. */
   static final int GROUP = 0;
+
+  /** The time in which a new process waits for a majority before it enters read-only mode. */
+  private static final long START_MILLIS = 2000;
+
+  /** Whether this server serves only the clients that accept read-only mode. Thread: any. */
+  boolean isReadOnly() {
+    if (!settings.readOnlyMode() || heartbeat.hasLease() || clients.ageMillis() < START_MILLIS) {
+      return false;
+    }
+    synchronized (machine) {
+      return machine.tree().zxid() > 0; // A server with an empty volume has no tree to show.
+    }
+  }
 }

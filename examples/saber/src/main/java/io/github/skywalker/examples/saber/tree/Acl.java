@@ -4,8 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
-import com.google.common.hash.Hashing;
 import io.github.skywalker.examples.saber.wire.RequestException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashSet;
@@ -18,7 +19,8 @@ import org.apache.zookeeper.data.Id;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An access control list with the schemes world, digest and ip. Immutable; equal lists are shared.
+ * An access control list with the schemes world, digest, ip, sasl and x509. Immutable; equal lists
+ * are shared.
  */
 public final class Acl {
 
@@ -27,6 +29,14 @@ public final class Acl {
 
   /** The identity that has all permissions. */
   public static final Id SUPER_USER = new Id("super", "");
+
+  /** The schemes that a caller can use only with a permit: see {@link #permitFor}. */
+  public static final List<String> OPTIONAL_SCHEMES = List.of("sasl", "x509");
+
+  private static final String PERMIT = "permit";
+
+  /** The SASL user that matches each entry of its scheme, as in ZooKeeper. */
+  private static final Id SASL_SUPER = new Id("sasl", "super");
 
   /**
    * The encoded size of a digest entry without its id: the permissions, two length fields and the
@@ -88,9 +98,9 @@ public final class Acl {
       int before = entries.size();
       if (entry.getId().getScheme().equals("auth")) {
         caller.stream()
-            .filter(Acl::isUser)
+            .filter(id -> isUser(id, caller))
             .forEach(user -> entries.add(new ACL(entry.getPerms(), user)));
-      } else if (isValid(entry.getId())) {
+      } else if (isValid(entry.getId(), caller)) {
         entries.add(entry);
       }
       RequestException.check(
@@ -106,7 +116,7 @@ public final class Acl {
       if (entry.getId().getScheme().equals("auth")) {
         bytes +=
             caller.stream()
-                .filter(Acl::isUser)
+                .filter(id -> isUser(id, caller))
                 .mapToLong(user -> USER_OVERHEAD + user.getId().getBytes(UTF_8).length)
                 .sum();
       }
@@ -114,33 +124,62 @@ public final class Acl {
     return bytes;
   }
 
-  private static boolean isUser(Id id) {
+  /**
+   * Returns the identity that lets a caller use an optional scheme in ACLs. A server gives it to
+   * its clients if its settings enable the scheme. Since it is in the log, all servers decide
+   * alike.
+   */
+  public static Id permitFor(String scheme) {
+    return new Id(PERMIT, scheme);
+  }
+
+  public static boolean isPermit(Id id) {
+    return id.getScheme().equals(PERMIT);
+  }
+
+  private static boolean isDigest(Id id) {
     return id.getScheme().equals("digest");
   }
 
-  private static boolean isValid(Id id) {
+  /** Whether the scheme {@code auth} stands for this identity of the caller. */
+  private static boolean isUser(Id id, List<Id> caller) {
+    return isDigest(id) || isPermitted(id, caller);
+  }
+
+  private static boolean isPermitted(Id id, List<Id> caller) {
+    return OPTIONAL_SCHEMES.contains(id.getScheme()) && caller.contains(permitFor(id.getScheme()));
+  }
+
+  private static boolean isValid(Id id, List<Id> caller) {
     return switch (id.getScheme()) {
       case "world" -> id.getId().equals("anyone");
       case "digest" -> id.getId().split(":", 0).length == 2;
       case "ip" -> Subnet.parse(id.getId()) != null;
+      case "sasl" -> isPermitted(id, caller);
+      case "x509" -> isPermitted(id, caller) && id.getId().contains("=");
       default -> false;
     };
   }
 
   /** Returns the identity for credentials of the form {@code user:password}. */
-  @SuppressWarnings("deprecation") // The scheme is defined with SHA-1.
   public static Id user(byte[] credentials) {
+    return user(credentials, "SHA1");
+  }
+
+  /** Like {@link #user(byte[])}, with a hash function that this JVM has. */
+  public static Id user(byte[] credentials, String algorithm) {
     String name = new String(credentials, UTF_8).split(":", 2)[0];
-    return new Id(
-        "digest",
-        name
-            + ":"
-            + Base64.getEncoder().encodeToString(Hashing.sha1().hashBytes(credentials).asBytes()));
+    try {
+      byte[] hash = MessageDigest.getInstance(algorithm).digest(credentials);
+      return new Id("digest", name + ":" + Base64.getEncoder().encodeToString(hash));
+    } catch (NoSuchAlgorithmException unknown) {
+      throw new IllegalArgumentException(unknown);
+    }
   }
 
   /** Returns the name of an identity, without the hash of a password. */
   public static String nameOf(Id id) {
-    return isUser(id) ? id.getId().split(":", 2)[0] : id.getId();
+    return isDigest(id) ? id.getId().split(":", 2)[0] : id.getId();
   }
 
   /** Whether the caller has at least one of the permissions. */
@@ -168,6 +207,7 @@ public final class Acl {
     return switch (allowed.getScheme()) {
       case "world" -> true;
       case "ip" -> false; // See allowsAddress.
+      case "sasl" -> caller.contains(allowed) || caller.contains(SASL_SUPER);
       default -> caller.contains(allowed);
     };
   }
@@ -178,7 +218,7 @@ public final class Acl {
   }
 
   private static ACL withoutHash(ACL entry) {
-    return isUser(entry.getId())
+    return isDigest(entry.getId())
         ? new ACL(entry.getPerms(), new Id("digest", nameOf(entry.getId()) + ":x"))
         : entry;
   }

@@ -40,7 +40,7 @@ public record Znode(
     return new Znode(path, data, acl, lifetime, zxid, zxid, zxid, time, time, 0, 0, 0, 0);
   }
 
-  Znode withData(byte @Nullable [] newData, int newVersion, long zxid, long time) {
+  public Znode withData(byte @Nullable [] newData, int newVersion, long zxid, long time) {
     return new Znode(
         path,
         newData,

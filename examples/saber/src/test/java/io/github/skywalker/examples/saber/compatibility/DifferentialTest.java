@@ -3,14 +3,18 @@ package io.github.skywalker.examples.saber.compatibility;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.github.skywalker.examples.saber.testing.ApacheServer;
-import io.github.skywalker.examples.saber.testing.Await;
 import io.github.skywalker.examples.saber.testing.Call;
 import io.github.skywalker.examples.saber.testing.Ensemble;
 import io.github.skywalker.examples.saber.testing.LocalCluster;
 import io.github.skywalker.examples.saber.testing.RawClient;
 import io.github.skywalker.examples.saber.tree.Tree;
+import io.github.skywalker.examples.saber.wire.Decoder;
+import io.github.skywalker.examples.saber.wire.Encoder;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -41,12 +45,6 @@ class DifferentialTest {
   static void start(@TempDir Path directory) throws Exception {
     saber = LocalCluster.start(directory.resolve("saber"), 1, LocalCluster.LONG_LEASE);
     apache = ApacheServer.start(directory.resolve("apache"));
-    try (RawClient client = RawClient.open(saber.address(1))) {
-      Await.until(
-          "the servers are listed",
-          () -> client.call(Call.get(Tree.CONFIG)).data().getData().length > 0);
-      client.succeed(Call.CLOSE);
-    }
   }
 
   @AfterAll
@@ -184,7 +182,8 @@ class DifferentialTest {
             Call.create("//a", null),
             Call.get(""),
             Call.set(Tree.CONFIG, null),
-            Call.get("/zookeeper/quota"))) {
+            Call.get("/zookeeper/quota"),
+            Call.get(Tree.CONFIG))) {
       assertEquals(codeOf(apache, call), codeOf(saber, call), call.toString());
     }
     assertEquals(
@@ -198,6 +197,69 @@ class DifferentialTest {
         again.succeed(Call.CLOSE);
       }
       return code;
+    }
+  }
+
+  /** Clients before ZooKeeper 3.4, and ClickHouse before 2024, omit the last field. */
+  @Test
+  void theReplyToAConnectRequestHasTheFormOfTheRequest() throws Exception {
+    for (byte[] password : new byte[][] {new byte[16], new byte[0], null}) {
+      for (long session : List.of(0L, 12_345L)) {
+        for (int flagBytes = 0; flagBytes <= 2; flagBytes++) {
+          Encoder request = new Encoder().putInt(0).putLong(0).putInt(9000).putLong(session);
+          byte[] fields = request.putBuffer(password).toArray();
+          byte[] frame = Arrays.copyOf(fields, fields.length + flagBytes);
+          assertEquals(greeting(apache, frame), greeting(saber, frame), Arrays.toString(frame));
+        }
+      }
+    }
+  }
+
+  private static List<Object> greeting(Ensemble server, byte[] frame) throws IOException {
+    try (RawClient client = new RawClient(server.address(1))) {
+      client.sendBytes(new Encoder().putBuffer(frame).toArray());
+      Decoder in = client.frame();
+      List<Object> fields = new ArrayList<>(List.of(in.readInt("version"), in.readInt("timeout")));
+      boolean isOpen = in.readLong("session") != 0;
+      fields.addAll(List.of(isOpen, in.readBuffer("password").length));
+      while (in.hasMore()) {
+        fields.add(in.readByte("flag"));
+      }
+      if (isOpen) {
+        client.succeed(Call.CLOSE);
+      }
+      return fields;
+    }
+  }
+
+  @Test
+  void oldFormsAndInvalidArgumentsHaveEqualResults() throws Exception {
+    List<String> differences = new ArrayList<>();
+    for (Ensemble server : List.of(apache, saber)) {
+      assertEquals(Code.OK, codeOf(server, Call.create(RequestForms.ROOT, null)));
+    }
+    for (RequestForms.Form form : RequestForms.all()) {
+      String expected = outcome(apache, form);
+      String actual = outcome(saber, form);
+      if (!expected.equals(actual)) {
+        differences.add(form.name() + ": " + expected + " in ZooKeeper, " + actual + " in saber");
+      }
+    }
+    assertEquals("", String.join("; ", differences));
+  }
+
+  /** Returns the code and the length of the reply. */
+  private static String outcome(Ensemble server, RequestForms.Form form) throws IOException {
+    try (RawClient client = RawClient.open(server.address(1))) {
+      client.sendBytes(new Encoder().putBuffer(form.frame()).toArray());
+      RawClient.Reply reply = client.receive();
+      int bytes = 0;
+      for (; reply.body().hasMore(); bytes++) {
+        reply.body().readByte("any");
+      }
+      return reply.code() + " with " + bytes + " bytes";
+    } catch (EOFException closed) {
+      return "closed";
     }
   }
 

@@ -10,6 +10,8 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooDefs.OpCode;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.proto.AddWatchRequest;
 import org.apache.zookeeper.proto.AuthPacket;
 import org.apache.zookeeper.proto.CreateRequest;
@@ -27,6 +29,12 @@ public record Call(int type, Record body) {
 
   public static Call create(String path, byte[] data) {
     return new Call(OpCode.create, new CreateRequest(path, data, Ids.OPEN_ACL_UNSAFE, 0));
+  }
+
+  /** Creates a node on which only one identity has permissions. */
+  public static Call createFor(String path, String scheme, String id) {
+    List<ACL> acl = List.of(new ACL(ZooDefs.Perms.ALL, new Id(scheme, id)));
+    return new Call(OpCode.create, new CreateRequest(path, null, acl, 0));
   }
 
   public static Call ephemeral(String path) {

@@ -132,7 +132,7 @@ public final class RawClient implements AutoCloseable {
     return new Reply(frame.read(new ReplyHeader()), frame);
   }
 
-  private Decoder frame() throws IOException {
+  public Decoder frame() throws IOException {
     byte[] frame = new byte[fill(4).getInt()];
     fill(frame.length).get(frame);
     return new Decoder(frame);

@@ -1,0 +1,83 @@
+package io.github.skywalker.examples.saber.config;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.NoSuchAlgorithmException;
+import java.security.URIParameter;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import javax.security.auth.login.AppConfigurationEntry;
+import javax.security.auth.login.Configuration;
+
+/** Reads the SASL users from the section of a JAAS file that ZooKeeper's server uses. */
+final class JaasFile {
+
+  static final String KEY = "java.security.auth.login.config";
+
+  private static final String USER = "user_";
+
+  private JaasFile() {}
+
+  /** Returns the password of each user; empty if the settings ask for no SASL. */
+  static Optional<Map<String, String>> passwords(ConfigFile settings) throws IOException {
+    String location = settings.text(KEY, "");
+    String named = settings.text("sasl.serverconfig", "");
+    String section = named.isEmpty() ? "Server" : named;
+    if (location.isEmpty() && named.isEmpty()) {
+      return Optional.empty();
+    }
+    if (location.isEmpty()) {
+      throw new IllegalArgumentException("sasl.serverconfig needs a JAAS file in " + KEY);
+    }
+    // The JDK allows an equals sign before the location, and a URL.
+    Path file = Path.of(location.replaceFirst("^=?(file:)?", ""));
+    AppConfigurationEntry[] modules = read(file).getAppConfigurationEntry(section);
+    if (modules == null) {
+      throw new IllegalArgumentException(
+          file + " has no section " + section + ". Add it, or remove the setting " + KEY);
+    }
+    if (settings.flag("fips-mode")) {
+      throw new IllegalArgumentException(
+          "fips-mode=true forbids DIGEST-MD5, the only SASL mechanism of saber. Remove fips-mode or"
+              + " "
+              + KEY);
+    }
+    Map<String, String> passwords = new HashMap<>();
+    for (AppConfigurationEntry module : modules) {
+      // Kafka's manuals use its PlainLoginModule, which has the same options.
+      if (!module.getLoginModuleName().matches(".*\\.(Digest|Plain)LoginModule")) {
+        throw Protections.unsupported(
+            module.getLoginModuleName() + " in " + file,
+            "saber has SASL with DigestLoginModule, and no Kerberos");
+      }
+      module
+          .getOptions()
+          .forEach(
+              (option, password) -> {
+                if (option.startsWith(USER)) {
+                  passwords.put(option.substring(USER.length()), password.toString());
+                }
+              });
+    }
+    String superPassword = settings.text("SASLAuthenticationProvider.superPassword", "");
+    if (!superPassword.isEmpty()) {
+      passwords.put("super", superPassword);
+    }
+    return Optional.of(Map.copyOf(passwords));
+  }
+
+  private static Configuration read(Path file) throws IOException {
+    ConfigFile.readText(file); // Names the reason if the file is missing or not a text.
+    try {
+      return Configuration.getInstance("JavaLoginConfig", new URIParameter(file.toUri()));
+    } catch (NoSuchAlgorithmException invalid) {
+      // The message of the cause can quote a password.
+      throw new IOException(
+          file
+              + " is not a JAAS file. It must have the form Server {"
+              + " org.apache.zookeeper.server.auth.DigestLoginModule required"
+              + " user_NAME=\"PASSWORD\"; };");
+    }
+  }
+}
