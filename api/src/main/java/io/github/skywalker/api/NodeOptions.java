@@ -422,6 +422,16 @@ public final class NodeOptions {
   }
 
   /**
+   * The name of the cluster in the URIs of certificates. Another name lets a new cluster use the
+   * certificates of an earlier one. It must be the same on all nodes.
+   *
+   * <p>Default: {@link #clusterName}.
+   */
+  public String tlsClusterName() {
+    return values.tlsClusterName == null ? values.clusterName : values.tlsClusterName;
+  }
+
+  /**
    * The longest pause before the first attempt to reconnect to a peer. The actual pause is random.
    * The longest pause doubles with each failed attempt, up to 20 times this value. It is at most 4
    * times this value while nothing listens at the address of a member.
@@ -515,6 +525,7 @@ public final class NodeOptions {
     private boolean tcpNoDelay = true;
     private @Nullable TlsOptions tls;
     private @Nullable TlsProvider tlsProvider;
+    private @Nullable String tlsClusterName;
     private Duration reconnectPeriod = Duration.ofMillis(50);
     private long catchUpBytesPerSecond = 64L << 20;
     private int catchUpPieceBytes; // 0 means the default.
@@ -738,6 +749,12 @@ public final class NodeOptions {
     /** Sets {@link NodeOptions#tlsProvider}. Either all nodes of a cluster use TLS, or none. */
     public Builder tlsProvider(TlsProvider provider) {
       this.tlsProvider = provider;
+      return this;
+    }
+
+    /** Sets {@link NodeOptions#tlsClusterName}: not blank. */
+    public Builder tlsClusterName(String name) {
+      this.tlsClusterName = Checks.notBlank("NodeOptions.tlsClusterName", name);
       return this;
     }
 

@@ -122,7 +122,7 @@ final class Tls implements AutoCloseable {
     if (options.tls().isEmpty() && options.tlsProvider().isEmpty()) {
       return null;
     }
-    String name = options.clusterName();
+    String name = options.tlsClusterName();
     int self = options.self().nodeId();
     boolean isManaged = options.managed().isPresent();
     List<String> uris =

@@ -4,8 +4,11 @@ import io.github.skywalker.storage.disk.Directories;
 import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.storage.disk.FileDisk;
 import io.github.skywalker.storage.node.NodeDirectory;
+import io.github.skywalker.storage.node.NodeMeta;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** Lets a program treat the directories on its command line as the tools of the library do. */
 public final class DataPaths {
@@ -44,5 +47,15 @@ public final class DataPaths {
   /** Replaces a small file atomically and durably. */
   public static void write(Path file, byte[] content) throws IOException {
     DurableFiles.write(new FileDisk(), file, content);
+  }
+
+  /**
+   * Returns the name of the cluster that a node's data directory belongs to; empty if it is new.
+   */
+  public static Optional<String> clusterName(Path dataDirectory) throws IOException {
+    Path file = dataDirectory.resolve(NODE_FILE);
+    return Files.isRegularFile(file)
+        ? Optional.of(NodeMeta.decode(Files.readAllBytes(file), file).clusterName())
+        : Optional.empty();
   }
 }

@@ -1,9 +1,11 @@
 package io.github.skywalker.examples.journey;
 
+import io.github.skywalker.examples.journey.protocol.ClusterName;
 import io.github.skywalker.paxos.runtime.DataPaths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -23,6 +25,11 @@ record DataDirectory(Path path) {
   /** Returns the subdirectory of the library. */
   Path node() {
     return path.resolve(NODE);
+  }
+
+  /** Returns the name of the cluster that the directory belongs to; empty if it is new. */
+  Optional<ClusterName> cluster() throws IOException {
+    return DataPaths.clusterName(node()).flatMap(ClusterName::parse);
   }
 
   /**

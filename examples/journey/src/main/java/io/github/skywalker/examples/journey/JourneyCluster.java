@@ -24,8 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** The parts of {@code journey cluster} that are specific to journey. */
 final class JourneyCluster implements ClusterService {
 
-  private static final ClusterPlan.Defaults DEFAULTS =
-      new ClusterPlan.Defaults(3, ServerOptions.MAX_GROUPS, 7001);
+  private static final int BASE_PORT = 7001;
 
   private final ClusterPlan plan;
   private final @Nullable TlsOptions tls;
@@ -44,9 +43,13 @@ final class JourneyCluster implements ClusterService {
   }
 
   /** Returns the stored plan of a data directory, or creates a plan. */
-  static ClusterPlan plan(Path data, OptionalInt nodes, OptionalInt groups, OptionalInt basePort)
+  static ClusterPlan plan(
+      Path data, OptionalInt nodes, OptionalInt groups, OptionalInt basePort, boolean redirect)
       throws IOException {
-    return ClusterPlan.of(data, nodes, groups, basePort, DEFAULTS);
+    var defaults =
+        new ClusterPlan.Defaults(
+            GroupCount.ofNewCluster(redirect), ServerOptions.MAX_GROUPS, BASE_PORT);
+    return ClusterPlan.of(data, nodes, groups, basePort, defaults);
   }
 
   /** Returns the arguments that every node of a plan needs. */
@@ -106,7 +109,7 @@ final class JourneyCluster implements ClusterService {
   @Override
   public String instructions() {
     List<String> shell = new ArrayList<>(List.of("shell"));
-    if (plan.basePort() != DEFAULTS.basePort()) {
+    if (plan.basePort() != BASE_PORT) {
       shell.add("--servers");
       shell.add(String.join(",", plan.clientAddresses().stream().map(Addresses::show).toList()));
     }

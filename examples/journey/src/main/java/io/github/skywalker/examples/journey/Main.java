@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -75,7 +76,8 @@ final class Main {
       @Option(
               names = "--groups",
               paramLabel = "N",
-              description = "number of Paxos groups that share the keys; default 3")
+              description =
+                  "number of Paxos groups that share the keys; default 1, or 3 with --redirect")
           Optional<Integer> groups,
       @Option(
               names = "--data",
@@ -94,7 +96,9 @@ final class Main {
       @Mixin TlsFlags tls)
       throws IOException, InterruptedException {
     ClientOptions clientOptions = clients.options(tls.options() != null, 0);
-    ClusterPlan plan = JourneyCluster.plan(data, number(nodes), number(groups), number(basePort));
+    ClusterPlan plan =
+        JourneyCluster.plan(
+            data, number(nodes), number(groups), number(basePort), clientOptions.redirect());
     TlsOptions files = tls.options();
     checkProtection(
         new InetSocketAddress(InetAddress.getLoopbackAddress(), plan.clientAddressOf(1).getPort()),
@@ -159,11 +163,11 @@ final class Main {
       @Option(
               names = "--groups",
               paramLabel = "N",
-              defaultValue = "3",
               description =
-                  "number of groups that share the keys; must be the same on all nodes; default"
-                      + " ${DEFAULT-VALUE}")
-          int groups,
+                  "number of groups that share the keys; must be the same on all nodes. Default:"
+                      + " that of the data directory or of the running servers; in a new cluster 1,"
+                      + " or 3 with --redirect")
+          Optional<Integer> groups,
       @Option(
               names = "--client-port",
               paramLabel = "PORT",
@@ -235,18 +239,24 @@ final class Main {
       @Mixin TlsFlags tls)
       throws IOException, InterruptedException {
     Path directory = DataDirectory.of(data).path();
-    ServerOptions options =
-        options(id, members, followed, address, directory, groups, clientPort, leaseMillis)
-            .withListen(listen)
-            .withMasterPriority(masterPriority)
-            .withRetention(
-                new ServerOptions.LogRetention(checkpointInstances, keptInstances, digestInstances))
-            .withTls(tls.options())
-            .withName(cluster);
-    Supplier<Optional<AdminOptions>> page = admin.options(options.self().host(), tls.options());
-    boolean usesTls = options.tls() != null;
-    ClientOptions clientOptions = clients.options(usesTls, announcedPort);
-    checkProtection(options.clientAddress(), clientOptions, usesTls);
+    TlsOptions files = tls.options();
+    IntFunction<ServerOptions> withGroups =
+        count ->
+            options(id, members, followed, address, directory, count, clientPort, leaseMillis)
+                .withListen(listen)
+                .withMasterPriority(masterPriority)
+                .withRetention(
+                    new ServerOptions.LogRetention(
+                        checkpointInstances, keptInstances, digestInstances))
+                .withTls(files)
+                .withName(cluster);
+    ServerOptions options = withGroups.apply(groups.orElse(1));
+    Supplier<Optional<AdminOptions>> page = admin.options(options.self().host(), files);
+    ClientOptions clientOptions = clients.options(files != null, announcedPort);
+    checkProtection(options.clientAddress(), clientOptions, files != null);
+    if (groups.isEmpty()) {
+      options = withGroups.apply(GroupCount.of(options, clientOptions));
+    }
     Server server = Server.start(options, clientOptions, PaxosNode::start);
     return lifetime.run(server.node(), id, server.clientAddress(), page.get().orElse(null), server);
   }

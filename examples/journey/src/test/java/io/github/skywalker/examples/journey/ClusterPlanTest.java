@@ -17,6 +17,7 @@ import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the options of clusters and servers, and the messages for wrong options. */
@@ -36,6 +37,16 @@ class ClusterPlanTest {
             () -> plan(OptionalInt.of(3), OptionalInt.empty(), OptionalInt.empty()));
     assertTrue(
         refused.getMessage().contains("was founded with --nodes 5; got 3"), refused.getMessage());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 1", "true, 3"})
+  void aNewClusterHasShardsOnlyWithRedirectAndKeepsItsNumber(boolean redirect, int groups)
+      throws IOException {
+    OptionalInt none = OptionalInt.empty();
+
+    assertEquals(groups, JourneyCluster.plan(directory, none, none, none, redirect).groups());
+    assertEquals(groups, JourneyCluster.plan(directory, none, none, none, !redirect).groups());
   }
 
   @Test
@@ -106,7 +117,7 @@ class ClusterPlanTest {
 
   private ClusterPlan plan(OptionalInt nodes, OptionalInt groups, OptionalInt basePort)
       throws IOException {
-    return JourneyCluster.plan(directory, nodes, groups, basePort);
+    return JourneyCluster.plan(directory, nodes, groups, basePort, false);
   }
 
   private ServerOptions server(int id, int groups, int clientPort) {

@@ -57,7 +57,11 @@ final class LocalCluster implements AutoCloseable {
   LocalCluster(Path directory, @Nullable TlsOptions tls) throws IOException {
     this.plan =
         JourneyCluster.plan(
-            directory, OptionalInt.of(NODES), OptionalInt.empty(), OptionalInt.of(freeBasePort()));
+            directory,
+            OptionalInt.of(NODES),
+            OptionalInt.of(3),
+            OptionalInt.of(freeBasePort()),
+            false);
     this.tls = tls;
   }
 

@@ -74,7 +74,7 @@ class SizeMeasurement {
               variables,
               classPath,
               Main.class,
-              "server --id 1 --data data --members 1=127.0.0.1:" + port);
+              "server --id 1 --groups 3 --data data --members 1=127.0.0.1:" + port);
       run.awaitOutput("listens for clients");
       client =
           new RawClient(

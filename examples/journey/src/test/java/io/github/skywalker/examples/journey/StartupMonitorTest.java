@@ -42,7 +42,8 @@ class StartupMonitorTest {
   @Test
   void aGroupWhoseLogNamesAFormerMasterIsNotReady() throws Exception {
     ClusterPlan plan =
-        JourneyCluster.plan(directory, OptionalInt.of(1), OptionalInt.of(1), OptionalInt.empty());
+        JourneyCluster.plan(
+            directory, OptionalInt.of(1), OptionalInt.of(1), OptionalInt.empty(), false);
     ByteArrayOutputStream said = new ByteArrayOutputStream();
     PrintStream out = new PrintStream(said, true, UTF_8);
     StartupMonitor monitor =

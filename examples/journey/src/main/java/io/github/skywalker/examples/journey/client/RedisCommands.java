@@ -60,6 +60,11 @@ final class RedisCommands {
   /** The connection on which keys are watched. */
   private Servers.@Nullable Connection watching;
 
+  /**
+   * The last successful SELECT. It is repeated before each command, which may use any connection.
+   */
+  private @Nullable List<byte[]> selection;
+
   RedisCommands(Servers servers, Router router, PrintWriter out) {
     this.servers = servers;
     this.router = router;
@@ -103,8 +108,14 @@ final class RedisCommands {
         yield new Answer.Simple("OK");
       }
       case "watch" ->
-          sendWhereWatched(first, (connection, millis) -> watch(connection, words, millis));
+          sendWhereWatched(
+              first, selected((connection, millis) -> watch(connection, words, millis)));
       case "unwatch" -> unwatch();
+      case "select" -> {
+        Answer answer = send(words);
+        selection = answer instanceof Answer.Failure ? selection : words;
+        yield answer;
+      }
       case "subscribe", "psubscribe", "ssubscribe" ->
           router.send(
               first,
@@ -119,13 +130,23 @@ final class RedisCommands {
     boolean blocks = spec != null && spec.isBlocking();
     return router.send(
         keys(words).findFirst().orElse(null),
-        (connection, millis) -> connection.call(words, blocks ? NO_TIMEOUT : millis),
+        selected((connection, millis) -> connection.call(words, blocks ? NO_TIMEOUT : millis)),
         spec != null && spec.isReadOnly() ? Router.Effect.READS : Router.Effect.WRITES);
+  }
+
+  private Router.Exchange selected(Router.Exchange exchange) {
+    return (connection, millis) ->
+        selection != null && connection.call(selection, millis) instanceof Answer.Failure failure
+            ? failure
+            : exchange.run(connection, millis);
   }
 
   private Answer continueTransaction(
       List<List<byte[]>> transaction, String name, List<byte[]> words)
       throws ShellException, InterruptedException {
+    if (name.equals("select")) {
+      throw new ShellException("The shell does not queue SELECT. Use it before MULTI.");
+    }
     if (!name.equals("exec") && !name.equals("discard")) {
       transaction.add(words);
       return new Answer.Simple("QUEUED");
@@ -137,7 +158,7 @@ final class RedisCommands {
     try {
       return sendWhereWatched(
           transaction.stream().flatMap(RedisCommands::keys).findFirst().orElse(null),
-          (connection, millis) -> transact(connection, transaction, millis));
+          selected((connection, millis) -> transact(connection, transaction, millis)));
     } finally {
       watching = null;
     }
@@ -248,8 +269,11 @@ final class RedisCommands {
     return keys;
   }
 
-  private static void scan(Servers.Connection connection, String pattern, Set<String> keys)
+  private void scan(Servers.Connection connection, String pattern, Set<String> keys)
       throws IOException {
+    if (selection != null) {
+      connection.call(selection, COMPLETION_MILLIS);
+    }
     String cursor = "0";
     for (int i = 0; i < COMPLETION_SCANS && (i == 0 || !cursor.equals("0")); i++) {
       Answer answer =

@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.journey.commands;
 
 import io.github.skywalker.examples.journey.keyspace.Bytes;
+import io.github.skywalker.examples.journey.keyspace.EventClass;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.StringValue;
 import java.util.Locale;
@@ -24,7 +25,7 @@ final class BitCommands {
     table.write("setbit", 4, BitCommands::setBit);
     table.read("bitcount", -2, BitCommands::count);
     table.read("bitpos", -3, BitCommands::position);
-    table.write("bitop", -4, BitCommands::combine).keysAt(2, -1, 1);
+    table.write("bitop", -4, BitCommands::combine).keysAt(2, -1, 1).readsFrom(1);
   }
 
   /** Parses an offset that counts fields of {@code unit} bits, and returns the offset in bits. */
@@ -54,12 +55,17 @@ final class BitCommands {
     long offset = offset(call, call.words[2], 1);
     call.require(call.has(3, "0") || call.has(3, "1"), "ERR bit is not an integer or out of range");
     int index = (int) (offset / 8);
+    boolean grows = StringCommands.orEmpty(call, 1).size() <= index;
     StringValue value = StringCommands.padded(call, index + 1L);
     byte[] changed = value.read(index, index + 1);
-    call.out.integer(bit(changed, offset % 8));
+    long old = bit(changed, offset % 8);
+    call.out.integer(old);
     putBit(changed, offset % 8, call.integer(3));
     value.write(index, changed);
     call.keys.updateString(call.key(), value);
+    if (grows || old != call.integer(3)) {
+      call.report(EventClass.STRING, "setbit", call.key());
+    }
   }
 
   private static void count(Call call) {
@@ -171,9 +177,10 @@ final class BitCommands {
           from, combine(call, operator, from, Math.min(length, from + StringValue.SHORT_BYTES)));
     }
     if (length == 0) {
-      call.keys.remove(call.words[2]);
+      call.delete(call.words[2]);
     } else {
       call.keys.setString(call.words[2], result, Keyspace.NEVER);
+      call.report(EventClass.STRING, "set", call.words[2]);
     }
     call.out.integer(length);
   }

@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.journey.commands;
 
 import io.github.skywalker.examples.journey.keyspace.Bytes;
+import io.github.skywalker.examples.journey.keyspace.EventClass;
 import io.github.skywalker.examples.journey.keyspace.StringValue;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -68,11 +69,20 @@ final class BitFieldCommand {
     StringValue value = StringCommands.orEmpty(call, 1);
     StringCommands.prepareGrowth(call, value.size(), written);
     call.out.checkLimit(24L * (1 + operations.size()));
+    boolean grows = written > value.size();
     value.pad((int) written);
     call.out.arrayOf(operations.size());
-    operations.forEach(operation -> apply(operation, value, call.out));
+    boolean hasChanged = false;
+    for (Operation operation : operations) {
+      hasChanged |= apply(operation, value, grows, call.out);
+    }
     if (written > 0) {
       call.keys.updateString(call.key(), value);
+    }
+    if (hasChanged) {
+      call.report(EventClass.STRING, "setbit", call.key());
+    } else if (written == 0 && !call.command.isReadOnly()) {
+      call.keys.events().reportIfMissing(call.key());
     }
   }
 
@@ -105,7 +115,9 @@ final class BitFieldCommand {
     return operations;
   }
 
-  private static void apply(Operation operation, StringValue value, Replies out) {
+  /** Returns whether the operation counts as a change. Each write to a grown string does. */
+  private static boolean apply(
+      Operation operation, StringValue value, boolean hasGrown, Replies out) {
     int first = (int) (operation.offset() / 8);
     int skipped = (int) (operation.offset() % 8);
     byte[] field = value.read(first, first + (skipped + operation.width() + 7) / 8);
@@ -118,7 +130,7 @@ final class BitFieldCommand {
     Long result = operation.result(old);
     if (result == null) {
       out.nil();
-      return;
+      return false;
     }
     out.integer(operation.name().equals("incrby") ? result : old);
     if (operation.writes()) {
@@ -127,5 +139,6 @@ final class BitFieldCommand {
       }
       value.write(first, field);
     }
+    return operation.writes() && (hasGrown || result != old);
   }
 }

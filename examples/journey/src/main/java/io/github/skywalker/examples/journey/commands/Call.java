@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.github.skywalker.examples.journey.keyspace.CommandException;
 import io.github.skywalker.examples.journey.keyspace.Container;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
+import io.github.skywalker.examples.journey.keyspace.EventClass;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.ListValue;
 import java.util.Arrays;
@@ -158,6 +159,40 @@ final class Call {
   void checkCollected(ListValue elements) {
     if (keys.limits() != DataLimits.FORMAT_2) {
       out.checkLimit(elements.dataBytes() + 6L * elements.size());
+    }
+  }
+
+  /** Publishes the keyspace notification for a change. */
+  void report(EventClass type, String event, byte[] key) {
+    keys.events().report(type, event, key);
+  }
+
+  /** Like {@link #report}, for a removal of elements, which may have removed the key. */
+  void reportRemoval(EventClass type, String event, byte[] key) {
+    report(type, event, key);
+    if (keys.settings().reports(EventClass.GENERIC) && !keys.exists(key)) {
+      report(EventClass.GENERIC, "del", key);
+    }
+  }
+
+  /** Removes a key, and reports that. Returns whether it existed. */
+  boolean delete(byte[] key) {
+    boolean existed = keys.remove(key);
+    if (existed) {
+      report(EventClass.GENERIC, "del", key);
+    }
+    return existed;
+  }
+
+  /**
+   * Replaces a key with a new collection, or removes it if that is empty, and reports the event.
+   */
+  void store(EventClass type, String event, byte[] key, Container result) {
+    if (result.size() == 0) {
+      delete(key);
+    } else {
+      keys.update(key, result);
+      report(type, event, key);
     }
   }
 

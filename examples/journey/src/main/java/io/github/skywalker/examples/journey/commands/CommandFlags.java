@@ -32,7 +32,7 @@ final class CommandFlags {
           persist pexpire pexpireat pexpiretime ping pttl publish renamenx rpop rpush rpushx
           sadd scard setnx sismember smismember smove spop spublish srem strlen time touch ttl
           type unlink zadd zcard zcount zincrby zlexcount zmscore zpopmax zpopmin zrank zrem
-          zrevrank zscore
+          zrevrank zscore move swapdb
           """);
 
   private CommandFlags() {}

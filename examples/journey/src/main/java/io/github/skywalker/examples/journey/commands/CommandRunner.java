@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.commands;
 
 import com.google.common.hash.Hashing;
 import io.github.skywalker.examples.journey.keyspace.CommandException;
+import io.github.skywalker.examples.journey.keyspace.EventClass;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
@@ -9,11 +10,15 @@ import org.jspecify.annotations.Nullable;
 /** Executes commands on the keys of one group. Not thread-safe. */
 public final class CommandRunner {
 
+  /** The error for a command that would increase the data beyond its limit. */
+  public static final String FULL = "OOM command not allowed when used memory > 'maxmemory'.";
+
   final Keyspace keys;
   final ScriptCommands scripts;
 
   private long seed;
   private @Nullable Random random;
+  private boolean isFull;
 
   public CommandRunner(Keyspace keys) {
     this.keys = keys;
@@ -25,6 +30,16 @@ public final class CommandRunner {
     scripts.beginProposal();
     seed = next;
     random = null;
+    isFull = false;
+  }
+
+  /** Sets whether the following commands are refused if they can increase the data. */
+  public void setFull(boolean full) {
+    isFull = full;
+  }
+
+  public boolean isFull() {
+    return isFull;
   }
 
   /** Returns a generator whose algorithm is the same in all versions of Java. */
@@ -45,6 +60,14 @@ public final class CommandRunner {
     call.out.begin(resp3);
     try {
       call.command.check(call.words, keys.limits());
+      if (isFull) {
+        call.require(!call.command.grows(), FULL);
+        // A script that has begun to write must be able to finish.
+        isFull = !call.isInScript || !call.command.flags().contains("write");
+      }
+      if (keys.settings().reports(EventClass.KEY_MISS)) {
+        call.command.readKeys(call.words).forEach(keys.events()::reportIfMissing);
+      }
       call.command.run(call);
     } catch (CommandException error) {
       keys.countWork(call.out.unfinishedBytes() / Keyspace.BYTES_PER_STEP);

@@ -25,6 +25,12 @@ public final class CommandSpec {
   private int lastKey = 1;
   private int keyStep = 1;
   private boolean hasChannel;
+  private boolean needsFormat3;
+
+  /** The range of the {@link #keys} that the command only reads. */
+  private int firstRead;
+
+  private int endOfRead;
 
   /** The index of the timeout, negative from the end; 0 if the command does not block. */
   private int timeoutIndex;
@@ -46,6 +52,31 @@ public final class CommandSpec {
   /** Marks the command as read-only, so that a single replica can answer it. */
   CommandSpec local() {
     isReadOnly = true;
+    return this;
+  }
+
+  /** Marks a command that version 0.2.0 does not have. */
+  CommandSpec format3() {
+    needsFormat3 = true;
+    return this;
+  }
+
+  /** Declares that the command reads its {@link #keys} from an index on, for the event keymiss. */
+  CommandSpec readsFrom(int index) {
+    firstRead = index;
+    endOfRead = Integer.MAX_VALUE;
+    return this;
+  }
+
+  /** Like {@link #readsFrom}, for the first key alone. */
+  CommandSpec readsFirst() {
+    endOfRead = 1;
+    return this;
+  }
+
+  /** Declares that a missing key causes no event keymiss. */
+  CommandSpec noKeyMiss() {
+    endOfRead = 0;
     return this;
   }
 
@@ -128,6 +159,16 @@ public final class CommandSpec {
     return isReadOnly;
   }
 
+  /** Returns whether the command is refused until the upgrade to format 3 is finalized. */
+  public boolean needsFormat3() {
+    return needsFormat3;
+  }
+
+  /** Returns whether the command is refused while the data exceeds {@code maxmemory}. */
+  public boolean grows() {
+    return flags.contains("denyoom");
+  }
+
   public boolean isBlocking() {
     return timeoutIndex != 0;
   }
@@ -152,6 +193,12 @@ public final class CommandSpec {
       keys.addAll(movableKeys.apply(words));
     }
     return Collections.unmodifiableList(keys);
+  }
+
+  /** Returns the keys whose absence causes the event keymiss. */
+  List<byte[]> readKeys(byte[][] words) {
+    List<byte[]> keys = keys(words);
+    return keys.subList(Math.min(firstRead, keys.size()), Math.min(endOfRead, keys.size()));
   }
 
   /** Like {@link #keys}, without channels. */

@@ -21,6 +21,7 @@ public final class DataCommands {
 
   private DataCommands() {
     define("keyspace", KeyCommands::define);
+    define("keyspace", DatabaseCommands::define);
     define("keyspace", SortCommand::define);
     define("string", StringCommands::define);
     define("string", LcsCommand::define);
@@ -35,6 +36,7 @@ public final class DataCommands {
     define("scripting", ScriptCommands::define);
     define("pubsub", MessageCommands::definePublishing);
     define("connection", MessageCommands::defineEchoes);
+    define("admin", ConfigCommand::define);
   }
 
   /** Returns the command with a name, ignoring case; null if there is none. */
@@ -53,7 +55,7 @@ public final class DataCommands {
 
   /** Adds a command that changes nothing. By default, its first argument is its only key. */
   CommandSpec read(String name, int arity, Consumer<Call> code) {
-    return add(name, arity, code).flag("readonly").local();
+    return add(name, arity, code).flag("readonly").local().readsFrom(0);
   }
 
   CommandSpec write(String name, int arity, Consumer<Call> code) {

@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.commands;
 
 import com.google.common.collect.Lists;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
+import io.github.skywalker.examples.journey.keyspace.EventClass;
 import io.github.skywalker.examples.journey.keyspace.MemberTable;
 import io.github.skywalker.examples.journey.keyspace.MemberTable.Item;
 import io.github.skywalker.examples.journey.keyspace.ValueType;
@@ -49,10 +50,10 @@ final class HashCommands {
 
   private static int set(Call call) {
     call.arity(call.size() % 2 == 0);
-    return put(call, call.from(2));
+    return put(call, "hset", call.from(2));
   }
 
-  private static int put(Call call, List<byte[]> pairs) {
+  private static int put(Call call, String event, List<byte[]> pairs) {
     MemberTable hash = hash(call);
     call.requireRoom(hash, call.key(), pairs.size() / 2);
     for (int i = 0; i < pairs.size(); i += 2) {
@@ -64,6 +65,7 @@ final class HashCommands {
       added += hash.put(pairs.get(i), pairs.get(i + 1)) ? 1 : 0;
     }
     call.keys.update(call.key(), hash);
+    call.report(EventClass.HASH, event, call.key());
     return added;
   }
 
@@ -103,7 +105,7 @@ final class HashCommands {
     long sum =
         Numbers.add(
             old == null ? 0 : Numbers.integer(old, "ERR hash value is not an integer"), amount);
-    put(call, List.of(call.words[2], Numbers.bytes(sum)));
+    put(call, "hincrby", List.of(call.words[2], Numbers.bytes(sum)));
     call.out.integer(sum);
   }
 
@@ -119,6 +121,6 @@ final class HashCommands {
             amount);
     call.out.bulk(sum);
     call.keys.countWork(10L * sum.length);
-    put(call, List.of(call.words[2], sum));
+    put(call, "hincrbyfloat", List.of(call.words[2], sum));
   }
 }

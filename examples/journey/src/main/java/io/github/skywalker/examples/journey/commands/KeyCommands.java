@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.commands;
 
 import io.github.skywalker.examples.journey.keyspace.AllKeys;
 import io.github.skywalker.examples.journey.keyspace.CommandException;
+import io.github.skywalker.examples.journey.keyspace.EventClass;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import java.util.Arrays;
 import java.util.function.Predicate;
@@ -45,14 +46,14 @@ final class KeyCommands {
   }
 
   static void define(DataCommands table) {
-    table.write("del", -2, call -> count(call, call.keys::remove)).keysAt(1, -1, 1);
-    table.write("unlink", -2, call -> count(call, call.keys::remove)).keysAt(1, -1, 1);
+    table.write("del", -2, call -> count(call, call::delete)).keysAt(1, -1, 1);
+    table.write("unlink", -2, call -> count(call, call::delete)).keysAt(1, -1, 1);
     table.read("exists", -2, call -> count(call, call.keys::exists)).keysAt(1, -1, 1);
     table.read("touch", -2, call -> count(call, call.keys::exists)).keysAt(1, -1, 1);
     table.read("type", 2, call -> call.out.simple(call.keys.type(call.key()).label()));
     table.write("rename", 3, call -> rename(call, true)).keysAt(1, 2, 1);
     table.write("renamenx", 3, call -> rename(call, false)).keysAt(1, 2, 1);
-    table.write("copy", -3, KeyCommands::copy).keysAt(1, 2, 1);
+
     table.write("expire", -3, call -> expire(call, Expiry.EX));
     table.write("pexpire", -3, call -> expire(call, Expiry.PX));
     table.write("expireat", -3, call -> expire(call, Expiry.EXAT));
@@ -66,8 +67,6 @@ final class KeyCommands {
     table.read("keys", 2, Scans::allKeys).noKeys();
     table.read("randomkey", 1, KeyCommands::randomKey).noKeys();
     table.read("dbsize", 1, call -> call.out.integer(new AllKeys(call.keys).count())).noKeys();
-    table.write("flushdb", -1, KeyCommands::flush).noKeys();
-    table.write("flushall", -1, KeyCommands::flush).noKeys();
   }
 
   private static void count(Call call, Predicate<byte[]> action) {
@@ -83,33 +82,15 @@ final class KeyCommands {
     byte[] target = call.words[2];
     boolean moves = replaces ? !Arrays.equals(call.key(), target) : !call.keys.exists(target);
     if (moves) {
-      call.keys.transfer(call.key(), target, false);
+      call.keys.transfer(call.key(), call.keys.database(), target, false);
+      call.report(EventClass.GENERIC, "rename_from", call.key());
+      call.report(EventClass.GENERIC, "rename_to", target);
     }
     if (replaces) {
       call.out.ok();
     } else {
       call.out.flag(moves);
     }
-  }
-
-  private static void copy(Call call) {
-    boolean replaces = false;
-    for (int i = 3; i < call.size(); i++) {
-      if (call.has(i, "db", 1)) {
-        call.require(call.integer(++i) == 0, "ERR DB index is out of range");
-      } else {
-        call.syntax(call.has(i, "replace"));
-        replaces = true;
-      }
-    }
-    byte[] target = call.words[2];
-    call.require(
-        !Arrays.equals(call.key(), target), "ERR source and destination objects are the same");
-    boolean copies = call.keys.exists(call.key()) && (replaces || !call.keys.exists(target));
-    if (copies) {
-      call.keys.transfer(call.key(), target, true);
-    }
-    call.out.flag(copies);
   }
 
   private static void expire(Call call, Expiry form) {
@@ -144,9 +125,10 @@ final class KeyCommands {
   /** Sets the expiry time of an existing key, or removes the key if that time has passed. */
   static void expireAt(Call call, long time) {
     if (time <= call.keys.now()) {
-      call.keys.remove(call.key());
+      call.delete(call.key());
     } else {
       call.keys.setExpiry(call.key(), time);
+      call.report(EventClass.GENERIC, "expire", call.key());
     }
   }
 
@@ -154,6 +136,7 @@ final class KeyCommands {
     boolean expires = call.keys.expiry(call.key()) != Keyspace.NEVER;
     if (expires) {
       call.keys.setExpiry(call.key(), Keyspace.NEVER);
+      call.report(EventClass.GENERIC, "persist", call.key());
     }
     return expires;
   }
@@ -169,12 +152,5 @@ final class KeyCommands {
 
   private static void randomKey(Call call) {
     call.out.bulk(new AllKeys(call.keys).random(call.runner.random()));
-  }
-
-  private static void flush(Call call) {
-    call.syntax(
-        call.size() == 1 || (call.size() == 2 && (call.has(1, "sync") || call.has(1, "async"))));
-    new AllKeys(call.keys).clear();
-    call.out.ok();
   }
 }

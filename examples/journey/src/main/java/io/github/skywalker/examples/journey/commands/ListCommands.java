@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.commands;
 
+import io.github.skywalker.examples.journey.keyspace.EventClass;
 import io.github.skywalker.examples.journey.keyspace.ListValue;
 import java.util.Arrays;
 
@@ -49,6 +50,7 @@ final class ListCommands {
     call.requireRoom(list, call.key(), call.size() - 2);
     call.from(2).forEach(element -> list.push(left, element));
     call.keys.update(call.key(), list);
+    call.report(EventClass.LIST, left ? "lpush" : "rpush", call.key());
     call.out.integer(list.size());
   }
 
@@ -107,6 +109,7 @@ final class ListCommands {
     list.drop(left, count);
     if (count > 0) {
       call.keys.update(key, list);
+      call.reportRemoval(EventClass.LIST, left ? "lpop" : "rpop", key);
     }
   }
 
@@ -131,6 +134,8 @@ final class ListCommands {
     target.push(toLeft, element);
     call.keys.update(call.words[2], target);
     call.keys.update(call.key(), source);
+    call.report(EventClass.LIST, toLeft ? "lpush" : "rpush", call.words[2]);
+    call.reportRemoval(EventClass.LIST, fromLeft ? "lpop" : "rpop", call.key());
   }
 
   /** Returns the index that the second argument names; -1 if the list does not have it. */
@@ -153,6 +158,7 @@ final class ListCommands {
     call.keys.limits().requireRoom(list);
     list.set(index, call.words[3]);
     call.keys.update(call.key(), list);
+    call.report(EventClass.LIST, "lset", call.key());
     call.out.ok();
   }
 
@@ -172,12 +178,16 @@ final class ListCommands {
   private static void trim(Call call) {
     Call.Range range = range(call);
     ListValue list = list(call);
+    boolean exists = list.size() > 0;
     if (range.size() == 0) {
       call.keys.remove(call.key());
     } else {
       list.drop(RIGHT, list.size() - range.to());
       list.drop(LEFT, range.from());
       call.keys.update(call.key(), list);
+    }
+    if (exists) {
+      call.reportRemoval(EventClass.LIST, "ltrim", call.key());
     }
     call.out.ok();
   }
@@ -218,6 +228,7 @@ final class ListCommands {
     call.requireRoom(list, call.key(), 1);
     list.insert(pivot.first() + (after ? 1 : 0), call.words[4]);
     call.keys.update(call.key(), list);
+    call.report(EventClass.LIST, "linsert", call.key());
     call.out.integer(list.size());
   }
 
@@ -228,6 +239,7 @@ final class ListCommands {
       ListValue list = list(call);
       list.remove(call.words[3], found.first(), found.last());
       call.keys.update(call.key(), list);
+      call.reportRemoval(EventClass.LIST, "lrem", call.key());
     }
     call.out.integer(found.count());
   }

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.commands;
 
+import io.github.skywalker.examples.journey.keyspace.EventClass;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.MemberTable;
 import io.github.skywalker.examples.journey.keyspace.MemberTable.Item;
@@ -21,23 +22,32 @@ final class Members {
     call.from(2).forEach(table::remove);
     if (table.size() < before) {
       call.keys.update(call.key(), table);
+      EventClass events =
+          type == ValueType.HASH
+              ? EventClass.HASH
+              : type == ValueType.SET ? EventClass.SET : EventClass.ZSET;
+      call.reportRemoval(events, call.command.name(), call.key());
     }
     call.out.integer((long) before - table.size());
   }
 
-  /** Removes the members from rank {@code from} up to rank {@code to}, which is excluded. */
-  static void remove(Call call, byte[] key, MemberTable table, int from, int to) {
+  /**
+   * Removes the members of a sorted set from rank {@code from} up to rank {@code to}, which is
+   * excluded.
+   */
+  static void remove(Call call, String event, byte[] key, MemberTable table, int from, int to) {
     if (from == to) {
       return;
     }
     if (to - from == table.size()) {
       call.keys.remove(key);
-      return;
+    } else {
+      for (int rank = to - 1; rank >= from; rank--) {
+        table.removeAt(rank);
+      }
+      call.keys.update(key, table);
     }
-    for (int rank = to - 1; rank >= from; rank--) {
-      table.removeAt(rank);
-    }
-    call.keys.update(key, table);
+    call.reportRemoval(EventClass.ZSET, event, key);
   }
 
   /**

@@ -36,6 +36,7 @@ public final class Replies {
   private int count;
   private boolean resp3;
   private @Nullable BitSet blocked;
+  private @Nullable BitSet discarded;
   private @Nullable String refusal;
   private boolean isAborted;
 
@@ -112,6 +113,17 @@ public final class Replies {
   /** Returns whether a blocking command has found no element. Its reply is then a null. */
   public boolean wouldBlock(int reply) {
     return blocked != null && blocked.get(reply);
+  }
+
+  /** Adds an empty reply for a command of a transaction that the limit of the data has refused. */
+  public void discard() {
+    discarded = discarded == null ? new BitSet() : discarded;
+    discarded.set(count);
+    finish();
+  }
+
+  public boolean isDiscarded(int reply) {
+    return discarded != null && discarded.get(reply);
   }
 
   /** Removes all replies. */

@@ -78,6 +78,12 @@ final class ScriptCommands {
     Script script = find(sha);
     boolean isReadOnly = script.isReadOnly() || call.command.name().endsWith("_ro");
     Host host = new Host(call, isReadOnly);
+    int database = keys.database();
+    boolean isFull = call.runner.isFull();
+    if (script.hasFlags()) {
+      call.require(!isFull || isReadOnly || script.allowsOom(), CommandRunner.FULL);
+      call.runner.setFull(false);
+    }
     try {
       call.out.encoded(
           script.run(
@@ -87,6 +93,9 @@ final class ScriptCommands {
         exhausted.add(sha);
       }
       throw error;
+    } finally {
+      keys.select(database);
+      call.runner.setFull(isFull);
     }
   }
 
@@ -192,7 +201,8 @@ final class ScriptCommands {
     }
 
     private @Nullable String refusal(@Nullable CommandSpec command, byte[][] words) {
-      if (command == null) {
+      if (command == null
+          || (command.needsFormat3() && runner.keys.limits() == DataLimits.FORMAT_2)) {
         return "ERR Unknown Redis command called from script";
       } else if (!command.accepts(words.length)) {
         return "ERR Wrong number of args calling Redis command from script";

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.commands;
 
+import io.github.skywalker.examples.journey.keyspace.EventClass;
 import io.github.skywalker.examples.journey.keyspace.ListValue;
 import io.github.skywalker.examples.journey.keyspace.MemberTable;
 import io.github.skywalker.examples.journey.keyspace.MemberTable.Item;
@@ -41,7 +42,7 @@ final class SetCommands {
     for (Operator operator : Operator.values()) {
       String name = "s" + operator.name().toLowerCase(Locale.ROOT);
       table.read(name, -2, call -> reply(call, operator)).keysAt(1, -1, 1);
-      table.write(name + "store", -3, call -> store(call, operator)).keysAt(1, -1, 1);
+      table.write(name + "store", -3, call -> store(call, operator)).keysAt(1, -1, 1).readsFrom(1);
     }
     table.read("sintercard", -3, SetCommands::countCommon).noKeys().countedKeys(1);
   }
@@ -61,6 +62,7 @@ final class SetCommands {
     members.forEach(set::add);
     if (set.size() > before) {
       call.keys.update(call.words[index], set);
+      call.report(EventClass.SET, "sadd", call.words[index]);
     }
     return set.size() - before;
   }
@@ -74,6 +76,7 @@ final class SetCommands {
     if (exists && !Arrays.equals(call.words[1], call.words[2])) {
       source.remove(call.words[3]);
       call.keys.update(call.key(), source);
+      call.reportRemoval(EventClass.SET, "srem", call.key());
       add(call, 2, call.from(3));
     }
     call.out.flag(exists);
@@ -90,6 +93,7 @@ final class SetCommands {
     } else {
       call.out.bulk(members.isEmpty() ? null : members.get(0));
     }
+    boolean isEmpty = members.isEmpty();
     if (ranks == null) {
       call.keys.remove(call.key());
     } else if (ranks.length > 0) {
@@ -98,6 +102,9 @@ final class SetCommands {
         set.removeAt(ranks[i]);
       }
       call.keys.update(call.key(), set);
+    }
+    if (!isEmpty) {
+      call.reportRemoval(EventClass.SET, "spop", call.key());
     }
   }
 
@@ -190,7 +197,7 @@ final class SetCommands {
           beforeLast[0] = result.add(name) ? before : beforeLast[0];
         });
     call.keys.limits().checkCollection(beforeLast[0]);
-    call.keys.update(call.key(), result);
+    call.store(EventClass.SET, call.command.name(), call.key(), result);
     call.out.integer(result.size());
   }
 }

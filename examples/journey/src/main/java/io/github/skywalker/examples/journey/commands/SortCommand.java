@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
+import io.github.skywalker.examples.journey.keyspace.EventClass;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.ListValue;
 import io.github.skywalker.examples.journey.keyspace.MemberTable;
@@ -53,7 +54,10 @@ final class SortCommand {
   }
 
   static void define(DataCommands table) {
-    table.write("sort", -2, call -> new SortCommand(call).run()).moreKeys(SortCommand::targetOf);
+    table
+        .write("sort", -2, call -> new SortCommand(call).run())
+        .moreKeys(SortCommand::targetOf)
+        .readsFirst();
     table.read("sort_ro", -2, call -> new SortCommand(call).run()).flag("movablekeys");
   }
 
@@ -92,7 +96,7 @@ final class SortCommand {
       }
     }
     if (target != null) {
-      call.keys.update(target, stored);
+      call.store(EventClass.LIST, "sortstore", target, stored);
       call.out.integer(results);
     }
   }
@@ -170,6 +174,7 @@ final class SortCommand {
         call.keys.owns(key),
         "ERR a pattern of SORT names a key of another group; give it the hash tag of the sorted"
             + " key");
+    call.keys.events().reportIfMissing(key);
     if (call.keys.type(key) != (hasField ? ValueType.HASH : ValueType.STRING)) {
       return null;
     }

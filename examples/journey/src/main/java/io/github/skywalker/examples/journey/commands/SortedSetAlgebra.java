@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.commands;
 
 import static java.util.Objects.requireNonNull;
 
+import io.github.skywalker.examples.journey.keyspace.EventClass;
 import io.github.skywalker.examples.journey.keyspace.MemberTable;
 import io.github.skywalker.examples.journey.keyspace.MemberTable.Item;
 import io.github.skywalker.examples.journey.keyspace.ValueType;
@@ -48,7 +49,7 @@ final class SortedSetAlgebra {
       String name = "z" + operator.name().toLowerCase(Locale.ROOT);
       Consumer<Call> code = call -> new SortedSetAlgebra(call).run(operator);
       table.read(name, -3, code).noKeys().countedKeys(1);
-      table.write(name + "store", -4, code).countedKeys(2);
+      table.write(name + "store", -4, code).countedKeys(2).readsFrom(1);
     }
     table
         .read("zintercard", -3, call -> new SortedSetAlgebra(call).count())
@@ -84,7 +85,7 @@ final class SortedSetAlgebra {
         result.score(item.name(), 0);
       }
     }
-    call.keys.update(call.key(), result);
+    call.store(EventClass.ZSET, call.command.name(), call.key(), result);
     call.out.integer(result.size());
   }
 

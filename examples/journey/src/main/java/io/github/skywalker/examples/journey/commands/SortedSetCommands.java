@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.commands;
 
+import io.github.skywalker.examples.journey.keyspace.EventClass;
 import io.github.skywalker.examples.journey.keyspace.MemberTable;
 import io.github.skywalker.examples.journey.keyspace.MemberTable.Item;
 import io.github.skywalker.examples.journey.keyspace.ValueType;
@@ -113,6 +114,7 @@ final class SortedSetCommands {
     }
     if (changed > 0) {
       call.keys.update(call.key(), set);
+      call.report(EventClass.ZSET, options.increments() ? "zincr" : "zadd", call.key());
     }
     if (!options.increments()) {
       call.out.integer(options.countsChanges() ? changed : set.size() - before);
@@ -198,6 +200,6 @@ final class SortedSetCommands {
       call.out.decimal(item.score());
     }
     int from = min ? 0 : set.size() - count;
-    Members.remove(call, key, set, from, from + count);
+    Members.remove(call, min ? "zpopmin" : "zpopmax", key, set, from, from + count);
   }
 }

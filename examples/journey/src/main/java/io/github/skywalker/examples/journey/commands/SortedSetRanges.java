@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.commands;
 
 import io.github.skywalker.examples.journey.commands.Call.Range;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
+import io.github.skywalker.examples.journey.keyspace.EventClass;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.MemberTable;
 import io.github.skywalker.examples.journey.keyspace.MemberTable.Item;
@@ -40,7 +41,10 @@ final class SortedSetRanges {
     table.read("zrevrange", -4, call -> descending(call, By.RANK).reply());
     table.read("zrevrangebyscore", -4, call -> descending(call, By.SCORE).reply());
     table.read("zrevrangebylex", -4, call -> descending(call, By.LEX).reply());
-    table.write("zrangestore", -5, call -> ascending(call, By.RANK).store()).keysAt(1, 2, 1);
+    table
+        .write("zrangestore", -5, call -> ascending(call, By.RANK).store())
+        .keysAt(1, 2, 1)
+        .readsFrom(1);
     table.read("zcount", 4, call -> call.out.integer(ascending(call, By.SCORE).ranks(1).size()));
     table.read("zlexcount", 4, call -> call.out.integer(ascending(call, By.LEX).ranks(1).size()));
     table.write("zremrangebyrank", 4, call -> ascending(call, By.RANK).remove());
@@ -65,7 +69,7 @@ final class SortedSetRanges {
     call.keys.limits().checkProcessed(Members.bytesOf(set(2), range.size()));
     MemberTable result = call.keys.newTable(ValueType.ZSET);
     members(2, range).forEach(item -> result.score(item.name(), item.score()));
-    call.keys.update(call.key(), result);
+    call.store(EventClass.ZSET, "zrangestore", call.key(), result);
     call.out.integer(result.size());
   }
 
@@ -73,7 +77,7 @@ final class SortedSetRanges {
     Range range = select(1);
     MemberTable set = set(1);
     call.keys.countWork(Members.bytesOf(set, range.size()) / Keyspace.BYTES_PER_STEP);
-    Members.remove(call, call.key(), set, range.from(), range.to());
+    Members.remove(call, call.command.name(), call.key(), set, range.from(), range.to());
     call.out.integer(range.size());
   }
 

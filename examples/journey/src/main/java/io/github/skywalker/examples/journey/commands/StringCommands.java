@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.commands;
 
 import io.github.skywalker.examples.journey.commands.KeyCommands.Expiry;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
+import io.github.skywalker.examples.journey.keyspace.EventClass;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.StringValue;
 import io.github.skywalker.examples.journey.keyspace.ValueType;
@@ -19,9 +20,9 @@ final class StringCommands {
     table.write("setnx", 3, StringCommands::setAllIfMissing);
     table.write("setex", 4, call -> setExpiring(call, Expiry.EX));
     table.write("psetex", 4, call -> setExpiring(call, Expiry.PX));
-    table.write("getset", 3, StringCommands::getAndSet);
-    table.write("getdel", 2, StringCommands::getAndDelete);
-    table.write("getex", -2, StringCommands::getAndExpire);
+    table.write("getset", 3, StringCommands::getAndSet).readsFirst();
+    table.write("getdel", 2, StringCommands::getAndDelete).readsFirst();
+    table.write("getex", -2, StringCommands::getAndExpire).readsFirst();
     table.read("mget", -2, StringCommands::getAll).keysAt(1, -1, 1);
     table.write("mset", -3, StringCommands::setAll).keysAt(1, -1, 2);
     table.write("msetnx", -3, StringCommands::setAllIfMissing).keysAt(1, -1, 2);
@@ -119,6 +120,7 @@ final class StringCommands {
         options.condition.isEmpty()
             || call.keys.exists(call.key()) == options.condition.equals("xx");
     if (options.returnsOld) {
+      call.keys.events().reportIfMissing(call.key());
       get(call);
     } else if (sets) {
       call.out.ok();
@@ -126,12 +128,20 @@ final class StringCommands {
       call.out.nil();
     }
     if (sets) {
-      call.keys.setString(call.key(), call.words[2], expiry);
+      store(call, call.key(), call.words[2], expiry, options.timeIndex != 0);
+    }
+  }
+
+  private static void store(Call call, byte[] key, byte[] value, long expiry, boolean isNewExpiry) {
+    call.keys.setString(key, value, expiry);
+    call.report(EventClass.STRING, "set", key);
+    if (isNewExpiry) {
+      call.report(EventClass.GENERIC, "expire", key);
     }
   }
 
   private static void setExpiring(Call call, Expiry form) {
-    call.keys.setString(call.key(), call.words[3], form.parse(call, 2, 1));
+    store(call, call.key(), call.words[3], form.parse(call, 2, 1), true);
     call.out.ok();
   }
 
@@ -142,7 +152,7 @@ final class StringCommands {
 
   private static void getAndDelete(Call call) {
     get(call);
-    call.keys.remove(call.key());
+    call.delete(call.key());
   }
 
   private static void getAndExpire(Call call) {
@@ -179,7 +189,7 @@ final class StringCommands {
 
   private static void storePairs(Call call) {
     for (int i = 1; i < call.size(); i += 2) {
-      call.keys.setString(call.words[i], call.words[i + 1], Keyspace.NEVER);
+      store(call, call.words[i], call.words[i + 1], Keyspace.NEVER, false);
     }
   }
 
@@ -205,6 +215,7 @@ final class StringCommands {
     StringValue value = padded(call, (long) offset + part.length);
     value.write(offset, part);
     call.keys.updateString(call.key(), value);
+    call.report(EventClass.STRING, call.command.name(), call.key());
     call.out.integer(value.size());
   }
 
@@ -220,6 +231,7 @@ final class StringCommands {
         Numbers.add(
             old == null ? 0 : Numbers.integer(old.forNumber(), Numbers.NOT_INTEGER), amount);
     call.keys.updateString(call.key(), call.keys.newString(Numbers.bytes(sum)));
+    call.report(EventClass.STRING, "incrby", call.key());
     call.out.integer(sum);
   }
 
@@ -234,5 +246,6 @@ final class StringCommands {
     call.out.bulk(sum);
     call.keys.countWork(10L * sum.length);
     call.keys.updateString(call.key(), call.keys.newString(sum));
+    call.report(EventClass.STRING, "incrbyfloat", call.key());
   }
 }

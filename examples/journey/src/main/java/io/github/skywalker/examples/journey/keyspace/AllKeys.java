@@ -4,25 +4,31 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The operations on all keys of a group. They read the sorted records instead of the cache. */
+/**
+ * The operations on all keys of the selected database. They read the sorted records instead of the
+ * cache.
+ */
 public final class AllKeys {
 
   private static final int EXPIRY_BATCH_BYTES = 128 << 10;
   private static final int SEEK_STEPS = 1000;
 
   private final Keyspace keys;
+  private final Space space;
 
   public AllKeys(Keyspace keys) {
     this.keys = keys;
+    this.space = keys.databases.selected;
   }
 
   /** Returns the number of keys, including expired ones that are not removed yet. */
   public long count() {
     requireConverted();
-    return keys.state.keys;
+    return space.keys;
   }
 
   /**
@@ -79,47 +85,87 @@ public final class AllKeys {
   /** Returns a batch of the keys that expired before {@code time} and are not removed yet. */
   public List<byte[]> expired(long time) {
     List<byte[]> due = new ArrayList<>();
-    if (keys.state.expiringKeys == 0 || keys.earliestExpiry >= time) {
+    if (space.expiringKeys == 0 || space.earliestExpiry >= time) {
       return due;
     }
     keys.cache.writeBack();
-    byte[] from = Layout.numbered(Layout.EXPIRY, keys.earliestExpiry, Bytes.EMPTY);
-    keys.earliestExpiry = Long.MAX_VALUE;
+    byte[] from = Layout.numbered(Layout.EXPIRY, space.earliestExpiry, Bytes.EMPTY);
+    space.earliestExpiry = Long.MAX_VALUE;
     int[] bytes = {0};
-    keys.records.visit(
+    space.records.visit(
         from,
         Layout.end(Layout.EXPIRY),
         row -> {
           long expiry = Layout.numberOf(row.key());
-          keys.earliestExpiry = Math.min(keys.earliestExpiry, expiry);
+          space.earliestExpiry = Math.min(space.earliestExpiry, expiry);
           bytes[0] += row.key().length;
           return expiry < time && bytes[0] < EXPIRY_BATCH_BYTES && due.add(Layout.keyOf(row.key()));
         });
     return due;
   }
 
-  /** Removes all keys. */
+  /** Removes all keys of the selected database. */
   public void clear() {
+    if (space.keys == keys.state.keys && (space.number == 0 || !keys.state.isConverting)) {
+      clearAllDatabases();
+      return;
+    }
+    keys.countWork(100L * SEEK_STEPS);
+    keys.cache.forgetAll(space);
+    deleteKeys(
+        space,
+        entry -> {
+          if (entry.hasBody) {
+            entry.loadContainer(space.records, keys.parts).discard();
+          }
+        });
+    keys.listener().flushed();
+  }
+
+  /** Removes the keys of all databases. */
+  public void clearAllDatabases() {
     keys.countWork(100L * SEEK_STEPS);
     keys.cache.clear(
         entry -> {
           if (entry.type != ValueType.NONE) {
-            keys.removals.add(entry);
+            keys.removals.add(keys.databases.space(entry.space), entry);
           }
         });
-    keys.records.forEach(
+    for (int number = 0; number < Keyspace.DATABASES; number++) {
+      // A space without keys can still have the records of removed ones.
+      if (number == 0 || keys.hasDatabases()) {
+        deleteKeys(keys.databases.space(number), entry -> {});
+      }
+    }
+    keys.parts.clear();
+    keys.listener().flushed();
+  }
+
+  private void deleteKeys(Space from, Consumer<KeyEntry> action) {
+    from.records.forEach(
         Layout.start(Layout.ENTRY),
         Layout.end(Layout.ENTRY),
-        row -> keys.removals.add(KeyEntry.decode(row)));
-    keys.deleteRecords(Layout.ENTRY);
-    keys.deleteRecords(Layout.OLD_STRING);
-    keys.deleteRecords(Layout.ELEMENT);
-    keys.deleteRecords(Layout.EXPIRY);
-    keys.parts.clear();
+        row -> {
+          KeyEntry entry = KeyEntry.decode(row);
+          keys.removals.add(from, entry);
+          action.accept(entry);
+        });
+    for (byte type : new byte[] {Layout.ENTRY, Layout.OLD_STRING, Layout.ELEMENT, Layout.EXPIRY}) {
+      from.records.deleteRange(Layout.start(type), Layout.end(type));
+    }
+    keys.state.isConverting &= from.number != 0;
+    keys.databases.countNone(from);
+  }
 
-    keys.state.isConverting = false;
-    keys.state.keys = 0;
-    keys.state.expiringKeys = 0;
+  /** Exchanges the keys of two databases. */
+  public void swap(int first, int second) {
+    if (first != second) {
+      // A later flush dates the removal of each stored key to the swap, so all replicas must have
+      // stored the same keys.
+      keys.cache.writeBack();
+      keys.databases.swap(first, second);
+      keys.listener().flushed();
+    }
   }
 
   private static long startOf(int slot) {
@@ -138,10 +184,10 @@ public final class AllKeys {
 
   private void visit(long from, long to, Predicate<Records.Row> visitor) {
     requireConverted();
-    keys.records.beforeDiskAccess();
+    space.records.beforeDiskAccess();
     keys.cache.writeBack();
     keys.countWork(SEEK_STEPS);
-    keys.records.visit(
+    space.records.visit(
         Layout.numbered(Layout.ENTRY, from, Bytes.EMPTY),
         Layout.numbered(Layout.ENTRY, to, Bytes.EMPTY),
         row -> {

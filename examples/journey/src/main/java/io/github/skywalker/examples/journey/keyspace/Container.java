@@ -18,6 +18,9 @@ public abstract sealed class Container permits ListValue, MemberTable, StringVal
   /** Whether the container is the value of a key. Other ones are deleted after their command. */
   boolean hasKey;
 
+  /** The {@link #dataSize} with which the size of the group's data includes this container. */
+  long countedSize;
+
   /** 0 until the container needs a part. */
   private long id;
 
@@ -52,6 +55,7 @@ public abstract sealed class Container permits ListValue, MemberTable, StringVal
     container.hasKey = true;
     container.id = id;
     container.bytes = bytes;
+    container.countedSize = container.dataSize();
     return container;
   }
 
@@ -102,6 +106,11 @@ public abstract sealed class Container permits ListValue, MemberTable, StringVal
   /** Returns the size that counts for limits: the data, and a fixed amount for each element. */
   public final long bytes() {
     return bytes;
+  }
+
+  /** Returns the size that counts for {@code maxmemory}. */
+  final long dataSize() {
+    return type() == ValueType.STRING ? size() : bytes;
   }
 
   final void grow(long difference) {

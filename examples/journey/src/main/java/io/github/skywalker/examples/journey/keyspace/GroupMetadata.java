@@ -86,12 +86,4 @@ final class GroupMetadata {
     }
     records.put(Layout.start(Layout.STATE), out.toByteArray());
   }
-
-  /** Adds an entry to the numbers of keys, or subtracts it if the sign is -1. */
-  void count(KeyEntry entry, int sign) {
-    if (entry.isCounted()) {
-      keys += sign;
-      expiringKeys += entry.expiry == Keyspace.NEVER ? 0 : sign;
-    }
-  }
 }

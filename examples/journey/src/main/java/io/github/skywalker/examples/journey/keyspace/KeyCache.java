@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.journey.keyspace;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,11 +15,30 @@ final class KeyCache {
   /** The most bytes that are loaded at the start, so that a small database is cached entirely. */
   private static final long PRELOAD_BYTES = 32L << 20;
 
-  private final Records records;
+  /** A key in a space. It is comparable for the same reason as {@link Bytes}. */
+  private record Name(int space, byte[] key) implements Comparable<Name> {
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Name name && space == name.space && Arrays.equals(key, name.key);
+    }
+
+    @Override
+    public int hashCode() {
+      return Arrays.hashCode(key) + 0x9E3779B9 * space;
+    }
+
+    @Override
+    public int compareTo(Name other) {
+      return space == other.space ? Arrays.compareUnsigned(key, other.key) : space - other.space;
+    }
+  }
+
+  private final Databases databases;
   private final GroupMetadata state;
   private final Workspace workspace;
   private final long capacity;
-  private final Map<Bytes, KeyEntry> entries = new LinkedHashMap<>();
+  private final Map<Name, KeyEntry> entries = new LinkedHashMap<>();
   private final List<KeyEntry> dirty = new ArrayList<>();
 
   private long bytes;
@@ -35,29 +55,32 @@ final class KeyCache {
    */
   private long keys;
 
-  KeyCache(Records records, GroupMetadata state, Workspace workspace, long capacity) {
+  KeyCache(Databases databases, GroupMetadata state, Workspace workspace, long capacity) {
     this.workspace = workspace;
-    this.records = records;
+    this.databases = databases;
     this.state = state;
     this.capacity = capacity;
     this.evictionBytes = capacity;
-    records.visit(
-        Layout.start(Layout.ENTRY),
-        Layout.end(Layout.ENTRY),
-        row -> {
-          add(KeyEntry.decode(row));
-          return bytes < Math.min(capacity / 2, PRELOAD_BYTES);
-        });
+    for (Usage.Count used : databases.counts()) {
+      Space space = databases.ofDatabase(used.database());
+      space.records.visit(
+          Layout.start(Layout.ENTRY),
+          Layout.end(Layout.ENTRY),
+          row -> {
+            add(space, KeyEntry.decode(row));
+            return bytes < Math.min(capacity / 2, PRELOAD_BYTES);
+          });
+    }
   }
 
   /**
-   * Returns the entry of a key, which may be expired or removed. The call can evict any other
-   * entry, so an entry must not be changed after the next call.
+   * Returns the entry of a key in the selected database, which may be expired or removed. The call
+   * can evict any other entry, so an entry must not be changed after the next call.
    */
   @Nullable KeyEntry find(byte[] key) {
     trim();
 
-    KeyEntry entry = entries.get(new Bytes(key));
+    KeyEntry entry = entries.get(new Name(databases.selected.number, key));
     if (entry != null) {
       entry.isUsed = true;
       return entry;
@@ -67,21 +90,28 @@ final class KeyCache {
 
   KeyEntry findOrAdd(byte[] key) {
     KeyEntry entry = find(key);
-    return entry == null ? add(new KeyEntry(key)) : entry;
+    return entry == null ? add(databases.selected, new KeyEntry(key)) : entry;
   }
 
   private @Nullable KeyEntry load(byte[] key) {
 
-    byte[] record = records.get(Layout.entry(key));
+    Space space = databases.selected;
+    byte[] record = space.records.get(Layout.entry(key));
     if (record != null) {
-      return add(KeyEntry.decode(key, record));
+      return add(space, KeyEntry.decode(key, record));
     }
-    byte[] old = state.isConverting ? records.get(Layout.named(Layout.OLD_STRING, key)) : null;
-    return old == null ? null : add(KeyEntry.ofOldString(key, old));
+    byte[] old =
+        state.isConverting ? space.records.get(Layout.named(Layout.OLD_STRING, key)) : null;
+    return old == null ? null : add(space, KeyEntry.ofOldString(key, old));
   }
 
-  private KeyEntry add(KeyEntry entry) {
-    entries.put(new Bytes(entry.key), entry);
+  private Records recordsOf(KeyEntry entry) {
+    return databases.space(entry.space).records;
+  }
+
+  private KeyEntry add(Space space, KeyEntry entry) {
+    entry.space = (byte) space.number;
+    entries.put(new Name(space.number, entry.key), entry);
     keys += entry.isCounted() ? 1 : 0;
     weigh(entry);
     return entry;
@@ -90,7 +120,7 @@ final class KeyCache {
   Container containerOf(KeyEntry entry, Parts parts) {
     Container container = entry.container;
     if (container == null) {
-      container = entry.loadContainer(records, parts);
+      container = entry.loadContainer(recordsOf(entry), parts);
       weigh(entry);
     }
     return container;
@@ -98,11 +128,11 @@ final class KeyCache {
 
   /** Must be called before an entry is changed. */
   void beginChange(KeyEntry entry) {
-    state.count(entry, -1);
+    databases.count(entry, -1);
     keys -= entry.isCounted() ? 1 : 0;
 
     if (entry.isOld) {
-      records.delete(Layout.named(Layout.OLD_STRING, entry.key));
+      recordsOf(entry).delete(Layout.named(Layout.OLD_STRING, entry.key));
       entry.isOld = false;
     }
   }
@@ -110,7 +140,10 @@ final class KeyCache {
   /** Must be called after an entry was changed. */
   void endChange(KeyEntry entry) {
     entry.version = state.version;
-    state.count(entry, 1);
+    if (entry.container != null) {
+      entry.container.countedSize = entry.container.dataSize();
+    }
+    databases.count(entry, 1);
     keys += entry.isCounted() ? 1 : 0;
     if (!entry.isDirty) {
       entry.isDirty = true;
@@ -137,9 +170,9 @@ final class KeyCache {
 
   void writeBack() {
     for (KeyEntry entry : dirty) {
-      entry.writeTo(records);
+      entry.writeTo(recordsOf(entry));
       if (entry.type == ValueType.NONE) {
-        forget(entry.key);
+        forget(entry);
       }
     }
     dirty.clear();
@@ -147,10 +180,22 @@ final class KeyCache {
   }
 
   /** Removes a key from the cache. It must have no unwritten changes. */
-  void forget(byte[] key) {
-    KeyEntry entry = entries.remove(new Bytes(key));
+  void forget(KeyEntry named) {
+    KeyEntry entry = entries.remove(new Name(named.space, named.key));
     if (entry != null) {
       subtract(entry);
+    }
+  }
+
+  /** Writes all changes, and removes the keys of a space from the cache. */
+  void forgetAll(Space space) {
+    writeBack();
+    for (Iterator<KeyEntry> all = entries.values().iterator(); all.hasNext(); ) {
+      KeyEntry entry = all.next();
+      if (entry.space == space.number) {
+        all.remove();
+        subtract(entry);
+      }
     }
   }
 

@@ -17,10 +17,16 @@ final class KeyEntry {
   private static final int ENTRY_OVERHEAD = 176;
   private static final int CONTAINER_OVERHEAD = 192;
 
+  /** The amount that each key adds to the size of the data. */
+  private static final int DATA_OVERHEAD = 64;
+
   /** The code in place of the type, for a string that is a container. */
   private static final byte LONG_STRING = 6;
 
   final byte[] key;
+
+  /** The number of the {@link Space}. */
+  byte space;
 
   /** {@link ValueType#NONE} for a removed key whose records may still exist. */
   ValueType type = ValueType.NONE;
@@ -107,6 +113,12 @@ final class KeyEntry {
   int bytes() {
     int elements = container == null ? 0 : CONTAINER_OVERHEAD + container.heapBytes();
     return ENTRY_OVERHEAD + key.length + payload.length + elements;
+  }
+
+  /** Returns the size that counts for {@code maxmemory}, without a container that is not loaded. */
+  long dataBytes() {
+    long value = !hasBody ? payload.length : container == null ? 0 : container.countedSize;
+    return DATA_OVERHEAD + key.length + value;
   }
 
   /** Writes the changes of this entry to the records: the key, its body and its expiry. */

@@ -3,14 +3,13 @@ package io.github.skywalker.examples.journey.keyspace;
 import static java.util.Objects.requireNonNull;
 
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of one group, as commands see them. An expired key counts as missing. Reading never
- * changes the replicated state, so a single replica can answer a read. Not thread-safe.
+ * The keys of one group, as commands see them: those of the selected database. An expired key
+ * counts as missing. Reading never changes the replicated state, so a single replica can answer a
+ * read. Not thread-safe.
  */
 public final class Keyspace {
 
@@ -20,8 +19,12 @@ public final class Keyspace {
   /** The number of bytes that count as one step of work. */
   public static final int BYTES_PER_STEP = 16;
 
+  /** The number of databases, if the keys are not sharded. */
+  public static final int DATABASES = 16;
+
   final Records records;
   final GroupMetadata state;
+  final Databases databases;
   final KeyCache cache;
   final Parts parts;
   final Removals removals;
@@ -31,19 +34,15 @@ public final class Keyspace {
   private final Workspace workspace;
   private final StoredScripts scripts;
 
-  /** No key expires before this time. */
-  long earliestExpiry;
+  private final Notifications events = new Notifications(this);
+  private final UsedCollections used = new UsedCollections();
 
   private KeyspaceListener listener = new KeyspaceListener() {};
   private long now;
   private long work;
 
-  /** In format 2, the keys of the collections that the command has used, and their total size. */
-  private Set<Bytes> usedKeys = new HashSet<>();
-
-  private long usedBytes;
-
-  private boolean sawUnloggedExpiry;
+  boolean isReading;
+  boolean needsLog;
 
   /** Opens the keys of a group, with a cache of about the given size. */
   public Keyspace(Records records, Workspace workspace, int group, int groups, long cacheBytes) {
@@ -53,10 +52,12 @@ public final class Keyspace {
     this.group = group;
     this.groups = groups;
     this.state = GroupMetadata.read(records);
-    KeyCache keys = new KeyCache(records, state, workspace, cacheBytes / 8 * 7);
+    this.databases = new Databases(records, state);
+    KeyCache keys = new KeyCache(databases, state, workspace, cacheBytes / 8 * 7);
     this.cache = keys;
     this.parts = new Parts(records, () -> Math.max(cacheBytes / 8, cacheBytes - keys.bytes()));
     this.removals = new Removals(records);
+    databases.loadSizes(parts);
   }
 
   /** The state and key counts of a group. Expired keys are counted until they are removed. */
@@ -67,7 +68,9 @@ public final class Keyspace {
       long keys,
       long expiringKeys,
       long movedKeys,
-      Map<String, String> notes) {}
+      Map<String, String> notes,
+      Settings settings,
+      Usage usage) {}
 
   public Summary summary() {
     return new Summary(
@@ -77,7 +80,13 @@ public final class Keyspace {
         state.keys,
         state.expiringKeys,
         state.movedKeys,
-        state.notes);
+        state.notes,
+        settings(),
+        new Usage(
+            databases.bytes,
+            new Eviction(this).isNeeded(),
+            databases.evictedKeys,
+            databases.counts()));
   }
 
   public Distribution distribution() {
@@ -101,6 +110,37 @@ public final class Keyspace {
     return scripts;
   }
 
+  public Settings settings() {
+    return databases.settings;
+  }
+
+  public void configure(Settings settings) {
+    databases.settings = settings;
+  }
+
+  public Notifications events() {
+    return events;
+  }
+
+  /** Returns whether other groups have a part of the keys. */
+  public boolean isSharded() {
+    return groups > 1;
+  }
+
+  /** Returns whether commands may use databases other than 0. */
+  public boolean hasDatabases() {
+    return !isSharded() && state.limits != DataLimits.FORMAT_2;
+  }
+
+  /** Selects the database of the following calls. Each proposal and read begins in database 0. */
+  public void select(int database) {
+    databases.select(database);
+  }
+
+  public int database() {
+    return databases.database;
+  }
+
   /** Returns whether a key belongs to this group. */
   public boolean owns(byte[] key) {
     return state.distribution.groupOf(key, groups) == group;
@@ -116,7 +156,7 @@ public final class Keyspace {
 
   /** Begins a proposal at the time of the group. Returns the number of the proposal. */
   public long beginProposal(long time) {
-    nextCommand();
+    begin(false);
     if (time != 0) {
       state.time = time; // It decreases when an operator resets the time of the group.
     }
@@ -126,19 +166,27 @@ public final class Keyspace {
 
   /** Begins a read at the time of the local clock. */
   public void beginRead(long time) {
-    nextCommand();
+    begin(true);
     now = Math.max(state.time, time);
-    sawUnloggedExpiry = false;
   }
 
-  /** Returns whether the read has met a key that is expired only by the local clock. */
-  public boolean sawUnloggedExpiry() {
-    return sawUnloggedExpiry;
+  private void begin(boolean reads) {
+    used.nextCommand();
+    select(0);
+    isReading = reads;
+    needsLog = false;
+  }
+
+  /**
+   * Returns whether the read has met a key that expired only locally, or has an event to report.
+   */
+  public boolean needsLog() {
+    return needsLog;
   }
 
   /** Ends a command. Its containers must not be used any more. */
   public void endCommand() {
-    nextCommand();
+    used.nextCommand();
     parts.endCommand();
     if (workspace.mayWait()) {
       cache.trim();
@@ -174,12 +222,13 @@ public final class Keyspace {
     cache.writeBack();
     parts.writeBack();
     removals.writeTo(records);
+    databases.writeBack();
     state.writeTo(records);
   }
 
   boolean isLive(KeyEntry entry) {
     if (entry.isExpiredAt(now)) {
-      sawUnloggedExpiry |= !entry.isExpiredAt(state.time);
+      needsLog |= !entry.isExpiredAt(state.time);
       return false;
     }
     return entry.type != ValueType.NONE;
@@ -211,6 +260,15 @@ public final class Keyspace {
   public long expiry(byte[] key) {
     KeyEntry entry = live(key);
     return entry == null ? NEVER : entry.expiry;
+  }
+
+  /** Returns the size of a key that counts for {@code maxmemory}; 0 if it is missing. */
+  public long usedBytes(byte[] key) {
+    KeyEntry entry = live(key);
+    if (entry != null && entry.hasBody) {
+      cache.containerOf(entry, parts);
+    }
+    return entry == null ? 0 : entry.dataBytes();
   }
 
   /** Returns a string, or null. After a change, call {@link #updateString}. */
@@ -254,26 +312,13 @@ public final class Keyspace {
     return new ScoreOrder(newList(), new Page(0), names);
   }
 
-  /** Loads the body of a container. In format 2, its size counts once for each command. */
+  /** Loads the body of a container. */
   private Container use(KeyEntry entry) {
     Container container = cache.containerOf(entry, parts);
-    if (state.limits == DataLimits.FORMAT_2 && usedKeys.add(new Bytes(entry.key))) {
-      usedBytes += container.bytes();
-      if (usedBytes > DataLimits.FORMAT_2_COMMAND_BYTES) {
-        throw new CommandException(
-            "ERR the collections of one command can have at most "
-                + DataLimits.FORMAT_2_COMMAND_BYTES
-                + " bytes together; use fewer keys at a time");
-      }
+    if (state.limits == DataLimits.FORMAT_2) {
+      used.add(entry.key, container);
     }
     return container;
-  }
-
-  private void nextCommand() {
-    if (!usedKeys.isEmpty()) {
-      usedKeys = new HashSet<>();
-      usedBytes = 0;
-    }
   }
 
   /** Replaces any value with a string. The array belongs to the key afterwards. */
@@ -316,9 +361,19 @@ public final class Keyspace {
   }
 
   private void changed(KeyEntry entry, Container container) {
-    cache.beginChange(entry);
     entry.container = container; // The entry may have been evicted and loaded again.
+    cache.beginChange(entry);
+    endChange(entry);
+  }
+
+  private void endChange(KeyEntry entry) {
     cache.endChange(entry);
+    listener.changed(entry.key);
+  }
+
+  /** Lets the clients that wait for a key try again. */
+  public void signalReady(byte[] key) {
+    listener.keyReady(key);
   }
 
   /** Sets the expiry time of an existing key. */
@@ -326,7 +381,7 @@ public final class Keyspace {
     KeyEntry entry = requireNonNull(live(key));
     cache.beginChange(entry);
     expire(entry, expiry);
-    cache.endChange(entry);
+    endChange(entry);
   }
 
   /** Removes a key. Returns whether it existed. */
@@ -346,8 +401,8 @@ public final class Keyspace {
     }
   }
 
-  /** Copies or moves the value and the expiry time of an existing key to another key. */
-  public void transfer(byte[] from, byte[] to, boolean keepsSource) {
+  /** Copies or moves the value and the expiry time of an existing key to a key of any database. */
+  public void transfer(byte[] from, int database, byte[] to, boolean keepsSource) {
     KeyEntry source = requireNonNull(live(from));
     long expiry = source.expiry;
     Container value = source.hasBody ? use(source) : newString(source.payload.clone());
@@ -358,16 +413,23 @@ public final class Keyspace {
     }
     state.limits.checkElements(to, isString ? 0 : value.size());
     if (!keepsSource) {
-      removals.add(source);
+      removals.add(databases.selected, source);
       assign(source, null, NEVER);
     } else if (source.hasBody) {
       value = value.copy();
     }
+    int selected = database();
+    select(database);
+    boolean replaces = exists(to);
     replace(cache.findOrAdd(to), value, expiry);
+    if (replaces) {
+      events.report(EventClass.NEW_KEY, "new", to); // Redis removes the old key first.
+    }
+    select(selected);
   }
 
   private void drop(KeyEntry entry) {
-    removals.add(entry);
+    removals.add(databases.selected, entry);
     replace(entry, null, NEVER);
   }
 
@@ -381,6 +443,8 @@ public final class Keyspace {
 
   private void assign(KeyEntry entry, @Nullable Container value, long expiry) {
     byte[] whole = value instanceof StringValue string ? string.whole() : null;
+    boolean hasExpired = entry.isExpiredAt(now);
+    boolean isNew = value != null && (hasExpired || entry.type == ValueType.NONE);
     cache.beginChange(entry);
     entry.type = value == null ? ValueType.NONE : value.type();
     entry.payload = whole == null ? Bytes.EMPTY : whole;
@@ -390,7 +454,14 @@ public final class Keyspace {
       entry.container.hasKey = true;
     }
     expire(entry, expiry);
-    cache.endChange(entry);
+    endChange(entry);
+    if (hasExpired) {
+      listener.expired();
+      events.report(EventClass.EXPIRED, "expired", entry.key);
+    }
+    if (isNew) {
+      events.report(EventClass.NEW_KEY, "new", entry.key);
+    }
     if (entry.type == ValueType.LIST || entry.type == ValueType.ZSET) {
       listener.keyReady(entry.key);
     }
@@ -399,31 +470,8 @@ public final class Keyspace {
   private void expire(KeyEntry entry, long expiry) {
     entry.expiry = expiry;
     if (expiry != NEVER) {
-      earliestExpiry = Math.min(earliestExpiry, expiry);
+      databases.selected.earliestExpiry = Math.min(databases.selected.earliestExpiry, expiry);
     }
-  }
-
-  /**
-   * Returns a token for {@link #isUnchanged}. It holds the number of the last proposal, whether the
-   * group uses slots, and whether the key exists.
-   */
-  public long watch(byte[] key) {
-    return (state.version << 2) | watchFlags(key);
-  }
-
-  /**
-   * Returns whether a key has neither changed nor expired since {@link #watch} returned the token.
-   * The token may come from any replica.
-   */
-  public boolean isUnchanged(byte[] key, long token) {
-    KeyEntry entry = cache.find(key);
-    boolean isRemoved = entry == null || entry.type == ValueType.NONE;
-    long version = isRemoved ? removals.versionOf(key) : requireNonNull(entry).version;
-    return version <= (token >> 2) && watchFlags(key) == (token & 3);
-  }
-
-  private int watchFlags(byte[] key) {
-    return (state.distribution == Distribution.SLOTS ? 2 : 0) | (exists(key) ? 1 : 0);
   }
 
   /** Stores a named text that all servers can read. It is not a key, and clients do not see it. */
@@ -431,9 +479,5 @@ public final class Keyspace {
     Map<String, String> notes = new HashMap<>(state.notes);
     notes.put(name, value);
     state.notes = Map.copyOf(notes);
-  }
-
-  void deleteRecords(byte type) {
-    records.deleteRange(Layout.start(type), Layout.end(type));
   }
 }

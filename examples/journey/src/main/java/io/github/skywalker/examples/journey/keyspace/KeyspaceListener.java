@@ -6,8 +6,17 @@ package io.github.skywalker.examples.journey.keyspace;
  */
 public interface KeyspaceListener {
 
-  /** A list or sorted set was created, so a blocked command may succeed now. */
+  /** A list or sorted set was created, in any database, so a blocked command may succeed now. */
   default void keyReady(byte[] key) {}
+
+  /** A key of any database was changed or removed. */
+  default void changed(byte[] key) {}
+
+  /** Databases were emptied or swapped. {@link #changed} is not called for their keys. */
+  default void flushed() {}
+
+  /** An expired key was removed. */
+  default void expired() {}
 
   /**
    * A message was published.

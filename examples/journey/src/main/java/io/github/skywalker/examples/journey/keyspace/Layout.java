@@ -7,8 +7,14 @@ import java.util.zip.CRC32C;
 /** The format of the keys of the records. The first byte is a letter for the type of the record. */
 public final class Layout {
 
+  /** A record of a {@link Space} other than 0. The number and the record's own key follow. */
+  static final byte SPACE = 'D';
+
   /** The last id that {@link Parts} has given out. */
   static final byte LAST_ID = 'b';
+
+  /** The size of the data in each {@link Space}. */
+  static final byte SIZES = 'c';
 
   /** A string in format 1. The key of the client follows. */
   static final byte OLD_STRING = 'd';
@@ -25,6 +31,9 @@ public final class Layout {
 
   /** The {@link GroupMetadata}. */
   static final byte STATE = 'm';
+
+  /** The state of the {@link Databases}. */
+  static final byte DATABASES = 'o';
 
   /** The text of a script. Its SHA-1 follows. */
   static final byte SCRIPT = 's';

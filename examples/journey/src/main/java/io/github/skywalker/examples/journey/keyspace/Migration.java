@@ -41,11 +41,12 @@ public final class Migration {
     }
     byte[] end = Layout.end(Layout.OLD_STRING);
     for (Records.Row row : records.page(state.cursor, end, STEP_RECORDS)) {
-      byte[] key = Layout.keyOf(row.key());
-      keys.cache.forget(key);
-      KeyEntry.ofOldString(key, row.value()).writeTo(records);
+      KeyEntry entry = KeyEntry.ofOldString(Layout.keyOf(row.key()), row.value());
+      keys.cache.forget(entry);
+      entry.isOld = false;
+      entry.writeTo(records);
       records.delete(row.key());
-      state.keys++;
+      keys.databases.count(entry, 1);
       state.cursor = row.key();
     }
     state.isConverting = !records.page(state.cursor, end, 1).isEmpty();
@@ -118,8 +119,11 @@ public final class Migration {
       entry.version = 0; // The versions of different groups are not comparable.
       entry.storedExpiry = Keyspace.NEVER;
       entry.writeTo(records);
-      state.count(entry, 1);
-      keys.earliestExpiry = 0;
+      if (entry.hasBody) {
+        entry.loadContainer(records, keys.parts);
+      }
+      keys.databases.count(entry, 1);
+      keys.databases.space(0).earliestExpiry = 0;
     }
   }
 
@@ -161,7 +165,7 @@ public final class Migration {
 
   private void delete(Records.Row row) {
     KeyEntry entry = KeyEntry.decode(row);
-    keys.cache.forget(entry.key);
+    keys.cache.forget(entry);
     records.delete(row.key());
     if (entry.hasBody) {
       entry.loadContainer(records, keys.parts).discard();
@@ -170,7 +174,7 @@ public final class Migration {
     if (entry.expiry != Keyspace.NEVER) {
       records.delete(Layout.numbered(Layout.EXPIRY, entry.expiry, entry.key));
     }
-    state.count(entry, -1);
+    keys.databases.count(entry, -1);
     state.movedKeys++;
   }
 

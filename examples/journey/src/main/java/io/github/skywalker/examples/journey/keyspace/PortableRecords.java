@@ -25,19 +25,32 @@ public final class PortableRecords {
   /** Passes all records of a group to an action. The records must not change meanwhile. */
   public static void read(Records records, int group, int groups, Consumer<Records.Row> action) {
     GroupMetadata state = GroupMetadata.read(records);
-    new PortableRecords(records, new Parts(records, () -> CACHE_BYTES))
-        .visit(
-            Layout.start(Layout.OLD_STRING),
-            Layout.start(Layout.PART),
+    Parts parts = new Parts(records, () -> CACHE_BYTES);
+    for (int number = 1; number < Keyspace.DATABASES; number++) {
+      PrefixedRecords space = Space.prefixed(number, records);
+      new PortableRecords(space, parts)
+          .forEach(row -> action.accept(new Records.Row(space.stored(row.key()), row.value())));
+    }
+    new PortableRecords(records, parts)
+        .forEach(
             row -> {
               if (!Migration.isReleased(row.key(), state, group, groups)) {
                 action.accept(row);
               }
-              return true;
             });
   }
 
-  /** Fills an empty database with the result of {@link #read}. */
+  private void forEach(Consumer<Records.Row> action) {
+    visit(
+        Layout.start(Layout.OLD_STRING),
+        Layout.start(Layout.PART),
+        row -> {
+          action.accept(row);
+          return true;
+        });
+  }
+
+  /** Fills an empty database with the result of {@link #read} in format 1 or 2. */
   public static final class Loader {
     private final PortableRecords target;
     private long keys;

@@ -23,14 +23,16 @@ final class Removals {
         row -> set((int) Layout.numberOf(row.key()), Longs.fromByteArray(row.value())));
   }
 
-  long versionOf(byte[] key) {
-    return versions.length == 0 ? 0 : versions[bucketOf(key)];
+  long versionOf(int space, byte[] key) {
+    return versions.length == 0 ? 0 : versions[bucketOf(space, key)];
   }
 
-  void add(KeyEntry removed) {
-    if (removed.version > versionOf(removed.key)) {
-      int bucket = bucketOf(removed.key);
-      set(bucket, removed.version);
+  /** Notes a removal. A key that SWAPDB has brought into its database has changed at that time. */
+  void add(Space space, KeyEntry removed) {
+    long version = Math.max(removed.version, space.swapVersion);
+    if (version > versionOf(space.number, removed.key)) {
+      int bucket = bucketOf(space.number, removed.key);
+      set(bucket, version);
       dirty.set(bucket);
     }
   }
@@ -49,7 +51,7 @@ final class Removals {
     versions[bucket] = version;
   }
 
-  private static int bucketOf(byte[] key) {
-    return (int) ((Layout.checksum(key) >>> 16) % BUCKETS);
+  private static int bucketOf(int space, byte[] key) {
+    return (int) (((Layout.checksum(key) >>> 16) + space) % BUCKETS);
   }
 }

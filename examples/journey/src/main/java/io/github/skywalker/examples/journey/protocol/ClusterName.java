@@ -1,5 +1,8 @@
 package io.github.skywalker.examples.journey.protocol;
 
+import io.github.skywalker.api.TlsFiles;
+import io.github.skywalker.api.TlsOptions;
+import java.security.cert.X509Certificate;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,6 +18,9 @@ import java.util.regex.Pattern;
  *     backup or from the remaining nodes of another cluster
  */
 public record ClusterName(int groups, String name) {
+
+  /** The default number of groups with {@code --redirect}, and always up to version 0.2.0. */
+  public static final int SHARDS = 3;
 
   private static final Pattern PATTERN =
       Pattern.compile("journey-(\\d{1,9})-groups(?:-([A-Za-z0-9-]{1,100}))?");
@@ -35,6 +41,20 @@ public record ClusterName(int groups, String name) {
     }
     String name = parts.group(2) == null ? "" : parts.group(2);
     return Optional.of(new ClusterName(Integer.parseInt(parts.group(1)), name));
+  }
+
+  /**
+   * Returns the name of this cluster in a node's certificate. A certificate for the default name of
+   * version 0.2.0 is valid for any number of groups.
+   */
+  public ClusterName in(X509Certificate certificate) {
+    ClusterName former = new ClusterName(SHARDS, name);
+    return !isIn(certificate) && former.isIn(certificate) ? former : this;
+  }
+
+  private boolean isIn(X509Certificate certificate) {
+    String nodes = TlsOptions.nodeUri(toString());
+    return TlsFiles.uris(certificate).stream().anyMatch(uri -> uri.startsWith(nodes));
   }
 
   @Override

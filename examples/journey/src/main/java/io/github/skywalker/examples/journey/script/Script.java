@@ -53,6 +53,8 @@ public final class Script {
   private final String sha;
   private final int sourceBytes;
   private final boolean isReadOnly;
+  private final boolean hasFlags;
+  private final boolean allowsOom;
   private final Bytecode code;
 
   /**
@@ -68,7 +70,10 @@ public final class Script {
     }
     this.sha = sha(source);
     this.sourceBytes = source.length;
-    this.isReadOnly = start > 0 && flags(text.substring(0, start)).contains("no-writes");
+    List<String> flags = start > 0 ? flags(text.substring(0, start)) : List.of();
+    this.hasFlags = start > 0;
+    this.isReadOnly = flags.contains("no-writes");
+    this.allowsOom = flags.contains("allow-oom");
     try {
       this.code = Bytecode.compile(Arrays.copyOfRange(source, start, source.length));
     } catch (IllegalArgumentException invalid) {
@@ -115,6 +120,16 @@ public final class Script {
   /** Returns whether the first line has the flag no-writes. */
   public boolean isReadOnly() {
     return isReadOnly;
+  }
+
+  /** Returns whether the script begins with a shebang line, and so declares its flags. */
+  public boolean hasFlags() {
+    return hasFlags;
+  }
+
+  /** Returns whether the first line has the flag allow-oom. */
+  public boolean allowsOom() {
+    return allowsOom;
   }
 
   /**

@@ -46,11 +46,13 @@ final class DataDispatcher {
   }
 
   /** Begins a command; returns false if it must wait for earlier ones. */
-  boolean start(CommandSpec spec, Request.Call call) {
+  boolean start(CommandSpec spec, Request.Call sent) {
+    Request.Call call = sent.in(client.database());
     if (groups.store().isLoading()) {
       return refuse(Store.LOADING);
     }
-    String refusal = groups.usesFormat1() ? Format1Commands.refusal(spec, call) : null;
+    String refusal =
+        groups.usesFormat1() ? Format1Commands.refusal(spec, call) : groups.refusal(spec);
     if (refusal != null) {
       return refuse(refusal);
     }

@@ -94,7 +94,7 @@ final class Dispatcher {
   }
 
   private boolean startCall(Request.Call call) {
-    CommandTable.Entry entry = CommandTable.find(call.words()[0]);
+    CommandTable.Entry entry = CommandTable.find(call);
     if (entry == null) {
       return refuse(ErrorMessages.unknownCommand(call));
     }
@@ -193,7 +193,7 @@ final class Dispatcher {
       case "discard" -> transaction.discard();
       case "unwatch" -> transaction.clear();
       case "command" -> CommandTable.describe(call);
-      case "config" -> services.serverCommands.config(call);
+      case "config" -> services.configCommands.answer(call);
       case "info" -> services.serverCommands.info(call);
       case "time" -> ServerCommands.time();
       case "role" -> ServerCommands.ROLE;

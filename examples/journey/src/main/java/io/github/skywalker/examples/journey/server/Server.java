@@ -5,6 +5,8 @@ import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.api.TlsFiles;
+import io.github.skywalker.examples.journey.protocol.ClusterName;
 import io.github.skywalker.examples.journey.server.session.ClientOptions;
 import io.github.skywalker.examples.journey.server.wire.Limits;
 import io.github.skywalker.examples.journey.store.Database;
@@ -112,7 +114,8 @@ public final class Server implements AutoCloseable {
     return clients;
   }
 
-  private static NodeOptions nodeOptions(ServerOptions options, List<Database> databases) {
+  private static NodeOptions nodeOptions(ServerOptions options, List<Database> databases)
+      throws IOException {
     NodeOptions.Builder builder =
         NodeOptions.builder()
             .self(options.self())
@@ -135,6 +138,8 @@ public final class Server implements AutoCloseable {
     }
     if (options.tls() != null) {
       builder.tls(options.tls());
+      ClusterName name = ClusterName.parse(options.clusterName()).orElseThrow();
+      builder.tlsClusterName(name.in(TlsFiles.read(options.tls()).certificate()).toString());
     }
     for (int group = 0; group < databases.size(); group++) {
       GroupOptions.Builder each =

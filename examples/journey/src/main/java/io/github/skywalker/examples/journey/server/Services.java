@@ -12,6 +12,7 @@ import io.github.skywalker.examples.journey.server.groups.Groups;
 import io.github.skywalker.examples.journey.server.pubsub.Subscriptions;
 import io.github.skywalker.examples.journey.server.session.ClientOptions;
 import io.github.skywalker.examples.journey.server.session.Clients;
+import io.github.skywalker.examples.journey.server.session.ConfigCommands;
 import io.github.skywalker.examples.journey.server.session.ConnectionCommands;
 import io.github.skywalker.examples.journey.server.session.ServerCommands;
 import io.github.skywalker.examples.journey.store.Database;
@@ -41,6 +42,7 @@ final class Services implements KeyspaceListener, AutoCloseable {
   final ClusterCommands clusterCommands;
   final ConnectionCommands connectionCommands;
   final ServerCommands serverCommands;
+  final ConfigCommands configCommands;
 
   /**
    * Whether all groups have replayed the messages that were published before this server started.
@@ -60,6 +62,7 @@ final class Services implements KeyspaceListener, AutoCloseable {
     clusterCommands = new ClusterCommands(groups, topology);
     connectionCommands = new ConnectionCommands(groups, clients);
     serverCommands = new ServerCommands(groups, clients, blocked, port);
+    configCommands = new ConfigCommands(groups, options, port);
   }
 
   /** Starts to observe the databases and the other nodes. Close the result before the node. */
@@ -75,7 +78,8 @@ final class Services implements KeyspaceListener, AutoCloseable {
             List.copyOf(databases),
             Store.start(node, files, databases),
             new Availability(node),
-            new DiskReaders(databases));
+            new DiskReaders(databases),
+            options.redirect());
     Services services = new Services(groups, options, port);
     databases.forEach(database -> database.listen(services));
     var unused =
@@ -98,6 +102,11 @@ final class Services implements KeyspaceListener, AutoCloseable {
   @Override
   public void keyReady(byte[] key) {
     blocked.keyReady(key);
+  }
+
+  @Override
+  public void flushed() {
+    blocked.allKeysReady();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.server;
 
+import io.github.skywalker.examples.journey.commands.CommandRunner;
 import io.github.skywalker.examples.journey.commands.CommandSpec;
 import io.github.skywalker.examples.journey.server.groups.FanOut;
 import io.github.skywalker.examples.journey.server.groups.GroupAccess;
@@ -29,7 +30,7 @@ final class Transaction {
 
   private static final Reply QUEUED = Reply.simple("QUEUED");
 
-  /** The room for the steps of a proposal, without its format and its connection. */
+  /** The room for the steps of a proposal, without its format, its connection and its marks. */
   private static final int MAX_BYTES = Limits.PROPOSAL_BYTES - 16;
 
   private static final int FORMAT_2_BYTES = Limits.FORMAT_2_PROPOSAL_BYTES - 16;
@@ -65,6 +66,10 @@ final class Transaction {
   private int localBytes;
 
   private int words;
+
+  /** The database of the next queued command. */
+  private int database;
+
   private boolean isWatching;
   private boolean isOpen;
   private boolean hasError;
@@ -97,6 +102,7 @@ final class Transaction {
       return Reply.error("ERR MULTI calls can not be nested");
     }
     isOpen = true;
+    database = client.database();
     return Reply.OK;
   }
 
@@ -160,16 +166,20 @@ final class Transaction {
     boolean hadFailed = hasFailedWatch;
     hasFailedWatch = true;
     String refusal =
-        refusal(call, Proposal.sizeOf(call.words()) + WATCH_BYTES * call.size(), call.from(1));
+        refusal(
+            call,
+            Proposal.sizeOf(call.words()) + WATCH_BYTES * call.size() + 2 * Proposal.DATABASE_BYTES,
+            call.from(1));
     if (refusal != null) {
       return CompletableFuture.completedFuture(Reply.error(refusal));
     }
+    int selected = client.database();
     return access.query(
         groupOf(call.from(1)),
-        database -> {
-          Proposal watches = new Proposal();
+        stored -> {
+          Proposal watches = new Proposal().in(selected);
           for (byte[] key : call.from(1)) {
-            watches.watch(key, database.watch(key));
+            watches.watch(key, stored.watch(selected, key));
           }
           return watches;
         },
@@ -204,13 +214,17 @@ final class Transaction {
       return false;
     }
     int bytes =
-        spec == null ? call.bytes() + 3 * Limits.ARRAY_OVERHEAD : Proposal.sizeOf(call.words());
+        spec == null
+            ? call.bytes() + 3 * Limits.ARRAY_OVERHEAD
+            : Proposal.sizeOf(call.words()) + steps.sizeOfIn(database);
     String refusal;
     if (entry.flags().contains("no_multi")) {
       refusal = "ERR Command not allowed inside a transaction";
     } else if (spec != null && FanOut.concernsAllGroups(spec) && services.groups.count() > 1) {
       refusal =
           "CROSSSLOT '" + entry.name() + "' concerns all slots; send it outside the transaction";
+    } else if (spec != null && services.groups.refusal(spec) != null) {
+      refusal = services.groups.refusal(spec);
     } else {
       refusal = refusal(call, bytes, ownKeys);
     }
@@ -222,8 +236,12 @@ final class Transaction {
     if (spec == null) {
       locals.add(new Local(steps.count(), entry.name(), call));
       localBytes += bytes;
+      if (entry.name().equals("select")
+          && services.connectionCommands.refusalOfSelect(call) == null) {
+        database = (int) call.integer(1).orElseThrow();
+      }
     } else {
-      steps.add(call.words(), client.usesResp3());
+      steps.in(database).add(call.words(), client.usesResp3());
     }
     added(call, ownKeys);
     pipeline.answer(QUEUED, 0);
@@ -266,7 +284,11 @@ final class Transaction {
       pipeline.holdLater();
     }
     if (isWatching) {
-      byte[] value = new Proposal().from(client.id()).addAll(steps).encode();
+      byte[] value =
+          new Proposal()
+              .from(client.id())
+              .addTransaction(steps, services.groups.store().hasFormat3())
+              .encode();
       access.proposals(group).addAlone(value, count, receiver);
     } else {
       access.proposals(group).addAll(client.id(), steps, receiver);
@@ -283,6 +305,9 @@ final class Transaction {
     }
     if (executed.replies().isAborted()) {
       return ReplyWriter::noArray;
+    }
+    if (count > 0 && executed.replies().isDiscarded(executed.first())) {
+      return Reply.error("EXECABORT Transaction discarded because of: " + CommandRunner.FULL);
     }
     return to -> {
       to.array(count + locals.size());

@@ -2,7 +2,6 @@ package io.github.skywalker.examples.journey.store;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.StateDigest;
@@ -15,6 +14,9 @@ import io.github.skywalker.examples.journey.keyspace.Distribution;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.KeyspaceListener;
 import io.github.skywalker.examples.journey.keyspace.Migration;
+import io.github.skywalker.examples.journey.keyspace.Settings;
+import io.github.skywalker.examples.journey.keyspace.Usage;
+import io.github.skywalker.examples.journey.keyspace.Watches;
 import io.github.skywalker.examples.journey.keyspace.Workspace;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,8 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -48,11 +48,8 @@ public final class Database implements StateMachine, AutoCloseable {
 
   private static final long MAX_COMMIT_BYTES = 32L << 20;
 
-  /** The longest wait for the lock on a thread that must not wait for the disk. */
-  private static final long LOCK_MICROS = 500;
-
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Workspace workspace = new Workspace(MemoryBudget.LARGE_COMMANDS);
+  private final DatabaseLock lock = new DatabaseLock();
+  private final Workspace workspace = lock.workspace;
   private final DatabaseFiles files;
   private final int group;
   private final int groups;
@@ -189,19 +186,7 @@ public final class Database implements StateMachine, AutoCloseable {
 
   /** Runs a query if it has to wait neither for the disk nor for another thread; otherwise null. */
   public <T> @Nullable T askWithoutWaiting(Query<T> query) throws IOException {
-    if (!lock.tryLock()
-        && !Uninterruptibles.tryLockUninterruptibly(lock, LOCK_MICROS, TimeUnit.MICROSECONDS)) {
-      return null;
-    }
-    try {
-      workspace.allowWaiting(false);
-      return query.ask(this);
-    } catch (Workspace.MustWait mustWait) {
-      return null;
-    } finally {
-      workspace.allowWaiting(true);
-      lock.unlock();
-    }
+    return lock.withoutWaiting(() -> query.ask(this));
   }
 
   /**
@@ -210,39 +195,28 @@ public final class Database implements StateMachine, AutoCloseable {
    */
   public <T> void ask(Query<T> query, Function<T, CompletableFuture<?>> deliver)
       throws IOException {
-    boolean hasPermit = false;
-    try {
-      T result;
-      lock.lock();
-      try {
-        result = query.ask(this);
-      } finally {
-        hasPermit = workspace.end();
-        lock.unlock();
-      }
-      CompletableFuture<?> delivered = deliver.apply(result);
-      if (hasPermit) {
-        delivered.join();
-      }
-    } finally {
-      MemoryBudget.LARGE_COMMANDS.release(hasPermit ? 1 : 0);
-    }
+    lock.runAndDeliver(() -> query.ask(this), deliver);
   }
 
   /**
    * Executes a read-only command on the local state, and appends its reply.
    *
    * @param linearizable whether only the time of the group may decide that a key has expired
-   * @return false if the command has no reply and must be proposed, because a key is expired by the
-   *     local clock, and not yet by the time of the group
+   * @return false if the command has no reply and must be proposed; see {@link Keyspace#needsLog}
    */
   public boolean read(
-      CommandSpec command, byte[][] words, boolean resp3, boolean linearizable, Replies out)
+      CommandSpec command,
+      int database,
+      byte[][] words,
+      boolean resp3,
+      boolean linearizable,
+      Replies out)
       throws IOException {
     return query(
+        database,
         () -> {
           interpreter.read(command, words, resp3, out);
-          if (linearizable && keys.sawUnloggedExpiry()) {
+          if (linearizable && keys.needsLog()) {
             out.removeLast();
             return false;
           }
@@ -251,8 +225,8 @@ public final class Database implements StateMachine, AutoCloseable {
   }
 
   /** Returns the token of a key for {@link Proposal#watch}. */
-  public long watch(byte[] key) throws IOException {
-    return query(() -> keys.watch(key));
+  public long watch(int database, byte[] key) throws IOException {
+    return query(database, () -> new Watches(keys).watch(key));
   }
 
   /** Returns the number of keys, including expired ones that are not removed yet. */
@@ -260,9 +234,12 @@ public final class Database implements StateMachine, AutoCloseable {
     return summary.keys();
   }
 
-  /** Returns the number of keys that have an expiry time. */
-  public long expiringCount() {
-    return summary.expiringKeys();
+  public Usage usage() {
+    return summary.usage();
+  }
+
+  public Settings settings() {
+    return summary.settings();
   }
 
   /** Returns the texts that were proposed with {@link Maintenance#note}. */
@@ -299,8 +276,8 @@ public final class Database implements StateMachine, AutoCloseable {
   }
 
   /** Returns a batch of the keys that are expired by the local clock. */
-  List<byte[]> expiredKeys() throws IOException {
-    return query(() -> new AllKeys(keys).expired(keys.now()));
+  List<byte[]> expiredKeys(int database) throws IOException {
+    return query(database, () -> new AllKeys(keys).expired(keys.now()));
   }
 
   /**
@@ -414,10 +391,15 @@ public final class Database implements StateMachine, AutoCloseable {
   }
 
   private <T> T query(Supplier<T> function) throws IOException {
+    return query(0, function);
+  }
+
+  private <T> T query(int database, Supplier<T> function) throws IOException {
     lock.lock();
     try {
       records.requireUsable();
       keys.beginRead(System.currentTimeMillis());
+      keys.select(database);
       T result = function.get();
       if (records.isIncomplete()) {
         commit(); // The read has needed temporary records.
@@ -429,7 +411,7 @@ public final class Database implements StateMachine, AutoCloseable {
       records.abandon(failure); // It may have interrupted the writing of cached changes.
       throw failure;
     } finally {
-      unlock();
+      lock.unlock();
     }
   }
 
@@ -454,15 +436,8 @@ public final class Database implements StateMachine, AutoCloseable {
       records.abandon(failure);
       throw failure;
     } finally {
-      unlock();
+      lock.unlock();
     }
-  }
-
-  private void unlock() {
-    if (lock.getHoldCount() == 1 && workspace.end()) {
-      MemoryBudget.LARGE_COMMANDS.release();
-    }
-    lock.unlock();
   }
 
   private static IOException unwrap(UncheckedIOException failure) {

@@ -11,11 +11,14 @@ import io.github.skywalker.examples.journey.commands.Replies;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.CommandException;
 import io.github.skywalker.examples.journey.keyspace.Distribution;
+import io.github.skywalker.examples.journey.keyspace.Eviction;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.Migration;
 import io.github.skywalker.examples.journey.keyspace.Records;
+import io.github.skywalker.examples.journey.keyspace.Watches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -29,15 +32,20 @@ final class Interpreter implements Command.Handler<Object> {
   private static final String OTHER_GROUP = "TRYAGAIN a key belongs to another group";
   private static final String NO_TIME = "TRYAGAIN the group has no time yet";
 
+  private static final String ONE_DATABASE =
+      "ERR the keys are sharded now, so only database 0 exists";
+
   private final Keyspace keys;
   private final Records records;
   private final CommandRunner runner;
+  private final Eviction eviction;
   private ReplyBudget budget = new ReplyBudget();
 
   Interpreter(Keyspace keys, Records records) {
     this.keys = keys;
     this.records = records;
     this.runner = new CommandRunner(keys);
+    this.eviction = new Eviction(keys);
   }
 
   /**
@@ -81,8 +89,11 @@ final class Interpreter implements Command.Handler<Object> {
       steps.forEach(step -> Maintenance.execute(step, keys));
       return keys.summary();
     }
+    // Format 2 does not mark its transactions, so the limit could refuse a part of one.
+    boolean isLimited = format == Proposal.FORMAT_3;
+    runner.setFull(isLimited && !eviction.makeRoom()); // Before the check of the watched keys.
     Replies refused = check(steps);
-    return refused == null ? run(steps, execution.origin()) : refused;
+    return refused == null ? run(steps, execution.origin(), isLimited) : refused;
   }
 
   /** Returns the output of commands that must not be executed; otherwise null. */
@@ -91,11 +102,17 @@ final class Interpreter implements Command.Handler<Object> {
       byte[][] words = step.words();
       if (Maintenance.includes(step.kind())) {
         throw unknown("kind " + step.kind());
+      } else if (step.kind() == Proposal.DATABASE) {
+        if (words[0][0] != 0 && !keys.hasDatabases()) {
+          return Replies.refused(ONE_DATABASE);
+        }
+        keys.select(words[0][0]);
       } else if (step.kind() == Proposal.WATCH) {
-        if (!keys.owns(words[0]) || !keys.isUnchanged(words[0], Longs.fromByteArray(words[1]))) {
+        if (!keys.owns(words[0])
+            || !new Watches(keys).isUnchanged(words[0], Longs.fromByteArray(words[1]))) {
           return Replies.aborted();
         }
-      } else if (step.kind() != Proposal.CONNECTION) {
+      } else if (step.isCommand()) {
         CommandSpec command = DataCommands.find(words[0]);
         if (command == null) {
           throw unknown("the name " + Bytes.text(words[0]));
@@ -109,23 +126,61 @@ final class Interpreter implements Command.Handler<Object> {
     return null;
   }
 
-  private Replies run(Iterable<Proposal.Step> steps, int origin) {
+  private Replies run(Iterable<Proposal.Step> steps, int origin, boolean isLimited) {
     Replies out = new Replies();
     ReplyBudget.Share share = budget.shareOf(origin, Proposal.ANONYMOUS);
+    keys.select(0);
+    BitSet growing = null;
+    boolean isInTransaction = false;
     for (Proposal.Step step : steps) {
       if (step.kind() == Proposal.CONNECTION) {
         share = budget.shareOf(origin, Longs.fromByteArray(step.words()[0]));
+      } else if (step.kind() == Proposal.DATABASE) {
+        keys.select(step.words()[0][0]);
       } else if (step.kind() != Proposal.WATCH) {
-        int before = out.countedBytes();
-        out.allow(share.room(keys.limits()));
-        CommandSpec command = requireNonNull(DataCommands.find(step.words()[0]));
-        runner.run(command, step.words(), step.kind() == Proposal.RESP3_COMMAND, out);
-        share.use(out.countedBytes() - before);
-        keys.workspace().use(budget.usedBytes());
+        if (isLimited && !isInTransaction && out.count() > 0) {
+          runner.setFull(!eviction.makeRoom());
+        }
+        if (step.kind() == Proposal.TRANSACTION) {
+          isInTransaction = !isInTransaction;
+          growing = growing == null && runner.isFull() ? growingTransactions(steps) : growing;
+        } else if (isInTransaction && runner.isFull() && requireNonNull(growing).get(out.count())) {
+          out.discard();
+        } else {
+          run(step, share, out);
+        }
       }
     }
     out.trim();
     return out;
+  }
+
+  private void run(Proposal.Step step, ReplyBudget.Share share, Replies out) {
+    int before = out.countedBytes();
+    out.allow(share.room(keys.limits()));
+    CommandSpec command = requireNonNull(DataCommands.find(step.words()[0]));
+    runner.run(command, step.words(), step.kind() == Proposal.RESP3_COMMAND, out);
+    share.use(out.countedBytes() - before);
+    keys.workspace().use(budget.usedBytes());
+  }
+
+  /** Returns the indexes of all commands of the transactions that can increase the data. */
+  private static BitSet growingTransactions(Iterable<Proposal.Step> steps) {
+    BitSet commands = new BitSet();
+    int first = 0;
+    int next = 0;
+    boolean grows = false;
+    for (Proposal.Step step : steps) {
+      if (step.kind() == Proposal.TRANSACTION) {
+        commands.set(first, next, grows); // The commands between transactions are never looked up.
+        first = next;
+        grows = false;
+      } else if (step.isCommand()) {
+        grows |= requireNonNull(DataCommands.find(step.words()[0])).grows();
+        next++;
+      }
+    }
+    return commands;
   }
 
   void read(CommandSpec command, byte[][] words, boolean resp3, Replies out) {

@@ -2,15 +2,18 @@ package io.github.skywalker.examples.journey.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.ObjectArrays;
 import io.github.skywalker.examples.journey.keyspace.Distribution;
+import io.github.skywalker.examples.journey.keyspace.Eviction;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.Migration;
 import io.github.skywalker.examples.journey.keyspace.Records;
 import java.util.Arrays;
+import java.util.List;
 
 /**
- * The proposals for background work: upgrade, resharding, expiry and notes. Their output is the
- * {@link Keyspace.Summary} after the execution.
+ * The proposals for background work: upgrade, resharding, expiry, eviction and notes. Their output
+ * is the {@link Keyspace.Summary} after the execution.
  */
 public final class Maintenance {
 
@@ -22,6 +25,8 @@ public final class Maintenance {
   static final byte END_MOVE = 21;
   static final byte EXPIRE = 22;
   static final byte NOTE = 23;
+  static final byte EXPIRE_IN_DATABASE = 40;
+  static final byte EVICT = 41;
 
   private static final int NOTE_CHARACTERS = 4096;
 
@@ -40,12 +45,20 @@ public final class Maintenance {
     return of(NOTE, name.getBytes(UTF_8), value.getBytes(UTF_8));
   }
 
+  /** Returns the proposal that removes those of some keys that have expired. */
+  static byte[] expire(int database, List<byte[]> keys) {
+    byte[][] words = keys.toArray(byte[][]::new);
+    return database == 0
+        ? of(EXPIRE, words)
+        : of(EXPIRE_IN_DATABASE, ObjectArrays.concat(new byte[] {(byte) database}, words));
+  }
+
   static byte[] of(byte kind, byte[]... words) {
     return new Proposal().step(kind, words).encode();
   }
 
   static boolean includes(byte kind) {
-    return kind < Proposal.RESP2_COMMAND || kind > Proposal.CONNECTION;
+    return kind < Proposal.RESP2_COMMAND || kind > Proposal.TRANSACTION;
   }
 
   static void execute(Proposal.Step step, Keyspace keys) {
@@ -67,6 +80,11 @@ public final class Maintenance {
           Arrays.stream(words).forEach(keys::removeIfExpired);
         }
       }
+      case EXPIRE_IN_DATABASE -> {
+        keys.select(words[0][0]);
+        Arrays.stream(words).skip(1).forEach(keys::removeIfExpired);
+      }
+      case EVICT -> new Eviction(keys).makeRoom();
       case NOTE -> keys.note(new String(words[0], UTF_8), new String(words[1], UTF_8));
       default -> throw Interpreter.unknown("kind " + step.kind());
     }

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * them.
  *
  * <p>The value has one byte for the format, and then its steps. A step has one byte for its kind,
- * the number of its words, and each word after its length. Numbers are varints. Formats 2 and 3
- * have the same steps. The first value in format 3 switches its group to the {@link DataLimits} and
- * the checkpoints of that format.
+ * the number of its words, and each word after its length. Numbers are varints. Format 3 has more
+ * kinds of steps. The first value in format 3 switches its group to the {@link DataLimits} and the
+ * checkpoints of that format.
  */
 public final class Proposal {
 
@@ -30,8 +30,22 @@ public final class Proposal {
   static final byte WATCH = 3;
   static final byte CONNECTION = 4;
 
-  /** A command, a watched key, the id of a connection, or a step of {@link Maintenance}. */
-  record Step(byte kind, byte[][] words) {}
+  /** Selects the database of the following steps. Since format 3. */
+  static final byte DATABASE = 5;
+
+  /** Stands before and after the commands of a transaction. Since format 3. */
+  static final byte TRANSACTION = 6;
+
+  /** The bytes that {@link #in} can add. */
+  public static final int DATABASE_BYTES = 4;
+
+  /** A step of one of the kinds above, or a step of {@link Maintenance}. */
+  record Step(byte kind, byte[][] words) {
+
+    boolean isCommand() {
+      return kind == RESP2_COMMAND || kind == RESP3_COMMAND;
+    }
+  }
 
   /** A longer value is decoded step by step, each time that it is read. */
   private static final int DECODED_BYTES = 256 << 10;
@@ -39,12 +53,20 @@ public final class Proposal {
   private final ByteChunks steps = new ByteChunks();
   private int count;
   private long connection = ANONYMOUS;
+  private int database;
 
   /** Names the connection of the following commands, whose replies share a limit. */
   public Proposal from(long id) {
     boolean continues = id == connection && id != ANONYMOUS;
     connection = id;
     return continues ? this : step(CONNECTION, Longs.toByteArray(id));
+  }
+
+  /** Selects the database of the following commands and watched keys. At first it is 0. */
+  public Proposal in(int number) {
+    boolean continues = number == database;
+    database = number;
+    return continues ? this : step(DATABASE, new byte[] {(byte) number});
   }
 
   /** Adds a command. */
@@ -63,9 +85,19 @@ public final class Proposal {
 
   /** Adds the commands and watched keys of another proposal. */
   public Proposal addAll(Proposal other) {
+    in(0);
     count += other.count;
+    database = other.database;
     other.steps.copy(0, other.steps.size(), steps::put);
     return this;
+  }
+
+  /**
+   * Like {@link #addAll}, for a transaction. In format 3, the limit of the data applies to its
+   * commands as a whole.
+   */
+  public Proposal addTransaction(Proposal other, boolean hasFormat3) {
+    return hasFormat3 ? step(TRANSACTION).addAll(other).step(TRANSACTION) : addAll(other);
   }
 
   Proposal step(byte kind, byte[]... words) {
@@ -85,6 +117,11 @@ public final class Proposal {
       size += Varint.length(word.length) + word.length;
     }
     return size;
+  }
+
+  /** Returns the bytes that {@link #in} would add. */
+  public int sizeOfIn(int number) {
+    return number == database ? 0 : DATABASE_BYTES;
   }
 
   /** Returns the number of commands. */

@@ -6,6 +6,7 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.Distribution;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
+import io.github.skywalker.examples.journey.keyspace.Usage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,8 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The databases of one server, and the thread that does their background work. The master of each
- * group proposes the removal of expired keys and the conversion of keys in format 1. The master of
- * group 0 runs the {@link Coordinator}. Thread: any.
+ * group proposes the removal of expired keys, evictions, and the conversion of keys in format 1.
+ * The master of group 0 runs the {@link Coordinator}. Thread: any.
  */
 public final class Store implements AutoCloseable {
 
@@ -270,19 +271,34 @@ public final class Store implements AutoCloseable {
           && summary.distribution() != Distribution.MOVING
           && database.isUsable()
           && node.isMaster(group)) {
-        byte[][] expired = database.expiredKeys().toArray(byte[][]::new);
-        // If the group is ahead of the clock, only proposals show how its time advances.
-        if (expired.length > 0 || database.isAheadOfClock()) {
-          results.add(
-              propose(group, Maintenance.of(Maintenance.EXPIRE, expired))
-                  .thenApply(after -> summary.expiringKeys() - after.expiringKeys() >= MANY_KEYS));
-        }
+        expire(group, summary, results);
+      }
+      if (summary.usage().needsEviction() && node.isMaster(group)) {
+        results.add(
+            propose(group, Maintenance.of(Maintenance.EVICT))
+                .thenApply(after -> after.usage().needsEviction()));
       }
     }
     for (CompletableFuture<Boolean> result : results) {
       hasMore |= result.get();
     }
     return hasMore;
+  }
+
+  /** Proposes the removal of a batch of expired keys in each database. */
+  private void expire(int group, Keyspace.Summary summary, List<CompletableFuture<Boolean>> results)
+      throws IOException {
+    Database database = databases.get(group);
+    // If the group is ahead of the clock, only proposals show how its time advances.
+    boolean isAhead = database.isAheadOfClock();
+    for (Usage.Count used : summary.usage().databases()) {
+      List<byte[]> expired = database.expiredKeys(used.database());
+      if (!expired.isEmpty() || isAhead) {
+        results.add(
+            propose(group, Maintenance.expire(used.database(), expired))
+                .thenApply(after -> summary.expiringKeys() - after.expiringKeys() >= MANY_KEYS));
+      }
+    }
   }
 
   @SuppressWarnings("CollectionUndefinedEquality") // Futures are compared by identity.

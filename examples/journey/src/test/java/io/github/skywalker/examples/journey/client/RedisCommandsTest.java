@@ -72,6 +72,15 @@ class RedisCommandsTest {
   }
 
   @Test
+  void theSelectedDatabaseIsUsedOnEveryServer() throws IOException {
+    assertEquals(0, run("select 2"));
+    fake.down(1, true);
+    fake.master(2);
+    assertEquals(0, run("incr k"));
+    assertEquals(List.of("1 select 2", "2 select 2", "2 incr k"), fake.log);
+  }
+
+  @Test
   void aTransactionDoesNotRunWithoutItsWatches() throws IOException {
     assertEquals(0, run("watch k"));
     fake.down(1, true);

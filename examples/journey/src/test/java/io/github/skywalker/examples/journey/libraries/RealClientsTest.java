@@ -81,7 +81,7 @@ class RealClientsTest {
         new RunningCluster(
             directory,
             "-XX:TieredStopAtLevel=1",
-            List.of("--requirepass", PASSWORD, "--redirect=" + isCluster));
+            List.of("--requirepass", PASSWORD, "--groups=3", "--redirect=" + isCluster));
     closer.register(cluster::close);
     List<Integer> masters = cluster.awaitMasters(PASSWORD);
     port = masters.get(1);

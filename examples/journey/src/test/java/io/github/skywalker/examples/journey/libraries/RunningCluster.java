@@ -106,8 +106,9 @@ final class RunningCluster implements AutoCloseable {
                 .matcher(client.call("JOURNEY MASTER"))
                 .results()
                 .forEach(found -> masters.add(ports().get(Integer.parseInt(found.group(1)) - 1)));
-            return client.info("cluster_enabled") == 1
-                && Set.copyOf(masters).size() == ports().size();
+            int distinct = client.call("JOURNEY NODE").endsWith(" groups=1") ? 1 : ports().size();
+            return client.call("CLUSTER INFO").startsWith("$")
+                && Set.copyOf(masters).size() == distinct;
           });
     }
     return masters;

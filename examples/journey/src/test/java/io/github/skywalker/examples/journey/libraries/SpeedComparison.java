@@ -184,11 +184,14 @@ class SpeedComparison {
       client.repeat(
           KEYS, 500, i -> List.of("SET", "key:" + Strings.padStart("" + i, 12, '0'), value));
     }
+    int other =
+        cluster.ports().stream()
+            .filter(port -> !port.equals(masters.get(group)))
+            .findFirst()
+            .orElseThrow();
     return List.of(
         new Column(name + ", at the master", redisBenchmark(masters.get(group))),
-        new Column(
-            name + ", at another server",
-            redisBenchmark(masters.get((group + 1) % masters.size()))));
+        new Column(name + ", at another server", redisBenchmark(other)));
   }
 
   private Column startRedis() throws Exception {

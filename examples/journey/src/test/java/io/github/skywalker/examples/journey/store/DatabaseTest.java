@@ -260,7 +260,7 @@ class DatabaseTest {
   static byte[] get(Database database, byte[] key) throws IOException {
     Replies out = new Replies();
     byte[][] words = {bytes("get"), key};
-    database.read(DataCommands.find(words[0]), words, false, false, out);
+    database.read(DataCommands.find(words[0]), 0, words, false, false, out);
     EncodedReply reply = EncodedReply.of(out, 0);
     return reply.isNull() ? null : reply.string();
   }

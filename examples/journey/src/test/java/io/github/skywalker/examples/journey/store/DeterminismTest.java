@@ -64,7 +64,7 @@ class DeterminismTest {
         if (i % 170 == 0) {
           byte[] removal =
               Maintenance.of(
-                  Maintenance.EXPIRE, restless.database.expiredKeys().toArray(byte[][]::new));
+                  Maintenance.EXPIRE, restless.database.expiredKeys(0).toArray(byte[][]::new));
           assertEquals(steady.execute(removal), restless.execute(removal));
           restless.restart();
         }

@@ -81,14 +81,14 @@ class KeyspaceTest {
     replica.run("set a v px 10");
     replica.run("set b v px 10");
     replica.restart();
-    byte[][] due = replica.database.expiredKeys().toArray(byte[][]::new);
+    byte[][] due = replica.database.expiredKeys(0).toArray(byte[][]::new);
     assertEquals(2, due.length);
     replica.run("persist b");
     replica.time += 11;
     replica.execute(Maintenance.of(Maintenance.EXPIRE, due));
     assertEquals("1", replica.run("dbsize"));
     assertEquals("v", replica.run("get b"));
-    assertEquals(0, replica.database.expiringCount());
+    assertEquals(0, replica.database.summary().expiringKeys());
   }
 
   @Test
@@ -106,7 +106,7 @@ class KeyspaceTest {
   }
 
   private boolean abortsAfter(String... commands) throws IOException {
-    long token = replica.database.watch(Bytes.of("k"));
+    long token = replica.database.watch(0, Bytes.of("k"));
     Arrays.stream(commands).forEach(replica::run);
     replica.restart();
     replica.time += 1000;

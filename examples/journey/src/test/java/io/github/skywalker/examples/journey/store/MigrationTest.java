@@ -166,7 +166,7 @@ class MigrationTest {
       replica.time += 60_000;
       replica.execute(
           Maintenance.of(
-              Maintenance.EXPIRE, replica.database.expiredKeys().toArray(byte[][]::new)));
+              Maintenance.EXPIRE, replica.database.expiredKeys(0).toArray(byte[][]::new)));
       assertEquals("0", replica.run("dbsize"));
       assertEquals("[]", replica.run("keys *"));
     }

@@ -31,6 +31,10 @@ final class Replica implements AutoCloseable {
   Database database;
   long time = 1_000_000;
   boolean resp3;
+
+  /** The database of the commands. */
+  int selected;
+
   boolean usesFormat3 = true;
 
   Replica(Path directory, long cacheBytes) throws IOException {
@@ -73,7 +77,7 @@ final class Replica implements AutoCloseable {
 
   /** Executes a command as a proposal, and returns the bytes of its reply. */
   String raw(String... words) {
-    return execute(new Proposal().add(words(words), resp3).encode()).toString();
+    return execute(new Proposal().in(selected).add(words(words), resp3).encode()).toString();
   }
 
   /** Executes a command, and returns its reply in the form of {@link Resp#toString}. */
@@ -86,11 +90,17 @@ final class Replica implements AutoCloseable {
     return call(line.split(" ", -1));
   }
 
+  /** Like {@link #run}, in a database, which stays selected. */
+  String runIn(int number, String line) {
+    selected = number;
+    return run(line);
+  }
+
   /** Reads without a proposal. Returns null if the command must be proposed. */
   String read(boolean linearizable, String... command) throws IOException {
     byte[][] words = words(command);
     Replies out = new Replies();
-    return database.read(DataCommands.find(words[0]), words, resp3, linearizable, out)
+    return database.read(DataCommands.find(words[0]), selected, words, resp3, linearizable, out)
         ? Resp.parse(out.toString()).toString()
         : null;
   }

@@ -55,7 +55,7 @@ public final class FanOut {
   /** Whether a command has no keys, and concerns all groups. */
   public static boolean concernsAllGroups(CommandSpec spec) {
     return switch (spec.name()) {
-      case "dbsize", "keys", "scan", "randomkey", "flushall", "flushdb", "script" -> true;
+      case "dbsize", "keys", "scan", "randomkey", "flushall", "flushdb", "script", "config" -> true;
       default -> false;
     };
   }

@@ -1,11 +1,14 @@
 package io.github.skywalker.examples.journey.server.groups;
 
+import com.google.common.base.Ascii;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.examples.journey.commands.CommandSpec;
 import io.github.skywalker.examples.journey.keyspace.Distribution;
 import io.github.skywalker.examples.journey.store.Database;
 import io.github.skywalker.examples.journey.store.Store;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The groups of this server. Thread: any.
@@ -15,13 +18,15 @@ import java.util.stream.IntStream;
  * @param store assigns keys to the groups
  * @param availability tracks which nodes answer and which groups have a majority
  * @param readers run the reads that have to wait
+ * @param wantsRedirect whether the server was started with {@code --redirect}
  */
 public record Groups(
     Node node,
     List<Database> databases,
     Store store,
     Availability availability,
-    DiskReaders readers) {
+    DiskReaders readers,
+    boolean wantsRedirect) {
 
   public int count() {
     return databases.size();
@@ -39,6 +44,43 @@ public record Groups(
   /** Whether keys are assigned to groups by their hash slots, which cluster mode requires. */
   public boolean hasSlots() {
     return store.distribution() == Distribution.SLOTS;
+  }
+
+  /** Whether the server acts as a node of Redis Cluster, and not as a single Redis. */
+  public boolean isSharded() {
+    return count() > 1 || wantsRedirect;
+  }
+
+  /** Returns the error for a command that the cluster cannot execute at present; otherwise null. */
+  public @Nullable String refusal(CommandSpec spec) {
+    if (!spec.needsFormat3()) {
+      return null;
+    }
+    return switch (spec.name()) {
+      case "move", "swapdb" -> refusalOfDatabases(Ascii.toUpperCase(spec.name()));
+      default -> refusalOfFormat3(Ascii.toUpperCase(spec.name()));
+    };
+  }
+
+  /** Returns the error for a command that uses a database other than 0; null if it may. */
+  public @Nullable String refusalOfDatabases(String command) {
+    return isSharded()
+        ? "ERR " + command + " is not allowed in cluster mode"
+        : refusalOfFormat3(command);
+  }
+
+  private @Nullable String refusalOfFormat3(String command) {
+    return store.hasFormat3()
+        ? null
+        : "ERR "
+            + command
+            + " works only after the upgrade is finalized; when all servers run this"
+            + " version, run \"journey shell finalize-upgrade\"";
+  }
+
+  /** Whether the server tells clients that it is in cluster mode. */
+  public boolean reportsCluster() {
+    return isSharded() && hasSlots();
   }
 
   /** Whether the logs must stay readable for version 0.1.0. */

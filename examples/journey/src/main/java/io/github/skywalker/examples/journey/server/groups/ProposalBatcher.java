@@ -61,13 +61,13 @@ public final class ProposalBatcher {
       return;
     }
     begin(connection, 1, call.bytes(), receiver);
-    open.add(call.words(), resp3);
+    open.in(call.database()).add(call.words(), resp3);
   }
 
-  /** Adds commands that are executed atomically, in the same proposal. */
+  /** Adds the commands of a transaction, which are executed atomically. */
   public void addAll(long connection, Proposal commands, Consumer<Outcome> receiver) {
     begin(connection, commands.count(), commands.size(), receiver);
-    open.addAll(commands);
+    open.addTransaction(commands, groups.store().hasFormat3());
   }
 
   /** Adds a proposal that cannot be combined with other commands. */

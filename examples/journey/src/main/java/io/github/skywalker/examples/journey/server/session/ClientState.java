@@ -35,6 +35,7 @@ public final class ClientState {
   private volatile int protocol = ReplyWriter.RESP2;
   private volatile String subscriptions = NO_SUBSCRIPTIONS;
   private volatile boolean isReadOnly;
+  private volatile int database;
   private boolean isAuthenticated;
 
   ClientState(long id, Channel channel, boolean isAuthenticated) {
@@ -91,6 +92,15 @@ public final class ClientState {
 
   void authenticated() {
     isAuthenticated = true;
+  }
+
+  /** The selected database. Thread: any. */
+  public int database() {
+    return database;
+  }
+
+  void select(int number) {
+    database = number;
   }
 
   /** Whether the client has sent READONLY. */
@@ -172,6 +182,7 @@ public final class ClientState {
   void reset(boolean needsNoPassword) {
     isAuthenticated = needsNoPassword;
     isReadOnly = false;
+    database = 0;
     subscriptions = NO_SUBSCRIPTIONS;
     name = "";
     protocol = ReplyWriter.RESP2;
@@ -194,7 +205,9 @@ public final class ClientState {
         + TimeUnit.NANOSECONDS.toSeconds(now - lastNanos)
         + " flags="
         + flags()
-        + " db=0 "
+        + " db="
+        + database
+        + " "
         + subscriptions
         + " cmd="
         + lastCommand

@@ -6,6 +6,7 @@ import com.google.common.base.Ascii;
 import io.github.skywalker.examples.journey.commands.CommandSpec;
 import io.github.skywalker.examples.journey.commands.DataCommands;
 import io.github.skywalker.examples.journey.commands.Glob;
+import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.server.wire.ErrorMessages;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.ReplyWriter;
@@ -99,6 +100,9 @@ public final class CommandTable {
     }
   }
 
+  private static final Entry CONFIG_SET =
+      new Entry("config", -2, List.of(), DataCommands.find(Bytes.of("config")));
+
   private CommandTable() {}
 
   private static void add(String name, int arity, String... flags) {
@@ -109,6 +113,17 @@ public final class CommandTable {
   public static @Nullable Entry find(byte[] name) {
     CommandSpec spec = DataCommands.find(name);
     return spec == null ? BY_NAME.get(Ascii.toLowerCase(Request.text(name))) : BY_SPEC.get(spec);
+  }
+
+  /** Returns the command that executes a request. A valid CONFIG SET is a data command. */
+  public static @Nullable Entry find(Request.Call call) {
+    Entry entry = find(call.words()[0]);
+    return entry != null
+            && entry.data() == null
+            && entry.name().equals("config")
+            && ConfigCommands.isReplicated(call)
+        ? CONFIG_SET
+        : entry;
   }
 
   public static List<Entry> all() {

@@ -1,12 +1,13 @@
 package io.github.skywalker.examples.journey.server.session;
 
+import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.server.cluster.ClusterCommands;
 import io.github.skywalker.examples.journey.server.groups.Groups;
 import io.github.skywalker.examples.journey.server.wire.ErrorMessages;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.ReplyWriter;
 import io.github.skywalker.examples.journey.server.wire.Request;
-import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers the commands that concern only a connection, most of which client libraries send when
@@ -47,7 +48,7 @@ public final class ConnectionCommands {
       }
       case "echo" -> Reply.bulk(call.words()[1]);
       case "quit" -> Reply.OK;
-      case "select" -> select(call.integer(1));
+      case "select" -> select(call, client);
       case "auth" -> authenticate(call, client);
       case "hello" -> hello(call, client);
       case "reset" -> {
@@ -67,11 +68,25 @@ public final class ConnectionCommands {
     };
   }
 
-  private static Reply select(OptionalLong index) {
-    if (index.isEmpty()) {
-      return Reply.error(ErrorMessages.NO_INTEGER);
+  private Reply select(Request.Call call, ClientState client) {
+    String refusal = refusalOfSelect(call);
+    if (refusal != null) {
+      return Reply.error(refusal);
     }
-    return index.getAsLong() == 0 ? Reply.OK : Reply.error("ERR DB index is out of range");
+    client.select((int) call.integer(1).orElseThrow());
+    return Reply.OK;
+  }
+
+  /** Returns the error for a SELECT; null if it succeeds. */
+  public @Nullable String refusalOfSelect(Request.Call call) {
+    if (call.integer(1).isEmpty()) {
+      return ErrorMessages.NO_INTEGER;
+    }
+    long number = call.integer(1).orElseThrow();
+    if (number < 0 || number >= Keyspace.DATABASES) {
+      return "ERR DB index is out of range";
+    }
+    return number == 0 ? null : groups.refusalOfDatabases("SELECT");
   }
 
   private Reply authenticate(Request.Call call, ClientState client) {

@@ -1,12 +1,11 @@
 package io.github.skywalker.examples.journey.server.session;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.github.skywalker.examples.journey.commands.Glob;
-import io.github.skywalker.examples.journey.keyspace.DataLimits;
+import io.github.skywalker.examples.journey.keyspace.Keyspace;
+import io.github.skywalker.examples.journey.keyspace.Setting;
+import io.github.skywalker.examples.journey.keyspace.Settings;
+import io.github.skywalker.examples.journey.keyspace.Usage;
 import io.github.skywalker.examples.journey.server.groups.BlockedClients;
 import io.github.skywalker.examples.journey.server.groups.Groups;
-import io.github.skywalker.examples.journey.server.wire.ErrorMessages;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.Request;
 import io.github.skywalker.examples.journey.store.Database;
@@ -17,8 +16,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
 /** Answers the commands that describe the server, as Redis does. Thread: any. */
@@ -60,7 +59,7 @@ public final class ServerCommands {
   }
 
   static String mode(Groups groups) {
-    return groups.hasSlots() ? "cluster" : "standalone";
+    return groups.reportsCluster() ? "cluster" : "standalone";
   }
 
   /** Answers {@code INFO}, with all sections or those that are named. */
@@ -80,9 +79,7 @@ public final class ServerCommands {
   }
 
   private Map<String, List<String>> sections() {
-    Runtime java = Runtime.getRuntime();
-    long keys = groups.databases().stream().mapToLong(Database::keyCount).sum();
-    long expiring = groups.databases().stream().mapToLong(Database::expiringCount).sum();
+    Settings settings = groups.database(0).settings();
     Map<String, List<String>> sections = new LinkedHashMap<>();
     sections.put(
         "Server",
@@ -103,84 +100,40 @@ public final class ServerCommands {
     sections.put(
         "Memory",
         List.of(
-            "used_memory:" + (java.totalMemory() - java.freeMemory()),
+            "used_memory:" + total(Usage::usedBytes),
             "mem_clients_normal:" + clients.bufferBytes(),
-            "maxmemory:0",
-            "maxmemory_policy:noeviction"));
+            "maxmemory:" + settings.text(Setting.MAXMEMORY),
+            "maxmemory_policy:" + settings.text(Setting.MAXMEMORY_POLICY)));
     sections.put("Persistence", List.of("loading:0"));
     sections.put(
         "Stats",
         List.of(
             "total_connections_received:" + clients.totalConnections(),
             "total_commands_processed:" + clients.totalCommands(),
+            "evicted_keys:" + total(Usage::evictedKeys),
             "evicted_clients:" + clients.evicted()));
     sections.put("Replication", List.of("role:master", "connected_slaves:0"));
-    sections.put("Cluster", List.of("cluster_enabled:" + (groups.hasSlots() ? 1 : 0)));
-    sections.put(
-        "Keyspace",
-        keys == 0
-            ? List.of()
-            : List.of("db0:keys=" + keys + ",expires=" + expiring + ",avg_ttl=0"));
+    sections.put("Cluster", List.of("cluster_enabled:" + (groups.reportsCluster() ? 1 : 0)));
+    sections.put("Keyspace", keyspace());
     return sections;
   }
 
-  /** Returns the settings for CONFIG GET: those that clients ask for and that apply here. */
-  private Map<String, Object> settings() {
-    Map<String, Object> settings = new TreeMap<>();
-    settings.put("appendfsync", "always");
-    settings.put("appendonly", "yes");
-    settings.put("cluster-enabled", groups.hasSlots() ? "yes" : "no");
-    settings.put("cluster-require-full-coverage", "no");
-    settings.put("databases", 1);
-    settings.put("maxclients", clients.options().maxClients());
-    settings.put("maxmemory", 0);
-    settings.put("maxmemory-clients", clients.options().maxMemory());
-    settings.put("maxmemory-policy", "noeviction");
-    settings.put("notify-keyspace-events", "");
-    settings.put("port", port);
-    settings.put("proto-max-bulk-len", DataLimits.VALUE_BYTES);
-    settings.put("save", "");
-    settings.put("timeout", 0);
-    return settings;
+  private List<String> keyspace() {
+    long[] keys = new long[Keyspace.DATABASES];
+    long[] expiring = new long[Keyspace.DATABASES];
+    for (Database group : groups.databases()) {
+      for (Usage.Count used : group.usage().databases()) {
+        keys[used.database()] += used.keys();
+        expiring[used.database()] += used.expiringKeys();
+      }
+    }
+    return IntStream.range(0, keys.length)
+        .filter(i -> keys[i] > 0)
+        .mapToObj(i -> "db" + i + ":keys=" + keys[i] + ",expires=" + expiring[i] + ",avg_ttl=0")
+        .toList();
   }
 
-  public Reply config(Request.Call call) {
-    return switch (call.keyword(1)) {
-      case "get" ->
-          call.size() < 3 ? Reply.error(ErrorMessages.wrongArity("config|get")) : get(call);
-      case "set" ->
-          Reply.error(
-              call.size() < 4 || call.size() % 2 == 1
-                  ? ErrorMessages.wrongArity("config|set")
-                  : cannotSet(call.keyword(2)));
-      case "help" -> Reply.help("CONFIG", "GET <pattern> [<pattern> ...]");
-      default -> Reply.error(ErrorMessages.unknownSubcommand("config", call.text(1)));
-    };
-  }
-
-  private String cannotSet(String name) {
-    return settings().containsKey(name)
-        ? "ERR CONFIG SET failed (possibly related to argument '"
-            + name
-            + "') - can't set immutable config"
-        : "ERR Unknown option or number of arguments for CONFIG SET - '" + name + "'";
-  }
-
-  private Reply get(Request.Call call) {
-    List<byte[]> patterns =
-        IntStream.range(2, call.size()).mapToObj(i -> call.keyword(i).getBytes(UTF_8)).toList();
-    Map<String, Object> found = settings();
-    found
-        .keySet()
-        .removeIf(
-            name -> patterns.stream().noneMatch(each -> Glob.matches(each, name.getBytes(UTF_8))));
-    return to -> {
-      to.map(found.size());
-      found.forEach(
-          (name, value) -> {
-            to.bulk(name);
-            to.bulk(value.toString());
-          });
-    };
+  private long total(ToLongFunction<Usage> amount) {
+    return groups.databases().stream().map(Database::usage).mapToLong(amount).sum();
   }
 }

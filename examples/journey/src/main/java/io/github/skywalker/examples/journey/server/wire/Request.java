@@ -29,8 +29,18 @@ public sealed interface Request {
    * A command.
    *
    * @param words the name and the arguments; at least one word
+   * @param database the database in which a data command runs
    */
-  record Call(byte[][] words) implements Request {
+  record Call(byte[][] words, int database) implements Request {
+
+    public Call(byte[][] words) {
+      this(words, 0);
+    }
+
+    /** Returns this command for a database. */
+    public Call in(int number) {
+      return number == database ? this : new Call(words, number);
+    }
 
     /** The number of words, with the name. */
     public int size() {
@@ -69,7 +79,7 @@ public sealed interface Request {
     public Call with(int index, byte[] word) {
       byte[][] copy = words.clone();
       copy[index] = word;
-      return new Call(copy);
+      return new Call(copy, database);
     }
   }
 

@@ -1,0 +1,43 @@
+package io.github.skywalker.examples.journey.keyspace;
+
+/**
+ * Publishes keyspace notifications. Every replica executes the commands that cause them, so each
+ * server delivers them to its own subscribers.
+ */
+public final class Notifications {
+
+  private final Keyspace keys;
+
+  Notifications(Keyspace keys) {
+    this.keys = keys;
+  }
+
+  /** Publishes an event of a key in the selected database, if the settings include its class. */
+  public void report(EventClass type, String event, byte[] key) {
+    if (keys.settings().reports(type)) {
+      publish(EventClass.KEYSPACE, "__keyspace@", key, Bytes.of(event));
+      publish(EventClass.KEYEVENT, "__keyevent@", Bytes.of(event), key);
+    }
+  }
+
+  /**
+   * Reports that a command reads a key, if the key is missing. Only the log reaches all servers, so
+   * a local read must be proposed instead.
+   */
+  public void reportIfMissing(byte[] key) {
+    if (keys.settings().reports(EventClass.KEY_MISS) && !keys.exists(key)) {
+      if (keys.isReading) {
+        keys.needsLog = true;
+      } else {
+        report(EventClass.KEY_MISS, "keymiss", key);
+      }
+    }
+  }
+
+  private void publish(EventClass kind, String prefix, byte[] subject, byte[] message) {
+    if (keys.settings().reports(kind)) {
+      byte[] channel = Bytes.of(prefix + keys.database() + "__:" + Bytes.text(subject));
+      keys.listener().published(channel, message, false, keys.now());
+    }
+  }
+}

@@ -1,0 +1,136 @@
+package io.github.skywalker.examples.journey.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.io.Closer;
+import io.github.skywalker.examples.journey.commands.CommandRunner;
+import io.github.skywalker.util.FreePorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests databases, settings and keyspace notifications through the client port. */
+class DatabasesAndEventsTest {
+
+  @TempDir Path directory;
+
+  private final Closer closer = Closer.create();
+
+  @AfterEach
+  void close() throws IOException {
+    closer.close();
+  }
+
+  private Server start(int groups, boolean redirect) throws IOException {
+    ServerOptions options =
+        ServerOptions.of(
+            1,
+            List.of("1=127.0.0.1:" + FreePorts.find()),
+            directory,
+            groups,
+            FreePorts.find(),
+            Duration.ofSeconds(2));
+    Server server =
+        Server.start(options, FakeServer.options("", redirect, 10, 1 << 24), FakeNode::start);
+    closer.register(server::close);
+    return server;
+  }
+
+  private RawClient connect(Server server, String... commands) throws IOException {
+    RawClient client = new RawClient(server.clientAddress());
+    closer.register(client::close);
+    for (String command : commands) {
+      String reply = client.call(command);
+      assertFalse(reply.startsWith("-"), reply);
+    }
+    return client;
+  }
+
+  @Test
+  void eachCommandOfAPipelineRunsInTheDatabaseThatWasSelectedBeforeIt() throws IOException {
+    RawClient client = connect(start(1, false));
+
+    client.send(
+        "SET k 0\r\n"
+            + "SELECT 1\r\n"
+            + "SET k 1 EX 900\r\n"
+            + "GET k\r\n"
+            + "MULTI\r\n"
+            + "SELECT 2\r\n"
+            + "INCR k\r\n"
+            + "EXEC\r\n"
+            + "INCR k\r\n");
+    client.expect(
+        "+OK\r\n+OK\r\n+OK\r\n$1\r\n1\r\n+OK\r\n+QUEUED\r\n+QUEUED\r\n*2\r\n+OK\r\n:1\r\n:2\r\n");
+
+    assertTrue(client.call("CLIENT INFO").contains(" db=2 "));
+    assertEquals(
+        List.of(
+            "db0:keys=1,expires=0,avg_ttl=0",
+            "db1:keys=1,expires=1,avg_ttl=0",
+            "db2:keys=1,expires=0,avg_ttl=0"),
+        client.call("INFO keyspace").lines().skip(1).toList());
+    client.call("RESET");
+    assertEquals("$1 0", client.call("GET k"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, false", "1, true"})
+  void shardsHaveOneDatabase(int groups, boolean redirect) throws IOException {
+    RawClient client = connect(start(groups, redirect), "SELECT 0");
+
+    for (String command : List.of("SELECT 1", "MOVE k 1", "SWAPDB 0 1")) {
+      assertEquals(
+          "-ERR " + command.split(" ", 2)[0] + " is not allowed in cluster mode",
+          client.call(command));
+    }
+  }
+
+  @Test
+  void theMasterRemovesAndReportsKeysThatNoCommandTouches() throws IOException {
+    Server server = start(1, false);
+    RawClient subscriber = connect(server, "PSUBSCRIBE __keyevent@5__:*");
+    RawClient client =
+        connect(
+            server,
+            "CONFIG SET notify-keyspace-events Exe",
+            "SELECT 5",
+            "SET lasting v",
+            "SET brief v PX 1");
+
+    assertTrue(subscriber.read().endsWith(" __keyevent@5__:expired $5 brief"));
+    client.call("CONFIG SET maxmemory 1 maxmemory-policy allkeys-lru");
+    assertTrue(subscriber.read().endsWith(" __keyevent@5__:evicted $7 lasting"));
+  }
+
+  @Test
+  void shardsShareTheLimit() throws Exception {
+    RawClient client =
+        connect(start(3, false), "CONFIG SET maxmemory 30000 maxmemory-policy allkeys-lru");
+
+    client.repeat(1000, 100, i -> List.of("SET", "k" + i, "v".repeat(100)));
+
+    Conditions.await("the limit", () -> client.info("used_memory") <= 30_000);
+    assertTrue(client.info("used_memory") > 28_000);
+    assertEquals(30_000, client.info("maxmemory"));
+    assertEquals(":" + (1000 - client.info("evicted_keys")), client.call("DBSIZE"));
+  }
+
+  @Test
+  void aTransactionThatWouldAddDataIsDiscardedAboveTheLimit() throws IOException {
+    RawClient client =
+        connect(start(1, false), "SET k v", "CONFIG SET maxmemory 1", "MULTI", "DEL k", "SET k w");
+
+    assertEquals(
+        "-EXECABORT Transaction discarded because of: " + CommandRunner.FULL, client.call("EXEC"));
+    assertEquals("$1 v", client.call("GET k"));
+  }
+}
