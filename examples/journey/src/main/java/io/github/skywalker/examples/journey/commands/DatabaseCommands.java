@@ -9,7 +9,11 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 /** The commands that use other databases than the selected one, or all keys of a database. */
-final class DatabaseCommands {
+public final class DatabaseCommands {
+
+  /** The error for the number of a database that needs more than 32 bits. */
+  public static final String NOT_32_BITS =
+      "ERR value is out of range, value must between -2147483648 and 2147483647";
 
   private static final String NO_DATABASE = "ERR DB index is out of range";
 
@@ -34,12 +38,7 @@ final class DatabaseCommands {
   /** Parses an argument that must fit in 32 bits. Version 0.2.0 does not check that. */
   private static int database(Call call, byte[] word) {
     long number = Numbers.integer(word, Numbers.NOT_INTEGER);
-    call.require(
-        number == (int) number || call.keys.limits() == DataLimits.FORMAT_2,
-        "ERR value is out of range, value must between "
-            + Integer.MIN_VALUE
-            + " and "
-            + Integer.MAX_VALUE);
+    call.require(number == (int) number || call.keys.limits() == DataLimits.FORMAT_2, NOT_32_BITS);
     return database(call, number);
   }
 

@@ -18,7 +18,7 @@ public enum Setting {
   SLOWLOG_LOG_SLOWER_THAN("slowlog-log-slower-than", "10000", text -> number(text, -1)),
   SLOWLOG_MAX_LEN("slowlog-max-len", "128", text -> number(text, 0));
 
-  private static final Pattern MEMORY = Pattern.compile("(\\d{1,19})(?:([kmg])(b)?|b)?");
+  private static final Pattern MEMORY = Pattern.compile("(\\d{0,19})(?:([kmg])(b)?|b)?");
 
   private final String label;
   final String initial;
@@ -56,7 +56,7 @@ public enum Setting {
     if (parts.matches()) {
       int power = parts.group(2) == null ? 0 : 1 + "kmg".indexOf(parts.group(2));
       BigInteger unit = BigInteger.valueOf(parts.group(3) == null ? 1000 : 1024).pow(power);
-      BigInteger bytes = new BigInteger(parts.group(1)).multiply(unit);
+      BigInteger bytes = new BigInteger("0" + parts.group(1)).multiply(unit);
       if (bytes.bitLength() < Long.SIZE) {
         return bytes.toString();
       }

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.server.session;
 
+import io.github.skywalker.examples.journey.commands.DatabaseCommands;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.server.cluster.ClusterCommands;
 import io.github.skywalker.examples.journey.server.groups.Groups;
@@ -83,6 +84,9 @@ public final class ConnectionCommands {
       return ErrorMessages.NO_INTEGER;
     }
     long number = call.integer(1).orElseThrow();
+    if (number != (int) number) {
+      return DatabaseCommands.NOT_32_BITS;
+    }
     if (number < 0 || number >= Keyspace.DATABASES) {
       return "ERR DB index is out of range";
     }
