@@ -35,6 +35,18 @@ class OptionsTest {
     assertThrows(IllegalArgumentException.class, node::build);
   }
 
+  @Test
+  void aTlsProviderExcludesTlsFiles() {
+    NodeOptions.Builder node =
+        NodeOptions.builder()
+            .self(MEMBERS.get(0))
+            .dataDirectory(Path.of("unused"))
+            .tlsProvider((isClient, peer) -> null);
+    node.build();
+    node.tls(new TlsOptions(Path.of("a"), Path.of("b"), Path.of("c")));
+    assertThrows(IllegalArgumentException.class, node::build);
+  }
+
   private static GroupOptions group(int id) {
     return GroupOptions.builder(id)
         .foundingMembers(MEMBERS)

@@ -13,6 +13,8 @@ import io.github.skywalker.examples.saber.config.ConfigFile;
 import io.github.skywalker.examples.saber.config.Settings;
 import io.github.skywalker.examples.saber.server.Server;
 import io.github.skywalker.examples.saber.testing.Await;
+import io.github.skywalker.examples.saber.testing.Call;
+import io.github.skywalker.examples.saber.testing.RawClient;
 import io.github.skywalker.examples.saber.testing.TreeDump;
 import io.github.skywalker.examples.saber.wire.Probe;
 import io.github.skywalker.util.FreePorts;
@@ -37,6 +39,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReleasedTreeTest {
 
   @TempDir Path directory;
+
+  private final ConfigFile file = new ConfigFile();
 
   static Stream<Path> releases() throws IOException {
     return Releases.archives("released-tree");
@@ -83,6 +87,23 @@ class ReleasedTreeTest {
     }
   }
 
+  /** A server of the release would refuse such an ACL, and so would get another tree. */
+  @ParameterizedTest
+  @MethodSource("releases")
+  void newAclSchemesWaitForTheFinalization(Path release) throws Exception {
+    Releases.unpack(release, directory);
+    file.set("authProvider.1", "org.apache.zookeeper.server.auth.SASLAuthenticationProvider");
+    try (Server server = start(false)) {
+      Await.until("the server serves", () -> Probe.isServing(server.clientAddress()));
+      try (RawClient client = RawClient.open(server.clientAddress())) {
+        Call create = Call.createFor("/sasl", "sasl", "ann");
+        assertEquals(KeeperException.Code.INVALIDACL, client.call(create).code());
+        server.node().control().finalizeUpgrade().get();
+        client.succeed(create);
+      }
+    }
+  }
+
   private void assertEveryNodeIsThere(ZooKeeper client) throws Exception {
     List<String> expected = Files.readAllLines(directory.resolve(ReleasedTreeWriter.DUMP));
     assertTrue(expected.size() > 70, "nodes: " + expected.size());
@@ -92,7 +113,7 @@ class ReleasedTreeTest {
 
   /** Starts the server on free ports, because the stored ones may be in use. It has no peers. */
   private Server start(boolean finalizes) throws IOException {
-    ConfigFile file = new ConfigFile();
+
     file.set("dataDir", directory.resolve(ReleasedTreeWriter.DATA).toString());
     file.set("myid", "1");
     file.set("server.1", ReleasedTreeWriter.MEMBER);

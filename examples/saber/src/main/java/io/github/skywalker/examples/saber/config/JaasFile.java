@@ -33,9 +33,13 @@ final class JaasFile {
     // The JDK allows an equals sign before the location, and a URL.
     Path file = Path.of(location.replaceFirst("^=?(file:)?", ""));
     AppConfigurationEntry[] modules = read(file).getAppConfigurationEntry(section);
+    if (modules == null && named.isEmpty()) {
+      settings.warn(file + " has no section Server, so clients cannot log in with SASL.");
+      return Optional.empty();
+    }
     if (modules == null) {
       throw new IllegalArgumentException(
-          file + " has no section " + section + ". Add it, or remove the setting " + KEY);
+          file + " has no section " + section + ". Add it, or correct sasl.serverconfig");
     }
     if (settings.flag("fips-mode")) {
       throw new IllegalArgumentException(

@@ -115,6 +115,15 @@ public final class KeyStores implements TlsProvider {
         && file.text(prefix + "context.supplier.class", "").isEmpty()) {
       throw new IllegalArgumentException(user + " needs the setting " + prefix + KEY_STORE);
     }
+    if (file.text(prefix + TRUST_STORE, "").isEmpty()) {
+      file.warn(
+          "Without "
+              + prefix
+              + TRUST_STORE
+              + ", "
+              + user
+              + " trusts all authorities that the JDK trusts.");
+    }
     KeyStores stores = new KeyStores(file, prefix, reader);
     try {
       stores.engine(false, InetSocketAddress.createUnresolved("localhost", 0));

@@ -53,7 +53,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Files that people bring along. The subclasses run each one on saber and on ZooKeeper. */
 abstract class ZooCfgScenarios {
 
-  private static final String TWO =
+  static final String TWO =
       """
       server.0=localhost:{peer0}:{election0}
       server.1=localhost:{peer1}:{election1}
@@ -63,7 +63,7 @@ abstract class ZooCfgScenarios {
 
   abstract Product product();
 
-  private ConfiguredServers servers(String text) {
+  ConfiguredServers servers(String text) {
     return new ConfiguredServers(product(), directory, text);
   }
 
@@ -254,6 +254,26 @@ abstract class ZooCfgScenarios {
     }
   }
 
+  @Test
+  void loginsCanBeDisabledOrAllowedToFail() throws Exception {
+    String text =
+        jaas()
+            + """
+            allowSaslFailedClients=true
+            DigestAuthenticationProvider.enabled=false
+            SASLAuthenticationProvider.superPassword=other
+            """;
+    try (ConfiguredServers servers = servers(text).start(1);
+        RawClient wrong = RawClient.open(servers.address(1));
+        RawClient root = RawClient.open(servers.address(1))) {
+      assertEquals(Code.OK, sasl(wrong, "ann", "guess"));
+      assertEquals(List.of("ip:127.0.0.1"), whoIs(wrong));
+      assertEquals(Code.AUTHFAILED, wrong.call(Call.login("ann:secret")).code());
+      assertEquals(Code.OK, sasl(root, "super", "other"));
+      assertEquals(List.of("ip:127.0.0.1", "sasl:super"), whoIs(root));
+    }
+  }
+
   /** Connects with TLS 1.2, in which a client learns during the handshake that it is refused. */
   private static SSLSocket handshake(TlsOptions files, InetSocketAddress server)
       throws IOException {
@@ -285,6 +305,7 @@ abstract class ZooCfgScenarios {
             secureClientPort={secure#}
             secureClientPortAddress=127.0.0.1
             sslQuorum=true
+            X509AuthenticationProvider.superUser=CN=somebody
             """
             + TestStores.settings("ssl.", forClients, directory.resolve("a"), "PKCS12")
             + TestStores.settings("ssl.quorum.", forServers, directory.resolve("b"), "JKS");
@@ -294,7 +315,7 @@ abstract class ZooCfgScenarios {
         RawClient secure = new RawClient(handshake(client, servers.address("secure0")));
         RawClient plain = RawClient.open(servers.address(1))) {
       secure.requestSession(30_000).awaitSession();
-      assertEquals(List.of("ip:127.0.0.1", "x509:CN=somebody"), whoIs(secure));
+      assertEquals(List.of("ip:127.0.0.1", "super:", "x509:CN=somebody"), whoIs(secure));
       secure.succeed(Call.createFor("/own", "auth", ""));
       secure.succeed(Call.get("/own"));
       plain.succeed(Call.SYNC);
@@ -343,7 +364,7 @@ abstract class ZooCfgScenarios {
     }
   }
 
-  private static RawClient readOnly(InetSocketAddress server, long session, byte[] password)
+  static RawClient readOnly(InetSocketAddress server, long session, byte[] password)
       throws IOException {
     return new RawClient(server).connect(new ConnectRequest(0, 0, 40_000, session, password, true));
   }

@@ -27,14 +27,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 class KeyStoresTest {
 
   private static final InetSocketAddress NAMED = InetSocketAddress.createUnresolved("localhost", 1);
-  private static final InetSocketAddress UNNAMED = new InetSocketAddress("127.0.0.1", 1);
+  private static final InetSocketAddress UNNAMED =
+      InetSocketAddress.createUnresolved("127.0.0.1", 1);
 
   @TempDir Path directory;
 
   private final TestAuthority authority = new TestAuthority("test");
+  private ConfigFile file;
 
   private Settings read(String text) throws IOException {
-    ConfigFile file = new ConfigFile();
+    file = new ConfigFile();
     file.load(Files.writeString(directory.resolve("zoo.cfg"), text + "\ndataDir=" + directory));
     return Settings.of(file);
   }
@@ -106,6 +108,13 @@ class KeyStoresTest {
     Settings settings = read("secureClientPort=2281\nssl.clientAuth=none\n" + stores);
     assertEquals(Optional.empty(), settings.clientAddresses().plain());
     assertFalse(settings.clientTls().orElseThrow().engine(false, NAMED).getNeedClientAuth());
+  }
+
+  @Test
+  void aMissingTrustStoreGivesAWarning() throws Exception {
+    String stores = TestStores.settings("ssl.quorum.", authority, directory, "PEM");
+    read("sslQuorum=true\n" + stores.replaceAll(".*trustStore.*", ""));
+    assertTrue(file.warnings().get(0).startsWith("Without ssl.quorum.trustStore.location"));
   }
 
   @ParameterizedTest

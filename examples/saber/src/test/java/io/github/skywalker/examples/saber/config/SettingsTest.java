@@ -183,7 +183,6 @@ class SettingsTest {
       textBlock =
           """
           Server { com.sun.security.auth.module.Krb5LoginModule required; }; | no Kerberos
-          Client { org.example.DigestLoginModule required; };                | has no section Server
           Server { user_ann="secret" };                                      | is not a JAAS file
           """)
   void aJaasFileWithoutUsableUsersStopsTheStart(String content, String expected)
@@ -193,6 +192,17 @@ class SettingsTest {
         assertThrows(Exception.class, () -> read("java.security.auth.login.config=" + jaas, UTF_8))
             .getMessage();
     assertTrue(message.contains(expected) && !message.contains("secret"), message);
+  }
+
+  @Test
+  void aJaasFileNeedsTheSectionOfTheServerOnlyIfASettingNamesIt() throws IOException {
+    Path jaas =
+        Files.writeString(
+            directory.resolve("jaas.conf"), "Client { a.DigestLoginModule required; };");
+    Settings settings = read("java.security.auth.login.config=" + jaas, UTF_8);
+    assertEquals(Optional.empty(), settings.access().saslPasswords());
+    assertTrue(file.warnings().get(0).contains("clients cannot log in"));
+    anInvalidSettingIsNamed("sasl.serverconfig=Mine", "has no section Mine");
   }
 
   @Test
