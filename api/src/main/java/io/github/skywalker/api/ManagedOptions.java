@@ -69,6 +69,18 @@ public final class ManagedOptions {
   }
 
   /**
+   * Whether this node agrees to found a cluster while its data directory is empty. A cluster is
+   * founded only if the nodes at all {@link #join} addresses agree. A node joins an existing
+   * cluster in either case.
+   *
+   * <p>Default: true. Set it to false once the cluster exists. Otherwise, if all nodes at the join
+   * addresses lose their disks while no other node can reach them, they found a second cluster.
+   */
+  public boolean mayFound() {
+    return values.mayFound;
+  }
+
+  /**
    * For how long the empty nodes at the {@link #join} addresses wait for a call of an existing
    * cluster, before they found a new one. The nodes of a cluster call up to six times in this time.
    *
@@ -135,6 +147,7 @@ public final class ManagedOptions {
     private String zone = "default";
     private List<Address> join = List.of();
     private SortedMap<String, GroupType> groupTypes = new TreeMap<>();
+    private boolean mayFound = true;
     private Duration foundingDelay = Duration.ofSeconds(4);
     private Duration replaceAfter = Duration.ofMinutes(5);
     private int maxDownPercent = 35;
@@ -172,6 +185,12 @@ public final class ManagedOptions {
                   Objects.requireNonNull(type, "type"))
               == null,
           "ManagedOptions.groupType: two types have the name " + name);
+      return this;
+    }
+
+    /** Sets {@link ManagedOptions#mayFound}. */
+    public Builder mayFound(boolean agrees) {
+      this.mayFound = agrees;
       return this;
     }
 

@@ -217,6 +217,28 @@ final class ManagedGroupsTest {
 
   @Test
   @Tag("extended")
+  void emptyNodesThatMayNotFoundWaitForAStoppedCluster() throws IOException {
+    cluster.startFirst(4);
+    String id = cluster.catalog(3).layout().clusterId();
+    cluster.stop(3);
+    cluster.managedOptions = managed -> managed.mayFound(false);
+    for (int place = 0; place < 3; place++) {
+      cluster.loseDisk(place);
+    }
+    for (int place = 0; place < 3; place++) {
+      cluster.start(place);
+    }
+    cluster.awaitLayout(0, layout -> layout.notes().toString().contains("ManagedOptions.mayFound"));
+
+    cluster.start(3);
+    for (int place = 0; place < 3; place++) {
+      assertEquals(
+          id, cluster.awaitLayout(place, layout -> !layout.clusterId().isEmpty()).clusterId());
+    }
+  }
+
+  @Test
+  @Tag("extended")
   void aNodeReopensAndServesItsGroupsWithoutAMajorityOfTheCatalog() throws IOException {
     cluster.startFirst(3);
     int group = cluster.catalog(0).createGroup("a", TYPE, 1).join();

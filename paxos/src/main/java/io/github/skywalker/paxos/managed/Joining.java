@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.managed;
 
 import com.google.common.base.CharMatcher;
+import com.google.common.base.Strings;
 import com.google.common.base.Throwables;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
@@ -65,6 +66,7 @@ final class Joining {
   private final Clock clock;
   private final Consumer<NodeCard> joined;
   private final long delayNanos;
+  private final boolean mayFound;
   private final long startedAt;
 
   /** The node that has last answered at each address. */
@@ -76,6 +78,15 @@ final class Joining {
   private boolean isStoring;
   private boolean isStopped;
   private long reportedAt;
+
+  /**
+   * Whether a card has named a cluster. It may not be stored yet, or storing it may have failed.
+   */
+  private volatile boolean knowsCluster;
+
+  /** A join address that has not answered in the last round, as an obstacle; null if all have. */
+  private volatile @Nullable String unanswered = "it has not asked its join addresses yet";
+
   private volatile String waitsFor = "it has not asked the join addresses yet";
 
   /**
@@ -104,6 +115,7 @@ final class Joining {
     this.clock = resources.clock();
     this.joined = joined;
     this.delayNanos = options.foundingDelay().toNanos();
+    this.mayFound = options.mayFound();
     this.startedAt = clock.nanos();
     this.reportedAt = startedAt - REPORT_NANOS + delayNanos / 2;
   }
@@ -136,12 +148,24 @@ final class Joining {
     if (stored != null) {
       card.setClusterId(stored.getClusterId()).addAllFounders(stored.getFoundersList());
       view.runningNodes().limit(MAX_CONTACTS).forEach(node -> card.addNodes(node.getMember()));
-    } else if (awaitsUpgrade()) {
-      card.setObstacle("its upgrade to format " + LEAST_FORMAT + " is not finalized");
-    } else if (clock.nanos() - startedAt < delayNanos) {
-      card.setObstacle("it still listens for calls of an existing cluster");
+    } else {
+      card.setObstacle(Strings.nullToEmpty(objection()));
     }
     return card.build();
+  }
+
+  /** Returns why this node does not agree to found a cluster now; null if it does. Rule J3. */
+  private @Nullable String objection() {
+    if (awaitsUpgrade()) {
+      return "its upgrade to format " + LEAST_FORMAT + " is not finalized";
+    } else if (knowsCluster) {
+      return "it knows of an existing cluster";
+    } else if (!mayFound) {
+      return "it may only join an existing cluster (ManagedOptions.mayFound)";
+    } else if (clock.nanos() - startedAt < delayNanos) {
+      return "it still listens for calls of an existing cluster";
+    }
+    return unanswered;
   }
 
   /** A node with static groups must not choose a format without the other nodes of these groups. */
@@ -223,6 +247,7 @@ final class Joining {
     NodeCard own = card();
     SortedMap<Integer, PlacedNode> empty = new TreeMap<>();
     List<String> obstacles = new ArrayList<>();
+    List<Address> silent = new ArrayList<>();
     CompletableFuture<?>[] visits =
         addresses.stream()
             .map(
@@ -232,6 +257,7 @@ final class Joining {
                         .handleAsync(
                             (card, failure) -> {
                               if (failure != null) {
+                                silent.add(address);
                                 obstacles.add(
                                     address + ": " + Throwables.getRootCause(failure).getMessage());
                               } else if (!isValid(card) || !card.getObstacle().isEmpty()) {
@@ -260,6 +286,10 @@ final class Joining {
             .thenRunAsync(
                 () -> {
                   isAsking = false;
+                  unanswered =
+                      silent.isEmpty()
+                          ? null
+                          : "its join address " + silent.get(0) + " has not answered";
                   boolean isFresh = clock.nanos() - began < Math.max(delayNanos, MAX_ROUND_NANOS);
                   if (obstacles.isEmpty()
                       && isFresh
@@ -292,6 +322,7 @@ final class Joining {
   }
 
   private void join(NodeCard card) {
+    knowsCluster = true;
     if (isStoring || isStopped || awaitsUpgrade()) {
       return;
     }

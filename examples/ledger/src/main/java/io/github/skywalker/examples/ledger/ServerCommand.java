@@ -49,6 +49,11 @@ final class ServerCommand implements Callable<Integer> {
       description = "the same three nodes everywhere")
   private String join = "";
 
+  @Option(
+      names = "--join-only",
+      description = "never founds a cluster; set it once the cluster exists")
+  private boolean joinsOnly;
+
   @Option(names = "--data", paramLabel = "DIR", description = "default: ${DEFAULT-VALUE}")
   private Path data = Path.of("ledger-node");
 
@@ -71,6 +76,7 @@ final class ServerCommand implements Callable<Integer> {
             .address(address)
             .zone(zone)
             .join(join)
+            .mayFound(!joinsOnly)
             .groupType("ledger", group -> group.machine(new Ledger()))
             .replaceAfter(Duration.ofSeconds(replaceAfter))
             .maxClients(MAX_CLIENTS)

@@ -41,6 +41,9 @@ final class ManagedHosts {
   /** Whether the stranger has only its own address to join. */
   private boolean isStrangerAlone;
 
+  /** Changes the options of the next process of a host. */
+  private final Map<Host, Consumer<ManagedOptions.Builder>> nextOptions = new HashMap<>();
+
   ManagedHosts(Script script) {
     this.script = script;
     SplittableRandom random = script.random.split();
@@ -80,16 +83,29 @@ final class ManagedHosts {
 
   ManagedOptions options(Host host, GroupType type) {
     List<Host> join = host == stranger && isStrangerAlone ? List.of(host) : joinHosts();
-    return ManagedOptions.builder()
-        .address(address(host))
-        .zone(zone(host))
-        .join(join.stream().map(ManagedHosts::address).toArray(String[]::new))
-        .foundingDelay(Duration.ofNanos(FOUNDING_LEASES * script.swarm.leaseNanos))
-        .replaceAfter(Duration.ofNanos(replaceNanos()))
-        .maxDownPercent(maxDownPercent)
-        .maxMovesPerNode(maxMovesPerNode)
-        .groupType(CatalogOperator.TYPE, type)
-        .build();
+    ManagedOptions.Builder options =
+        ManagedOptions.builder()
+            .address(address(host))
+            .zone(zone(host))
+            .join(join.stream().map(ManagedHosts::address).toArray(String[]::new))
+            .foundingDelay(Duration.ofNanos(foundingNanos()))
+            .replaceAfter(Duration.ofNanos(replaceNanos()))
+            .maxDownPercent(maxDownPercent)
+            .maxMovesPerNode(maxMovesPerNode)
+            .groupType(CatalogOperator.TYPE, type);
+    nextOptions.getOrDefault(host, same -> {}).accept(options);
+    nextOptions.remove(host);
+    return options.build();
+  }
+
+  /** Starts a host with other options than its usual ones. */
+  void start(Host host, Consumer<ManagedOptions.Builder> change) {
+    nextOptions.put(host, change);
+    host.start();
+  }
+
+  long foundingNanos() {
+    return FOUNDING_LEASES * script.swarm.leaseNanos;
   }
 
   /** Lets a host belong to another cluster, which it founds while it is alone. */

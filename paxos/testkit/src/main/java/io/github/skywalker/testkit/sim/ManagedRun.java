@@ -161,7 +161,7 @@ final class ManagedRun {
     } else if (managed.joinHosts().contains(last)) {
       fabric.figures().count("last task: none");
     } else if (random.nextBoolean()) {
-      emptyJoinHosts();
+      new EmptyJoinHosts(script, managed).play();
     } else {
       addStranger(last);
     }
@@ -197,17 +197,6 @@ final class ManagedRun {
     managed.emptyDisk(host);
     host.start();
     convergence.await(0);
-  }
-
-  /**
-   * The other nodes call the empty nodes at all join addresses before these found a cluster. Rule
-   * J3.
-   */
-  private void emptyJoinHosts() {
-    fabric.figures().count("last task: empty join addresses");
-    managed.joinHosts().forEach(managed::emptyDisk);
-    managed.joinHosts().forEach(Host::start);
-    script.await("nodes that join again", () -> hosts.stream().allMatch(managed::hasJoined));
   }
 
   /** A node of another cluster gets the join addresses of this one, and stays outside. Rule J2. */
