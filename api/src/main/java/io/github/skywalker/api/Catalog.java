@@ -107,7 +107,7 @@ public interface Catalog {
   /**
    * Replaces a group that has lost its majority for good by a group with the same name and a new
    * id. The new group begins with the state and the votes of the {@link Outage#survivor}, and then
-   * gets its other replicas. The former id counts as deleted, also on nodes that return.
+   * gets its other replicas. The former id counts as deleted, also on nodes that return. The nodes keep its replicas closed until the new group has two members. If the survivor is lost before, the call can be repeated with the new id.
    *
    * <p><b>Acknowledged proposals may be lost</b>: those that the survivor has not received. A
    * proposal for which it has voted takes effect, even if it was never acknowledged.

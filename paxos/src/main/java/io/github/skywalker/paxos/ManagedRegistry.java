@@ -50,6 +50,9 @@ final class ManagedRegistry implements HostedGroups {
   private final Loops loops;
   private final PeerGroups peers;
 
+  /** The groups that are being closed. */
+  private final Map<Integer, CompletableFuture<Void>> closing = new ConcurrentHashMap<>();
+
   ManagedRegistry(NodeGroups groups, PeerGroups peers) {
     this.registry = groups.registry;
     this.services = groups.services;
@@ -174,7 +177,10 @@ final class ManagedRegistry implements HostedGroups {
   public CompletableFuture<Void> delete(int id) {
     Group group = registry.getUnlessClosed(id);
     if (group != null && registry.forget(group)) {
-      return group.shutdown().drop();
+      return group.shutdown().drop(); }
+    CompletableFuture<Void> closed = closing.get(id);
+    if (closed != null) {
+      return closed.thenCompose(nothing -> delete(id));
     }
     if (registry.isClosed()) {
       return CompletableFuture.failedFuture(
@@ -233,36 +239,74 @@ final class ManagedRegistry implements HostedGroups {
   }
 
   @Override
+  public CompletableFuture<Void> close(int id) {
+    Group group = registry.getUnlessClosed(id);
+    CompletableFuture<Void> closed = new CompletableFuture<>();
+    if (group == null || closing.putIfAbsent(id, closed) != null) {
+      return closing.getOrDefault(id, CompletableFuture.completedFuture(null));
+    }
+    registry.stored().add(id);
+    var unused = registry.forget(group);
+    var unusedToo =
+        group
+            .shutdown()
+            .close("the group was replaced by a recovery")
+            .thenRun(
+                () -> {
+                  closing.remove(id);
+                  closed.complete(null);
+                });
+    return closed;
+  }
+
+  @Override
+  public CompletableFuture<Long> copyableUpTo(int group) {
+    LogStore log = resources.storage().log();
+    return call(
+        loops.ofCheckpoints(),
+        () -> {
+          GroupCheckpoints checkpoints = resources.storage().checkpoints(group);
+          // A copy that a crash has interrupted lacks the state record.
+          boolean isUsable =
+              log.state(group) != null
+                  && log.damageOf(group) == null
+                  && !registry.wasRemoved(group)
+                  && (checkpoints == null || checkpoints.disputedInstance() == 0);
+          return isUsable ? SavedGroup.stored(checkpoints, log, group).upTo() : 0;
+        });
+  }
+
+  @Override
   public CompletableFuture<Void> copy(int from, int group, Membership founding) {
     LogStore log = resources.storage().log();
+    Writing writing =
+        writer ->
+            writer.write(
+                SavedGroup.stored(resources.storage().checkpoints(from), log, from),
+                group,
+                founding,
+                copied -> {});
     return call(loops.slowTasks(), () -> isCopied(log, from, group))
         .thenCompose(
             exists ->
                 exists
                     ? CompletableFuture.completedFuture(null)
-                    : rewrite(
-                        group,
-                        writer ->
-                            writer.write(
-                                SavedGroup.stored(resources.options().dataDirectory(), log, from),
-                                group,
-                                founding,
-                                copied -> {})));
+                    : close(from).thenCompose(closed -> rewrite(group, writing)));
   }
 
-  private static boolean isCopied(LogStore log, int from, int group) throws IOException {
+  private boolean isCopied(LogStore log, int from, int group) throws IOException {
     if (log.state(group) != null || log.damageOf(group) == null) {
       return log.state(group) != null;
     }
     // A damaged log may have lost the state record of a copy that has voted since, so the copy
-    // must not be repeated. Opening the group without it would let this node delete the source.
-    if (log.state(from) != null) {
-      throw new IOException(
+    // must not be repeated. Once the source is deleted, the group has other members to learn from.
+    if (contains(from)) {
+throw new IOException(
           "the log is damaged, so this node cannot copy group "
               + from
               + " into group "
               + group
-              + ". Keep its data directory, which may hold the last replica, and restore a backup");
+              + ". Keep its data directory, stop it, and recover the group again or restore a backup");
     }
     return true;
   }
@@ -279,27 +323,27 @@ final class ManagedRegistry implements HostedGroups {
     void write(GroupWriter writer) throws IOException;
   }
 
+  /** Appends one batch while the next one is being read. Thread: the loop of checkpoints. */
+  private final class Appending implements GroupWriter.Log {
+    private CompletableFuture<Void> lastBatch = CompletableFuture.completedFuture(null);
+
+    @Override
+    public void append(List<LogRecord> records) throws IOException {
+      Futures.getChecked(lastBatch, IOException.class, WRITE_SECONDS, TimeUnit.SECONDS);
+      lastBatch = ManagedRegistry.this.append(records);
+    }
+
+    @Override
+    public long newestBatch() {
+      return resources.storage().log().newestBatch();
+    }
+  }
+
   /** Erases a group that is not open, and writes it again on the loop of checkpoints. */
   private CompletableFuture<Void> rewrite(int group, Writing writing) {
+    Appending log = new Appending();
     GroupWriter writer =
-        new GroupWriter(
-            resources.world().disk(),
-            resources.options().dataDirectory(),
-            new GroupWriter.Log() {
-              @Override
-              public void append(List<LogRecord> records) throws IOException {
-                Futures.getChecked(
-                    ManagedRegistry.this.append(records),
-                    IOException.class,
-                    WRITE_SECONDS,
-                    TimeUnit.SECONDS);
-              }
-
-              @Override
-              public long newestBatch() {
-                return resources.storage().log().newestBatch();
-              }
-            });
+        new GroupWriter(resources.world().disk(), resources.options().dataDirectory(), log);
     return erase(group, List.of())
         .thenCompose(
             nothing ->
@@ -308,9 +352,9 @@ final class ManagedRegistry implements HostedGroups {
                     () -> {
                       writing.write(writer);
                       writer.flush();
-                      return group;
+                      return log.lastBatch;
                     }))
-        .thenAccept(written -> {});
+        .thenCompose(lastBatch -> lastBatch);
   }
 
   private static <T> CompletableFuture<T> call(Executor loop, Callable<T> task) {

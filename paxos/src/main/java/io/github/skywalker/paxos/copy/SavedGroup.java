@@ -84,7 +84,10 @@ public record SavedGroup(
   /** Returns the newest checkpoint of a group whose files are all intact; null if there is none. */
   public static @Nullable SavedCheckpoint newestCheckpoint(Path dataDirectory, int group)
       throws IOException {
-    GroupCheckpoints kept = GroupCheckpoints.openReadOnly(dataDirectory, group);
+    return newestCheckpoint(GroupCheckpoints.openReadOnly(dataDirectory, group), group);
+  }
+
+  private static @Nullable SavedCheckpoint newestCheckpoint(GroupCheckpoints kept, int group) throws IOException {
     for (long instance : kept.instances()) {
       try {
         return SavedCheckpoint.verified(kept, instance);
@@ -100,10 +103,10 @@ public record SavedGroup(
   }
 
   /** Returns a group of a running node, with its values and votes up to the first missing one. */
-  public static SavedGroup stored(Path dataDirectory, LogStore store, int id) throws IOException {
+  public static SavedGroup stored(@Nullable GroupCheckpoints checkpoints, LogStore store, int id) throws IOException {
     LogRecord record = store.state(id);
     LogRecordCodec.State state = record == null ? null : LogRecordCodec.readState(record);
-    SavedCheckpoint checkpoint = newestCheckpoint(dataDirectory, id);
+    SavedCheckpoint checkpoint = checkpoints == null ? null : newestCheckpoint(checkpoints, id);
     SavedGroup begin =
         checkpoint != null
             ? of(checkpoint)

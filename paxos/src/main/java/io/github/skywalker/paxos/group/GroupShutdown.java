@@ -52,13 +52,34 @@ public final class GroupShutdown {
 
   /** Releases the ballot, and answers all requests that wait. */
   public CompletableFuture<Void> stop() {
+    return stop("the node was closed");
+  }
+
+  /**
+   * Stops the group on a node that keeps running.
+   *
+   * @return completed when its checkpoints no longer change, and no machine is called any more
+   */
+  public CompletableFuture<Void> close(String why) {
+    CompletableFuture<Void> closed = new CompletableFuture<>();
+    return stop(why)
+        .thenCompose(
+            stopped -> {
+              group.announce();
+              comparison.forget(group.id());
+              applier.inOrder(() -> closed.complete(null));
+              return closed;
+            });
+  }
+
+  private CompletableFuture<Void> stop(String why) {
     CompletableFuture<Void> stopped = new CompletableFuture<>();
     Runnable then = () -> stopped.complete(null);
     loop.execute(
         () -> {
           group.takeProposals();
           groupLoop.step(new Event.Stop());
-          endRequests("the node was closed");
+          endRequests(why);
           if (checkpointing == null) {
             then.run();
           } else {

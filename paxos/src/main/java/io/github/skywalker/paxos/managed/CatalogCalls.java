@@ -95,7 +95,8 @@ final class CatalogCalls implements Catalog {
         : catalog.reads().begin(ReadConsistency.LINEARIZABLE, null, null);
   }
 
-  private CompletableFuture<Void> run(CatalogCommand.Builder command) {
+  /** Like {@link #submit}, without the result. */
+CompletableFuture<Void> run(CatalogCommand.Builder command) {
     return submit(command).thenAccept(result -> {});
   }
 
@@ -250,8 +251,7 @@ final class CatalogCalls implements Catalog {
     if (row == null) {
       throw new NodeException(Status.INVALID_NODE, "the cluster has no group with the id " + group);
     }
-    Outage outage = sources.outage(row);
-    if (outage == null) {
+    if (view.hasMajority(row)) {
       throw new NodeException(
           Status.CONFLICT,
           "the group \"" + row.getName() + "\" has a majority, and needs no recovery");
@@ -269,7 +269,8 @@ final class CatalogCalls implements Catalog {
                 + " replica, stop the node");
       }
     }
-    if (outage.survivor() == 0) {
+    KeptReplica newest = sources.newest(row);
+if (newest.getNode() == 0) {
       throw new NodeException(
           Status.UNAVAILABLE,
           "no running node has a working replica of the group \""
@@ -278,7 +279,8 @@ final class CatalogCalls implements Catalog {
               + row.getMembersList()
               + ", or delete the group");
     }
-    return RecoverGroup.newBuilder().setGroup(group).setNode(outage.survivor()).build();
+    RecoverGroup.Builder recovery = RecoverGroup.newBuilder().setGroup(group).setNode(newest.getNode());
+    return (newest.getGroup() == group ? recovery : recovery.setSource(newest.getGroup())).build();
   }
 
   @Override

@@ -41,6 +41,8 @@ final class CatalogCommands {
       case UNDRAIN -> drain(command.getUndrain(), CatalogNode.State.ACTIVE);
       case PAUSE -> pause(command.getPause());
       case RECOVER -> recover(command.getRecover());
+case KEEP -> keep(command.getKeep());
+case RELEASE -> release(command.getRelease());
       case PLAN -> plan(command.getPlan());
       // A command of a later version must not take effect on some nodes only.
       case COMMAND_NOT_SET ->
@@ -217,7 +219,12 @@ final class CatalogCommands {
       return refusal(
           Status.INVALID_NODE, "the cluster has no group with the id " + asked.getGroup());
     }
-    if (state.nextGroup() == Integer.MAX_VALUE) {
+    if (asked.hasSource() && !lost.getFormerList().contains(asked.getSource())) {
+      return refusal(
+          Status.CONFLICT,
+          "the former replicas of the group \"" + lost.getName() + "\" were deleted meanwhile. Look at its state again");
+    }
+if (state.nextGroup() == Integer.MAX_VALUE) {
       return refusal(Status.UNAVAILABLE, "the cluster has used all ids for groups");
     }
     CatalogGroup group =
@@ -228,11 +235,28 @@ final class CatalogCommands {
             .setReplicas(lost.getReplicas())
             .addFounders(asked.getNode())
             .addMembers(asked.getNode())
-            .setRecoveredFrom(lost.getId())
+            .setRecoveredFrom(asked.hasSource() ? asked.getSource() : lost.getId())
+.addAllFormer(lost.getFormerList()).addFormer(lost.getId()).addAllKept(lost.getKeptList())
             .build();
-    state.add(group); // First, so that the founder never sees only the deletion.
+    state.add(group); // First, so that no node sees only the deletion.
     state.remove(lost);
     return done(group);
+  }
+
+  private CatalogResult keep(KeptReplica replica) {
+    CatalogGroup group = state.recoveryOf(replica.getGroup());
+    if (group != null && !group.getKeptList().contains(replica)) {
+      state.put(group.toBuilder().addKept(replica).build());
+    }
+    return DONE;
+  }
+
+  private CatalogResult release(int id) {
+    CatalogGroup group = state.group(id);
+    if (group != null) {
+      state.put(group.toBuilder().clearFormer().clearKept().build());
+    }
+    return DONE;
   }
 
   private CatalogResult setReplicas(CatalogGroup asked) {

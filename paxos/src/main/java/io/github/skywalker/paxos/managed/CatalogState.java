@@ -35,6 +35,9 @@ final class CatalogState {
   /** For each node, the number of groups in which it is a member, or the target of a move. */
   private final Map<Integer, Integer> replicas = new ConcurrentHashMap<>();
 
+  /** For each deleted group whose replicas must be kept, the group that recovers it. */
+  private final Map<Integer, Integer> recoveredBy = new ConcurrentHashMap<>();
+
   private volatile int nextGroup;
   private volatile boolean isPaused;
 
@@ -128,6 +131,18 @@ final class CatalogState {
     return hasExisted && !groups.containsKey(id);
   }
 
+  /** Returns the group for which the replicas of a deleted one are kept; null if there is none. */
+  @Nullable CatalogGroup recoveryOf(int deleted) {
+    // The next recovery may replace the group between the two look-ups.
+    for (Integer id = recoveredBy.get(deleted); id != null; id = recoveredBy.get(deleted)) {
+      CatalogGroup group = groups.get(id);
+      if (group != null) {
+        return group;
+      }
+    }
+    return null;
+  }
+
   int nextGroup() {
     return nextGroup;
   }
@@ -143,7 +158,12 @@ final class CatalogState {
   }
 
   void put(CatalogGroup group) {
-    count(groups.put(group.getId(), group), -1);
+    CatalogGroup before = groups.put(group.getId(), group);
+    group.getFormerList().forEach(former -> recoveredBy.put(former, group.getId()));
+    if (before != null && group.getFormerCount() == 0) {
+      before.getFormerList().forEach(recoveredBy::remove);
+    }
+    count(before, -1);
     count(group, 1);
     if (group.getId() != Catalog.GROUP) {
       ids.put(group.getName(), group.getId());
@@ -153,6 +173,7 @@ final class CatalogState {
 
   void remove(CatalogGroup group) {
     ids.remove(group.getName(), group.getId());
+group.getFormerList().forEach(former -> recoveredBy.remove(former, group.getId()));
     count(groups.remove(group.getId()), -1);
     own.remove(group.getId());
   }

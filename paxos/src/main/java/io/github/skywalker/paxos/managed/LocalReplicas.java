@@ -38,6 +38,7 @@ final class LocalReplicas {
   private final HostedGroups groups;
   private final Tasks tasks;
   private final Mover mover;
+  private final FormerReplicas former;
   private final Consumer<GroupOptions.Builder> listen;
 
   /**
@@ -56,8 +57,7 @@ final class LocalReplicas {
       ClusterView view,
       HostedGroups groups,
       Tasks tasks,
-      Mover mover,
-      Consumer<GroupOptions.Builder> listen) {
+      Mover mover, FormerReplicas former, Consumer<GroupOptions.Builder> listen) {
     this.options = resources.options();
     this.types = options.managed().orElseThrow().groupTypes();
     this.slowTasks = resources.loops().slowTasks();
@@ -65,6 +65,7 @@ final class LocalReplicas {
     this.groups = groups;
     this.tasks = tasks;
     this.mover = mover;
+this.former = former;
     this.listen = listen;
     this.unchecked = new TreeSet<>(resources.storage().log().groups());
   }
@@ -92,7 +93,13 @@ final class LocalReplicas {
     CatalogGroup row = state.group(id);
     Group group = view.local(id);
     boolean isFirstCheck = unchecked.remove(id);
-    if (state.isDeleted(id) && groups.contains(id) && !awaitsCopy(state, id)) {
+    boolean isDeleted = state.isDeleted(id) && groups.contains(id);
+    // Read after the deletion, since a recovery adds its group first.
+    CatalogGroup recovery = isDeleted ? state.recoveryOf(id) : null;
+    if (recovery != null) {
+      former.keep(id, recovery);
+    } else if (isDeleted) {
+      former.forget(id);
       tasks.run(
           id,
           "Deleting the replica",
@@ -117,19 +124,12 @@ final class LocalReplicas {
                       },
                       slowTasks));
     } else if (row != null && group != null) {
-      mover.check(row, group, now);
+      former.releaseIfSafe(row, group.view());
+mover.check(row, group, now);
     } else if (isFirstCheck && state.isManaged(id) && !groups.contains(id)) {
       tasks.run(id, "Cleaning up", () -> CompletableFuture.runAsync(() -> removed(id), slowTasks));
     }
     tasks.settled(id);
-  }
-
-  /** Whether this node has yet to copy a deleted group into the group that recovers it. */
-  private boolean awaitsCopy(CatalogState state, int deleted) {
-    return state.own().stream()
-        .filter(id -> view.local(id) == null)
-        .map(state::group)
-        .anyMatch(row -> row != null && isCopiedHere(row) && row.getRecoveredFrom() == deleted);
   }
 
   private boolean isCopiedHere(CatalogGroup row) {

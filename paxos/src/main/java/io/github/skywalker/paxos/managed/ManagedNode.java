@@ -131,7 +131,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
     this.planner = new Planner(options, view, machine, outages, tasks, calls);
     this.replicas =
         new LocalReplicas(
-            resources, view, groups, tasks, new Mover(options, view, tasks, calls), this::listen);
+            resources, view, groups, tasks, new Mover(options, view, tasks, calls), new FormerReplicas(resources.nodeId(), groups, tasks, calls), this::listen);
     this.joining = new Joining(resources, cluster, network, view, this::joined);
   }
 

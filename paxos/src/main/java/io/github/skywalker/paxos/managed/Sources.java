@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.managed;
 
+import com.google.common.primitives.Longs;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.NodeException;
@@ -72,8 +73,23 @@ final class Sources {
     if (row.getId() == Catalog.GROUP || view.hasMajority(row)) {
       return null;
     }
+    KeptReplica newest = newest(row);
+long reported =
+        row.getMembersList().stream()
+            .mapToLong(node -> view.replica(node, row.getId()).chosenUpTo())
+            .max()
+            .orElse(0);
+    long kept = row.getKeptList().stream().mapToLong(KeptReplica::getUpTo).max().orElse(0);
+return new Catalog.Outage(row.getId(), row.getName(), newest.getNode(), newest.getUpTo(), Longs.max(reported, kept, newest.getUpTo()));
+  }
+
+/**
+   * Returns the newest replica on a running node: one of the group, or a kept one of a group that it
+   * recovers. Its node is 0 if there is none.
+   */
+  KeptReplica newest(CatalogGroup row) {
     // The last change of the members may not have reached the catalog.
-    Layout.Replica newest =
+    Stream<KeptReplica> open =
         view.runningNodes()
             .map(node -> view.replica(node.getMember().getNode(), row.getId()))
             .filter(
@@ -81,21 +97,19 @@ final class Sources {
                     replica.isVoting()
                         && (replica.chosenUpTo() > 0
                             || row.getMembersList().contains(replica.nodeId())))
-            .max(
-                Comparator.comparingLong(Layout.Replica::chosenUpTo)
-                    // Only a member has votes for the instances that follow.
-                    .thenComparing(replica -> row.getMembersList().contains(replica.nodeId())))
-            .orElse(new Layout.Replica(0, false, 0));
-    long reported =
-        row.getMembersList().stream()
-            .mapToLong(node -> view.replica(node, row.getId()).chosenUpTo())
-            .max()
-            .orElse(0);
-    return new Catalog.Outage(
-        row.getId(),
-        row.getName(),
-        newest.nodeId(),
-        newest.chosenUpTo(),
-        Math.max(reported, newest.chosenUpTo()));
+            .map(
+                replica ->
+                    KeptReplica.newBuilder()
+                        .setGroup(row.getId())
+                        .setNode(replica.nodeId())
+                        .setUpTo(replica.chosenUpTo())
+                        .build());
+    return Stream.concat(open, row.getKeptList().stream().filter(kept -> view.isUp(kept.getNode())))
+        .max(
+            Comparator.comparingLong(KeptReplica::getUpTo)
+                .thenComparingInt(KeptReplica::getGroup)
+                // Only a member has votes for the instances that follow.
+                .thenComparing(replica -> row.getMembersList().contains(replica.getNode())))
+        .orElse(KeptReplica.getDefaultInstance());
   }
 }

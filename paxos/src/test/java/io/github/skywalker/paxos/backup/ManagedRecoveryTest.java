@@ -138,6 +138,64 @@ final class ManagedRecoveryTest {
                     "has not opened", () -> cluster.catalog(asked).recoverGroup(pair).join()));
   }
 
+  @Test
+  void theRecoveryIsRepeatedIfTheChosenNodeIsLostBeforeItServes() throws IOException {
+    Set<Integer> removed = ConcurrentHashMap.newKeySet();
+    AtomicBoolean opens = new AtomicBoolean(true);
+    cluster.managedOptions =
+        managed ->
+            managed.groupType(
+                "watched",
+                new GroupType() {
+                  @Override
+                  public void configure(GroupOptions.Builder group) {
+                    if (!opens.get()) {
+                      throw new IllegalStateException("The storage of the machine has failed");
+                    }
+                    group.machine(new ManagedCluster.ListMachine()).keptInstances(0);
+                  }
+
+                  @Override
+                  public void removed(int group) {
+                    removed.add(group);
+                  }
+                });
+    cluster.startFirst(3);
+    int former = cluster.catalog(0).createGroup("pair", "watched", 2).join();
+    List<Integer> places = placesOf(cluster.awaitSettled(0, layout -> true), "pair");
+    int chosen = places.get(0);
+    int returning = places.get(1);
+    Catalog catalog = cluster.catalog(3 - chosen - returning);
+    // Larger than a batch of the copy.
+    String large = "x".repeat(900_000);
+    append(cluster.node(returning), former, "old");
+    cluster.node(returning).control().local().checkpoint(former).join();
+    for (int i = 0; i < 10; i++) {
+      append(cluster.node(returning), former, large);
+    }
+    cluster.stop(returning);
+    Await.seconds(30).until(() -> !catalog.outages().join().isEmpty());
+    opens.set(false);
+    int first = catalog.recoverGroup(former).join();
+
+    int survivor = cluster.start(returning).self().nodeId();
+    cluster.node(returning).ready().join();
+    cluster.loseDisk(chosen);
+    opens.set(true);
+    Await.seconds(30)
+        .until(
+            () -> catalog.outages().join(),
+            outages -> outages.size() == 1 && outages.get(0).survivor() == survivor);
+    assertFalse(cluster.node(returning).groups().contains(former));
+    assertEquals(Set.of(), removed);
+
+    int second = catalog.recoverGroup(first).join();
+    ProposeResult next = cluster.node(returning).propose(second, bytes("new")).join();
+    assertEquals("12", ManagedCluster.text(next.output()), next.detail());
+    Await.seconds(30).until(() -> removed.contains(former));
+    assertEquals(2, placesOf(cluster.catalog(returning).layout(), "pair").size());
+  }
+
   private Path export(int place) throws IOException {
     Path file = Files.createTempDirectory(directory, "export").resolve("catalog");
     CatalogRecovery.export(cluster.dataDirectory(place), file);

@@ -43,18 +43,18 @@ final class SavedGroupTest {
         new Write.Chosen(1, Value.NOOP, 1),
         vote(2),
         vote(4));
-    assertEquals(2, SavedGroup.stored(directory, log, 7).upTo());
+    assertEquals(2, SavedGroup.stored(GroupCheckpoints.openReadOnly(directory, 7), log, 7).upTo());
   }
 
   @Test
   void aCleanedLogWithoutItsCheckpointIsRefused() throws IOException {
     write(new Write.Chosen(1, Value.NOOP, 1), vote(2), new Write.Covered(1, 1));
-    assertThrows(DamagedException.class, () -> SavedGroup.stored(directory, log, 7));
+    assertThrows(DamagedException.class, () -> SavedGroup.stored(GroupCheckpoints.openReadOnly(directory, 7), log, 7));
   }
 
   @Test
   void aRemovedGroupIsRefused() throws IOException {
     write(new Write.Promised(Ballot.ZERO, true, 0));
-    assertThrows(DamagedException.class, () -> SavedGroup.stored(directory, log, 7));
+    assertThrows(DamagedException.class, () -> SavedGroup.stored(GroupCheckpoints.openReadOnly(directory, 7), log, 7));
   }
 }

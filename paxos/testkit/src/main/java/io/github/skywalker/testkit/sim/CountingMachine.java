@@ -25,8 +25,8 @@ final class CountingMachine implements QueryMachine, Checkpoint {
   private final Judge judge;
   private int count;
 
-  CountingMachine(int group, Host host, GroupHistory history, Judge judge) {
-    this.group = group;
+  CountingMachine(Host host, GroupHistory history, Judge judge) {
+    this.group = history.group();
     this.host = host;
     this.disk = host.disk();
     this.history = history;

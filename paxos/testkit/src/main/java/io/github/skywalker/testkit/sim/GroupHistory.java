@@ -47,6 +47,11 @@ final class GroupHistory {
     this.judge = judge;
   }
 
+  /** Returns the id of the group in which the history has begun. */
+  int group() {
+    return group;
+  }
+
   /** Returns the number of a new proposal. */
   int proposed(SimProcess process) {
     proposals.add(new Proposal(proposals.size(), process));

@@ -30,6 +30,7 @@ final class ManagedRun {
   private final RoutedClients clients;
   private final CatalogOperator operator;
   private final Convergence convergence;
+private final Oracle oracle;
 
   ManagedRun(Script script, Agenda agenda, Oracle oracle, FaultInjector faults) {
     this.script = script;
@@ -39,6 +40,7 @@ final class ManagedRun {
     this.random = script.random;
     this.agenda = agenda;
     this.faults = faults;
+this.oracle = oracle;
     this.managed = new ManagedHosts(script);
     this.clients = new RoutedClients(script, agenda);
     this.operator = new CatalogOperator(script, agenda, oracle, faults.crashes(), managed);
@@ -54,8 +56,7 @@ final class ManagedRun {
             limits
                 .apply(group)
                 .machine(
-                    new CountingMachine(
-                        group.id(), host, clients.history(group.id()), fabric.judge())));
+                    new CountingMachine(host, clients.history(group.id()), fabric.judge())));
   }
 
   void play() {
@@ -147,12 +148,15 @@ final class ManagedRun {
     boolean hasRoom = sizes.getMax() < hosts.size() && hosts.size() > 3;
     boolean keepsMajorities = sizes.getMin() >= 3;
     int task = random.nextInt(3);
+int rareTask = agenda.draws().of("rare last task").nextInt(6);
     if (hasRoom
         && keepsMajorities
         && managed.replacesSoon()
         && managed.areTwoMany()
         && hosts.size() >= 5) {
       stopTwo(hosts.get(random.nextInt(hosts.size() - 1)), last);
+    } else if (rareTask == 0) {
+      new GroupRecovery(script, oracle, clients).play();
     } else if (task == 0 && keepsMajorities && managed.mayLoseDisk(host)) {
       replaceAtAddress(host);
     } else if (task == 1 && hasRoom) {

@@ -22,6 +22,11 @@ final class Oracle {
   private final Figures figures;
   private final Trace trace;
 
+  /** The managed groups with higher ids begin with copies, and are not observed. */
+  private int lastObserved = Integer.MAX_VALUE;
+
+  private boolean isCatalogReplaced;
+
   Oracle(
       Swarm swarm,
       SortedSet<Integer> founders,
@@ -57,6 +62,20 @@ final class Oracle {
       replica.state().founding().members().forEach(member -> founders.add(member.nodeId()));
       add(group, founders).begin();
     }
+  }
+
+  /** Observes no group that is created from now on. */
+  void ignoreLaterGroups() {
+    lastObserved = Collections.max(byId.keySet());
+  }
+
+  /** Observes the catalog no longer, because its log begins again. */
+  void ignoreCatalog() {
+    isCatalogReplaced = true;
+  }
+
+  private boolean observes(int group) {
+    return group <= lastObserved && !(isCatalogReplaced && group == Catalog.GROUP);
   }
 
   List<GroupOracle> groups() {
@@ -96,7 +115,7 @@ final class Oracle {
     return new Probe() {
       @Override
       public void recovered(int group, Replica replica) {
-        if (isChecked) {
+        if (isChecked && observes(group)) {
           opened(group, replica);
           trace.line(
               host.id(),
@@ -110,7 +129,7 @@ final class Oracle {
 
       @Override
       public void damaged(int group, String damage) {
-        if (isChecked) {
+        if (isChecked && observes(group)) {
           trace.line(host.id(), "[%d] damaged: %s", group, damage);
           group(group).damaged(group(group).observed(host), process, damage);
         }
@@ -125,7 +144,7 @@ final class Oracle {
         if (trace.keepsLines() && !(event instanceof Event.Synced && ready.isEmpty())) {
           note(host, group, event, ready);
         }
-        if (!isChecked) {
+        if (!isChecked || !observes(group)) {
           return;
         }
         if (installs) {
@@ -136,7 +155,7 @@ final class Oracle {
 
       @Override
       public void synced(int group, Ready ready) {
-        if (isChecked) {
+        if (isChecked && observes(group)) {
           if (trace.keepsLines() && !ready.afterSync.isEmpty()) {
             trace.line(host.id(), "[%d] synced, releases %s", group, ready.afterSync);
           }
@@ -151,14 +170,14 @@ final class Oracle {
 
       @Override
       public void applied(int group, long instance) {
-        if (isChecked) {
+        if (isChecked && observes(group)) {
           group(group).applied(group(group).observed(host), instance);
         }
       }
 
       @Override
       public void restored(int group, long instance) {
-        if (isChecked) {
+        if (isChecked && observes(group)) {
           trace.line(host.id(), "[%d] restored at %d", group, instance);
           group(group).restored(group(group).observed(host), instance);
         }
@@ -166,7 +185,7 @@ final class Oracle {
 
       @Override
       public void cleaned(int group, long upTo) {
-        if (isChecked) {
+        if (isChecked && observes(group)) {
           trace.line(host.id(), "[%d] log cleaned up to %d", group, upTo);
           group(group).cleaned(group(group).observed(host), upTo);
         }

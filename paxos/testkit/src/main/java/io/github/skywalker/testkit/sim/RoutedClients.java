@@ -29,6 +29,9 @@ final class RoutedClients {
   /** The process of each query that waits. */
   private final List<SimProcess> asking = new ArrayList<>();
 
+  /** The history that new groups continue; null if each has its own. */
+  private GroupHistory recovered;
+
   RoutedClients(Script script, Agenda agenda) {
     this.script = script;
     this.agenda = agenda;
@@ -37,7 +40,12 @@ final class RoutedClients {
   }
 
   GroupHistory history(int group) {
-    return histories.computeIfAbsent(group, id -> new GroupHistory(id, judge));
+    return histories.computeIfAbsent(group, id -> recovered != null ? recovered : new GroupHistory(id, judge));
+  }
+
+  /** Lets all later groups continue the history of a group, as its recoveries without a loss do. */
+  void continueHistory(int group) {
+    recovered = history(group);
   }
 
   /** Begins to send requests to the groups that an operator has created. */

@@ -103,6 +103,23 @@ final class Script {
     }
   }
 
+  /** Repeats a call until it succeeds, and returns its result; empty if the run has failed. */
+  <T> Optional<T> call(String what, Supplier<CompletableFuture<T>> call) {
+    List<CompletableFuture<T>> last = new ArrayList<>(List.of(call.get()));
+    String[] failure = {"no result"};
+    await(
+        () -> {
+          if (last.get(0).isCompletedExceptionally()) {
+            failure[0] = last.get(0).handle((none, why) -> String.valueOf(why)).join();
+            last.set(0, call.get());
+          } else if (last.get(0).isDone()) {
+            return null;
+          }
+          return what + ": " + failure[0];
+        });
+    return hasFailed() ? Optional.empty() : Optional.ofNullable(last.get(0).join());
+  }
+
   /** Describes the health of the running nodes. */
   List<String> healths() {
     return hosts.stream()

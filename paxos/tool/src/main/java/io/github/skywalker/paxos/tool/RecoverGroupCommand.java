@@ -110,7 +110,7 @@ final class RecoverGroupCommand implements Callable<Integer> {
     out.print(table);
     out.println(
         "Changes after these instances may be lost, even if they were acknowledged. The groups get"
-            + " new ids, and all other replicas are deleted.");
+            + " new ids, and all other replicas are deleted when a group has two members again.");
     out.flush();
   }
 

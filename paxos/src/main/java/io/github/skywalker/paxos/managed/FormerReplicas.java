@@ -1,0 +1,77 @@
+package io.github.skywalker.paxos.managed;
+
+import io.github.skywalker.proto.CatalogCommand;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.KeptReplica;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Keeps the replicas of a group that is being recovered until the new group no longer depends on a
+ * single node. If that node is lost before, the recovery can be repeated from them. Rule G6.
+ *
+ * <p>Thread: management loop.
+ */
+final class FormerReplicas {
+  private final int self;
+  private final HostedGroups groups;
+  private final Tasks tasks;
+  private final CatalogCalls calls;
+
+  /** The replicas that are closed, and that the catalog lists if they are usable. Thread: any. */
+  private final Set<Integer> settled = ConcurrentHashMap.newKeySet();
+
+  FormerReplicas(int self, HostedGroups groups, Tasks tasks, CatalogCalls calls) {
+    this.self = self;
+    this.groups = groups;
+    this.tasks = tasks;
+    this.calls = calls;
+  }
+
+  /** Closes the replica of a deleted group, so that it does not vote, and tells the catalog of it. */
+  void keep(int id, CatalogGroup recovery) {
+    if (settled.contains(id)) {
+      return;
+    }
+    boolean isListed =
+        recovery.getKeptList().stream()
+            .anyMatch(kept -> kept.getGroup() == id && kept.getNode() == self);
+    tasks.run(
+        id,
+        "Keeping the replica for the recovery",
+        () ->
+            groups
+                .close(id)
+                .thenCompose(closed -> isListed ? CompletableFuture.completedFuture(null) : offer(id))
+                .thenRun(() -> settled.add(id)));
+  }
+
+  private CompletableFuture<Void> offer(int id) {
+    KeptReplica.Builder kept = KeptReplica.newBuilder().setGroup(id).setNode(self);
+    return groups
+        .copyableUpTo(id)
+        .thenCompose(
+            upTo ->
+                upTo == 0
+                    ? CompletableFuture.completedFuture(null)
+                    : calls.run(CatalogCommand.newBuilder().setKeep(kept.setUpTo(upTo))));
+  }
+
+  /** Called when the replica of a deleted group is removed. */
+  void forget(int id) {
+    settled.remove(id);
+  }
+
+  /** Lets all nodes delete their former replicas of a group that this node leads, if that is safe. */
+  void releaseIfSafe(CatalogGroup row, GroupView replica) {
+    if (row.getFormerCount() > 0
+        && replica.leads()
+        && row.getMembersCount() >= Math.min(2, row.getReplicas())) {
+      tasks.run(
+          row.getId(),
+          "Releasing the former replicas",
+          () -> calls.run(CatalogCommand.newBuilder().setRelease(row.getId())));
+    }
+  }
+}

@@ -1,0 +1,180 @@
+package io.github.skywalker.testkit.sim;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Stops one of the two members of a group, and recovers the group from the other. That node may
+ * crash during its copy, and may then stay down, so that the recovery must be repeated from the
+ * first member. Both members have all values, so the {@link GroupHistory} must continue without a
+ * loss. Rule G6.
+ */
+final class GroupRecovery {
+  private static final String NAME = "recovered";
+  private static final int PROPOSALS = 6;
+
+  private final Script script;
+  private final Oracle oracle;
+  private final RoutedClients clients;
+
+  /** The ids that the group has had, with the present one last. */
+  private final List<Integer> ids = new ArrayList<>();
+
+  GroupRecovery(Script script, Oracle oracle, RoutedClients clients) {
+    this.script = script;
+    this.oracle = oracle;
+    this.clients = clients;
+  }
+
+  private static Catalog catalog(Host host) {
+    return Script.node(host).control().catalog();
+  }
+
+  private int id() {
+    return ids.get(ids.size() - 1);
+  }
+
+  void play() {
+    script.fabric.figures().count("last task: recovery of a group");
+    Host first = script.hosts.get(0);
+    script
+        .call("the creation", () -> catalog(first).createGroup(NAME, CatalogOperator.TYPE, 2))
+        .ifPresent(ids::add);
+    if (script.hasFailed()) {
+      return;
+    }
+    script.call("the pause", () -> catalog(first).pauseMoves());
+    script.hosts.forEach(host -> propose(host, PROPOSALS));
+    List<Host> members = awaitEqualMembers(first);
+    if (script.hasFailed()) {
+      return;
+    }
+    Host chosen = members.get(0);
+    Host lost = members.get(1);
+    oracle.group(id()).end();
+    oracle.ignoreLaterGroups();
+    clients.continueHistory(id());
+
+    lost.kill();
+    int fate = script.random.nextInt(3);
+    if (fate == 0) {
+      recover(chosen);
+    } else {
+      crashDuringRecovery(chosen);
+    }
+    if (fate == 2) {
+      recoverFromFormerMember(lost);
+    }
+    script.hosts.forEach(Host::start);
+    checkEnd(chosen);
+  }
+
+  private List<Host> awaitEqualMembers(Host witness) {
+    List<Host> members = new ArrayList<>();
+    script.await(
+        "two members with all values",
+        () -> {
+          GroupOracle group = oracle.group(id());
+          Layout.Group row = catalog(witness).layout().group(NAME).orElseThrow();
+          members.clear();
+          script.hosts.stream()
+              .filter(host -> Evenness.members(row).contains(host.nodeId()))
+              .filter(host -> group.observed(host).appliedUpTo() == group.chosen().size())
+              .forEach(members::add);
+          return members.size() == 2;
+        });
+    return members;
+  }
+
+  /** Recovers the group by a call on a host, and notes the new id. */
+  private void recover(Host caller) {
+    int former = id();
+    script
+        .call(
+            "the recovery of group " + former,
+            () ->
+                catalog(caller)
+                    .findGroup(NAME)
+                    .thenCompose(
+                        id ->
+                            id > former
+                                ? CompletableFuture.completedFuture(id)
+                                : catalog(caller).recoverGroup(former)))
+        .ifPresent(ids::add);
+  }
+
+  /** Cuts the power of a host at one of its first writes after it has learned of the recovery. */
+  private void crashDuringRecovery(Host chosen) {
+    int former = id();
+    int[] writesLeft = {1 + script.random.nextInt(4)};
+    chosen.onWrite(
+        () -> {
+          if (chosen.isOpen()
+              && !Script.node(chosen).groups().contains(former)
+              && --writesLeft[0] == 0) {
+            script
+                .fabric
+                .scheduler()
+                .after(script.random.nextLong(script.swarm.diskNanos), chosen::cutPower);
+          }
+        });
+    recover(script.hosts.stream().filter(host -> host != chosen && host.isUp()).findFirst().orElseThrow());
+    script.await("a crash during the copy", () -> !chosen.isUp());
+    chosen.onWrite(() -> {});
+  }
+
+  private void recoverFromFormerMember(Host returning) {
+    int former = ids.get(0);
+    returning.start();
+    script.await(
+        "the end of the former replica's votes",
+        () ->
+            catalog(returning).layout().group(NAME).filter(row -> row.id() == id()).isPresent()
+                && !Script.node(returning).groups().contains(former));
+    recover(returning);
+  }
+
+  private void checkEnd(Host chosen) {
+    script.call("the end of the pause", () -> catalog(chosen).resumeMoves());
+    script.hosts.forEach(host -> propose(host, 1));
+    for (Host host : script.hosts) {
+      script.await(
+          "a second member, as host " + host.id() + " sees it",
+          () ->
+              catalog(host)
+                  .layout()
+                  .group(NAME)
+                  .filter(row -> row.id() == id() && !row.lacksReplicas())
+                  .isPresent());
+      for (int former : ids.subList(0, ids.size() - 1)) {
+        script.await(
+            "the deletion of group " + former + " on host " + host.id(),
+            () -> host.process().logged(former, 1) == null && host.storage().checkpoints(former).isEmpty());
+      }
+    }
+  }
+
+  /** Proposes values one after the other, and then checks that a query sees all executions. */
+  private void propose(Host host, int count) {
+    for (int i = 0; i < count; i++) {
+      script.call(
+          "a proposal of host " + host.id(),
+          () -> {
+            CompletableFuture<Status> done = new CompletableFuture<>();
+            clients.propose(host, id(), 0, result -> done.complete(result.status()));
+            return done.thenCompose(
+                status ->
+                    status == Status.OK
+                        ? done
+                        : CompletableFuture.failedFuture(new IllegalStateException(status.name())));
+          });
+    }
+    clients.query(host, id(), ReadConsistency.LINEARIZABLE, seen -> {});
+    script.await(clients::unanswered);
+  }
+}
