@@ -18,10 +18,12 @@ import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.node.NodeDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,13 +43,17 @@ import java.util.stream.Collectors;
  *
  * <pre>{@code
  * List<Host> nodes = Stream.of("db1:7001=a", "db2:7001=b", "db3:7001=c").map(Host::parse).toList();
- * ManagedRestore.of(Path.of("/backups/monday"), nodes)
- *     .createNode(Address.parse("db1:7001"), Path.of("/data"));
+ * ManagedRestore first = ManagedRestore.of(Path.of("/backups/monday"), nodes);
+ * first.createNode(Address.parse("db1:7001"), Path.of("/data"));
+ *
+ * // On the other machines, with the text of first.clusterId():
+ * ManagedRestore.of(Path.of("/backups/monday"), nodes, clusterId)
+ *     .createNode(Address.parse("db2:7001"), Path.of("/data"));
  * }</pre>
  *
- * <p>The id of the cluster, the ids of the nodes and the placement depend only on the backup and
- * the set of nodes. So each node can be created on its own machine, from the files of {@link
- * #pathsFor}.
+ * <p>Each restore has a new id of the cluster, from which the ids of the nodes follow. The
+ * placement depends only on the backup and the set of nodes. So each node can be created on its own
+ * machine, from the files of {@link #pathsFor}.
  *
  * <p>Not thread-safe.
  */
@@ -55,6 +61,9 @@ public final class ManagedRestore {
 
   /** As for the random ids of new nodes. */
   private static final int LEAST_NODE_ID = 100_000_000;
+
+  /** The random digits of a cluster id. The others are a hash of them, the backup and the nodes. */
+  private static final int RANDOM_DIGITS = 16;
 
   /**
    * A node of the new cluster.
@@ -94,15 +103,16 @@ public final class ManagedRestore {
   private boolean acceptsMissing;
   private Consumer<BackupProgress> progress = unused -> {};
 
-  private ManagedRestore(BackupReader reader, List<Host> hosts) throws IOException {
+  private ManagedRestore(BackupReader reader, List<Host> hosts, String random) throws IOException {
     BackupManifest manifest = reader.manifest();
     this.reader = reader;
     this.clusterName = manifest.clusterName();
+    String input =
+        random
+            + manifest.id()
+            + hosts.stream().map(host -> host.address() + "=" + host.zone()).toList();
     this.clusterId =
-        CatalogImages.clusterId(
-            (manifest.id()
-                    + hosts.stream().map(host -> host.address() + "=" + host.zone()).toList())
-                .getBytes(UTF_8));
+        random + CatalogImages.clusterId(input.getBytes(UTF_8)).substring(RANDOM_DIGITS);
     List<PlacedNode> placed = new ArrayList<>();
     Set<Integer> ids = new HashSet<>();
     for (Host host : hosts) {
@@ -136,7 +146,8 @@ public final class ManagedRestore {
   }
 
   /**
-   * Reads the manifest and the catalog of a backup, and places its groups.
+   * Reads the manifest and the catalog of a backup, and places its groups in a cluster with a new
+   * id.
    *
    * @param backup the directory of the backup; the files of the other groups may be missing
    * @param nodes all nodes of the new cluster, in any order
@@ -145,6 +156,32 @@ public final class ManagedRestore {
    * @throws IOException if the directory is no backup of a managed cluster, or is damaged
    */
   public static ManagedRestore of(Path backup, Collection<Host> nodes) throws IOException {
+    return read(backup, nodes, HexFormat.of().toHexDigits(new SecureRandom().nextLong()));
+  }
+
+  /**
+   * Like {@link #of(Path, Collection)}, for the other nodes of a restore that has begun.
+   *
+   * @param clusterId the {@link #clusterId} of the first node
+   * @throws IllegalArgumentException also if the id is not that of a restore of this backup onto
+   *     these nodes
+   */
+  public static ManagedRestore of(Path backup, Collection<Host> nodes, String clusterId)
+      throws IOException {
+    ManagedRestore restore =
+        read(backup, nodes, clusterId.substring(0, Math.min(clusterId.length(), RANDOM_DIGITS)));
+    if (!restore.clusterId.equals(clusterId)) {
+      throw new IllegalArgumentException(
+          "The cluster id "
+              + clusterId
+              + " is not that of a restore of this backup onto these nodes. Use the same backup,"
+              + " nodes and zones as for the first node, and the id that it got");
+    }
+    return restore;
+  }
+
+  private static ManagedRestore read(Path backup, Collection<Host> nodes, String random)
+      throws IOException {
     BackupReader reader = new BackupReader(backup);
     if (!reader.manifest().isManaged()) {
       throw new IOException(
@@ -152,7 +189,8 @@ public final class ManagedRestore {
     }
     return new ManagedRestore(
         reader,
-        nodes.stream().sorted(Comparator.comparing(host -> host.address().toString())).toList());
+        nodes.stream().sorted(Comparator.comparing(host -> host.address().toString())).toList(),
+        random);
   }
 
   /** Returns the id of the new cluster. Nodes with different ids refuse each other. */

@@ -30,7 +30,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Reads catalogs outside of a node, and computes those that restored and recovered clusters begin
@@ -120,16 +122,24 @@ public final class CatalogImages {
                     .setMember(node.getMember())
                     .setZone(node.getZone())
                     .build()));
-    List<Placement.Site> sites =
-        state.nodes().map(node -> Placement.Site.of(node, true, false)).toList();
+    // The nodes are placed by their positions, so that their shares do not depend on their ids.
+    List<Placement.Site> positions =
+        IntStream.range(0, nodes.size())
+            .mapToObj(at -> new Placement.Site(at, nodes.get(at).getZone(), true, false, 0))
+            .toList();
+    IntUnaryOperator idAt = at -> nodes.get(at).getMember().getNode();
     for (CatalogGroup group : former.getGroupsList()) {
       if (group.getId() != Catalog.GROUP && saved.contains(group.getId())) {
         List<Integer> members =
             Placement.ofNewGroup(
-                group.getId(),
-                Math.min(group.getReplicas(), sites.size()),
-                sites,
-                state::replicasOn);
+                    group.getId(),
+                    Math.min(group.getReplicas(), nodes.size()),
+                    positions,
+                    at -> state.replicasOn(idAt.applyAsInt(at)))
+                .stream()
+                .map(idAt::applyAsInt)
+                .sorted()
+                .toList();
         state.put(
             CatalogGroup.newBuilder()
                 .setId(group.getId())
@@ -141,7 +151,7 @@ public final class CatalogImages {
                 .build());
       }
     }
-    state.put(newCatalog(sites));
+    state.put(newCatalog(state.nodes().map(node -> Placement.Site.of(node, true, false)).toList()));
     return state.image();
   }
 

@@ -108,7 +108,8 @@ final class ManagedBackupTest {
       assertTrue(whole.groupsOf(address).size() <= 2, "6 replicas on 4 nodes");
       Collections.rotate(hosts, 1);
       Path share = copy(whole.pathsFor(address), directory.resolve("share-" + place));
-      ManagedRestore.of(share, hosts).createNode(address, restored.dataDirectory(place));
+      ManagedRestore.of(share, hosts, whole.clusterId())
+          .createNode(address, restored.dataDirectory(place));
     }
     restored.startFirst(4);
     Layout layout = restored.awaitSettled(3, all -> all.groups().size() == 5);
@@ -127,6 +128,14 @@ final class ManagedBackupTest {
         .forEach(
             name -> assertEquals(name + "," + large + ",new", valuesOf(restored.node(2), name)));
     assertEquals("", valuesOf(restored.node(2), "later"));
+
+    ManagedRestore again = ManagedRestore.of(backup, hosts);
+    assertNotEquals(whole.clusterId(), again.clusterId());
+    hosts.forEach(
+        host -> assertEquals(whole.pathsFor(host.address()), again.pathsFor(host.address())));
+    assertRefused(
+        "is not that of a restore", () -> ManagedRestore.of(backup, hosts(3), whole.clusterId()));
+    assertRefused("is not that of a restore", () -> ManagedRestore.of(backup, hosts, "7"));
 
     Address first = hosts.get(0).address();
     Path target = directory.resolve("target");

@@ -26,8 +26,8 @@ import picocli.CommandLine.Spec;
     },
     description = {
       "Creates the data directory of a node of a new managed cluster from a backup.",
-      "Run it once for each node, with the same backup and nodes. Never use it to replace a node of"
-          + " a running cluster."
+      "Run it once for each node, with the same backup and nodes, and from the second node on with"
+          + " --cluster-id. Never use it to replace a node of a running cluster."
     })
 final class RestoreManagedCommand implements Callable<Integer> {
 
@@ -75,6 +75,12 @@ final class RestoreManagedCommand implements Callable<Integer> {
   private @Nullable String name;
 
   @Option(
+      names = "--cluster-id",
+      paramLabel = "ID",
+      description = "the id that the command has printed for the first node; default: a new one")
+  private @Nullable String clusterId;
+
+  @Option(
       names = "--accept-data-loss",
       description = "restores an incomplete backup, without the groups that it lacks")
   private boolean accepted;
@@ -86,10 +92,12 @@ final class RestoreManagedCommand implements Callable<Integer> {
     }
     PrintWriter out = spec.commandLine().getOut();
     Address node = Address.parse(address);
+    Path from = Directories.resolve(backup, BackupManifest.FILE);
+    List<ManagedRestore.Host> hosts = nodes.stream().map(ManagedRestore.Host::parse).toList();
     ManagedRestore restore =
-        ManagedRestore.of(
-            Directories.resolve(backup, BackupManifest.FILE),
-            nodes.stream().map(ManagedRestore.Host::parse).toList());
+        clusterId == null
+            ? ManagedRestore.of(from, hosts)
+            : ManagedRestore.of(from, hosts, clusterId);
     if (data == null) {
       restore.pathsFor(node).forEach(out::println);
       out.flush();
@@ -119,10 +127,10 @@ final class RestoreManagedCommand implements Callable<Integer> {
     out.printf(
         "Node %s is ready in %s, with %d groups. Start it with the cluster name \"%s\".%n",
         node, directory, restore.groupsOf(node).size(), restore.clusterName());
-    out.println(
-        "The id of the new cluster is "
-            + restore.clusterId()
-            + ". It must be the same on all nodes.");
+    out.println("The id of the new cluster is " + restore.clusterId() + ".");
+    if (clusterId == null && hosts.size() > 1) {
+      out.println("Create each other node with --cluster-id " + restore.clusterId());
+    }
     out.flush();
     return 0;
   }

@@ -125,6 +125,20 @@ class ManagedBackupCommandsTest {
           "restore --cluster b --id 1 --members 1=127.0.0.1:1 --from " + whole + data,
           "restore-managed");
       assertFalse(Files.exists(restored.dataDirectory(0)));
+      String pair =
+          "restore-managed --from "
+              + whole
+              + " --nodes 127.0.0.1:1,127.0.0.1:2 --address 127.0.0.1:";
+      expect(0, pair + "1 --data " + directory.resolve("first"), "--cluster-id ");
+      String id = printed.substring(printed.lastIndexOf(' ') + 1).strip();
+      expect(
+          0,
+          pair + "2 --data " + directory.resolve("second") + " --cluster-id " + id,
+          "cluster is " + id);
+      expect(
+          2,
+          "restore-managed --cluster-id " + id + " --from " + whole + node + data,
+          "is not that of a restore");
       expect(0, "restore-managed --from " + whole + node + data, "with 2 groups");
       assertEquals("pair", valuesOf(restored.start(0), "pair"));
     }
