@@ -7,7 +7,8 @@ import java.nio.ByteBuffer;
  *
  * @param session the id of the session; to open one, a random number
  * @param sequence the number of the proposal in its session, from 1 on; 0 to open a session
- * @param answeredUpTo the sequence number up to which the sender has received the results
+ * @param answeredUpTo the sequence number up to which the sender has received the results; to open
+ *     a session, its {@link #owner}
  * @param machine the machine that executes the value; {@link Entry#TOMBSTONE} if there is no value
  */
 public record SessionStep(long session, long sequence, long answeredUpTo, int machine) {
@@ -33,6 +34,11 @@ public record SessionStep(long session, long sequence, long answeredUpTo, int ma
     }
     ByteBuffer in = ByteBuffer.wrap(entry.bytes(), entry.offset(), BYTES);
     return new SessionStep(in.getLong(), in.getLong(), in.getLong(), in.getInt());
+  }
+
+  /** Returns the owner of the session that this step opens; see {@link SessionOwners}. */
+  long owner() {
+    return answeredUpTo;
   }
 
   /** Returns the entry that the machine executes. */

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +30,7 @@ final class SessionTable {
   /** A session that is not used for this time of the group ends. */
   static final long RETENTION_MILLIS = 600_000;
 
-  /** The most sessions. A further one ends the session that was not used for the longest time. */
+  /** The most sessions. A further one ends a session of the owner that has the most. */
   static final int MAX_SESSIONS = 10_000;
 
   /** The most memory for the results that senders may not have received. */
@@ -46,6 +47,7 @@ final class SessionTable {
       List.of(Kind.EXECUTED, Kind.OUTPUT_LOST, Kind.CANCELLED, Kind.UNKNOWN);
 
   private static final class Session {
+    long owner;
     long lastSequence;
     long usedAt;
 
@@ -56,6 +58,7 @@ final class SessionTable {
   /** The sessions in the order of their last use. */
   private final Map<Long, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
 
+  private final SessionOwners owners = new SessionOwners();
   private long opened;
   private long resultBytes;
 
@@ -69,7 +72,7 @@ final class SessionTable {
 
     private final long instance;
     private final @Nullable SessionStep[] steps;
-    private final @Nullable Session[] owners;
+    private final @Nullable Session[] used;
     private final @Nullable SessionResult[] results;
 
     /** Decides which entries are executed. */
@@ -78,7 +81,7 @@ final class SessionTable {
       this.entries = new ArrayList<>(chosen);
       this.verdicts = new ArrayList<>(judged);
       this.steps = new @Nullable SessionStep[chosen.size()];
-      this.owners = new @Nullable Session[chosen.size()];
+      this.used = new @Nullable Session[chosen.size()];
       this.results = new @Nullable SessionResult[chosen.size()];
       for (int i = 0; i < chosen.size(); i++) {
         if (chosen.get(i).machine() == Entry.SESSION && judged.get(i) == Verdict.EXECUTE) {
@@ -92,7 +95,7 @@ final class SessionTable {
       steps[i] = step;
       verdicts.set(i, Verdict.SKIP);
       if (step.sequence() == 0) {
-        results[i] = new SessionResult(Kind.OPENED, open(step.session(), time), null);
+        results[i] = new SessionResult(Kind.OPENED, open(step, time), null);
         return;
       }
       Session session = sessions.get(step.session());
@@ -102,12 +105,12 @@ final class SessionTable {
       }
       if (step.answeredUpTo() > session.lastSequence) {
         // A restore or a recovery has lost proposals, which the sender will never repeat.
-        forget(session, Long.MAX_VALUE);
+        release(session);
         sessions.remove(step.session());
         results[i] = SessionResult.of(Kind.EXPIRED);
         return;
       }
-      owners[i] = session;
+      used[i] = session;
       session.usedAt = time;
       if (step.sequence() > session.lastSequence + 1) {
         results[i] = SessionResult.of(Kind.EARLY);
@@ -130,7 +133,7 @@ final class SessionTable {
     void finish(@Nullable Object[] outputs, IntPredicate hasExecuted) {
       for (int i = 0; i < outputs.length; i++) {
         SessionStep step = steps[i];
-        Session session = owners[i];
+        Session session = used[i];
         SessionResult result = results[i];
         if (step != null && session != null) {
           if (verdicts.get(i) == Verdict.EXECUTE) {
@@ -167,15 +170,31 @@ final class SessionTable {
     }
 
     private void limit() {
+      while (sessions.size() > MAX_SESSIONS) {
+        endOldest(owners.largest());
+      }
       Iterator<Session> oldest = sessions.values().iterator();
-      while (oldest.hasNext()
-          && (sessions.size() > MAX_SESSIONS || resultBytes > MAX_RESULT_BYTES)) {
+      while (oldest.hasNext() && resultBytes > MAX_RESULT_BYTES) {
         forget(oldest.next(), Long.MAX_VALUE);
-        if (sessions.size() > MAX_SESSIONS) {
-          oldest.remove();
-        }
       }
     }
+  }
+
+  /** Ends the session that was not used for the longest time, among those of some owners. */
+  private void endOldest(LongPredicate ofOwners) {
+    Iterator<Session> oldest = sessions.values().iterator();
+    Session session = oldest.next();
+    while (!ofOwners.test(session.owner)) {
+      session = oldest.next();
+    }
+    release(session);
+    oldest.remove();
+  }
+
+  /** Frees the results and the share of a session that ends. */
+  private void release(Session session) {
+    forget(session, Long.MAX_VALUE);
+    owners.remove(session.owner);
   }
 
   /** Ends the sessions that have not been used for long. Called before each value. */
@@ -188,16 +207,19 @@ final class SessionTable {
       if (time - session.usedAt <= RETENTION_MILLIS) {
         return;
       }
-      forget(session, Long.MAX_VALUE);
+      release(session);
       oldest.remove();
     }
   }
 
-  private long open(long random, long time) {
+  private long open(SessionStep step, long time) {
     Session session = new Session();
+    session.owner = step.owner();
     session.usedAt = time;
-    long id = random + ++opened * ID_STEP;
-    sessions.putIfAbsent(id, session);
+    long id = step.session() + ++opened * ID_STEP;
+    if (sessions.putIfAbsent(id, session) == null) {
+      owners.add(session.owner);
+    }
     return id;
   }
 
@@ -253,12 +275,16 @@ final class SessionTable {
         }
       }
     }
+    for (Session session : sessions.values()) {
+      out.writeLong(session.owner);
+    }
     return bytes.toByteArray();
   }
 
   /** Replaces the content by that of a checkpoint. */
   void restore(byte[] encoded) throws IOException {
     sessions.clear();
+    owners.clear();
     resultBytes = 0;
     opened = 0;
     if (encoded.length == 0) {
@@ -281,6 +307,11 @@ final class SessionTable {
             sequence,
             new SessionResult(kind, instance, length < 0 ? null : in.readNBytes(length)));
       }
+    }
+    boolean hasOwners = in.available() > 0;
+    for (Session session : sessions.values()) {
+      session.owner = hasOwners ? in.readLong() : SessionOwners.NODE;
+      owners.add(session.owner);
     }
   }
 }

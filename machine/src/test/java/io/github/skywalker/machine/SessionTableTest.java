@@ -112,6 +112,46 @@ final class SessionTableTest {
     assertEquals(List.of(Kind.EXPIRED), kinds(proposal(used, 3)));
   }
 
+  private long open(int host, int port) {
+    long owner = (long) host << Integer.SIZE | port;
+    return execute(new SessionStep(7, 0, owner, Entry.TOMBSTONE)).get(0).number();
+  }
+
+  @Test
+  void aConnectionWithManySessionsEndsOnlyItsOwn() throws IOException {
+    long ofNode = open();
+    long ofNeighbour = open(1, 1);
+    long first = open(1, 2);
+    for (int i = 0; i < SessionTable.MAX_SESSIONS; i++) {
+      open(1, 2);
+    }
+    byte[] checkpoint = table.encode();
+    table = new SessionTable();
+    table.restore(checkpoint);
+    long ofNewcomer = open(2, 1);
+
+    assertEquals(
+        List.of(Kind.EXECUTED, Kind.EXECUTED, Kind.EXECUTED, Kind.EXPIRED),
+        kinds(
+            proposal(ofNode, 1),
+            proposal(ofNeighbour, 1),
+            proposal(ofNewcomer, 1),
+            proposal(first, 1)));
+  }
+
+  @Test
+  void aHostWithManyConnectionsEndsOnlyItsOwnSessions() {
+    long other = open(-1, 1);
+    open(-1, 1);
+    long first = open(2, 1);
+    for (int port = 2; port <= SessionTable.MAX_SESSIONS; port++) {
+      open(2, port);
+    }
+
+    assertEquals(
+        List.of(Kind.EXECUTED, Kind.EXPIRED), kinds(proposal(other, 1), proposal(first, 1)));
+  }
+
   @Test
   void resultsBeyondTheLimitAreForgottenAndNotExecutedAgain() {
     outputBytes = SessionTable.MAX_RESULT_BYTES / 2;

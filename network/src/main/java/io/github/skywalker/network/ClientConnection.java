@@ -14,6 +14,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -41,6 +42,11 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
     }
 
     @Override
+    public long owner() {
+      return owner;
+    }
+
+    @Override
     public void reply(GroupReply reply) {
       replies.add(new Answer(this, reply));
     }
@@ -50,6 +56,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
   private final Channel channel;
   private final String name;
+  private final long owner;
   private final Visitors visitors;
   private final Reporter reporter;
   private final int maxValueBytes;
@@ -68,12 +75,20 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
       long maxOutgoingBytes) {
     this.channel = channel;
     this.name = name;
+    this.owner = ownerOf(channel);
     this.visitors = visitors;
     this.reporter = reporter;
     this.maxValueBytes = maxValueBytes;
     this.maxOutgoingBytes = maxOutgoingBytes;
     this.replies =
         new Batcher<>(task -> Dialer.executeUnlessClosed(channel.eventLoop(), task), this::write);
+  }
+
+  private static long ownerOf(Channel channel) {
+    // The address is missing if the connection has just ended.
+    return channel.remoteAddress() instanceof InetSocketAddress client
+        ? (long) client.getAddress().hashCode() << Integer.SIZE | client.getPort()
+        : 1;
   }
 
   @Override

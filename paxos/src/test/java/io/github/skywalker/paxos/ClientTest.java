@@ -214,6 +214,34 @@ final class ClientTest {
     }
   }
 
+  @Test
+  @Tag("extended")
+  void aClientThatOpensManySessionsEndsNoneOfAnother() throws IOException {
+    cluster = new ManagedCluster(directory, 1);
+    startWithGroup(1);
+    GroupRequest open =
+        GroupRequest.newBuilder().setKind(GroupRequest.Kind.OPEN).setName("a").build();
+    GroupRequests batch =
+        GroupRequests.newBuilder().addAllRequests(Collections.nCopies(500, open)).build();
+    try (Client good = client().connect();
+        Socket greedy = rawClient()) {
+      assertEquals(Status.OK, good.group("a").propose(bytes("before")).join().status());
+
+      for (int sent = 500, opened = 0; opened <= 10_000; sent += 500) {
+        send(greedy, batch);
+        while (opened < sent) {
+          for (GroupReply reply : GroupReplies.parseFrom(receive(greedy)).getRepliesList()) {
+            assertEquals(GroupReply.Kind.OPENED, reply.getKind(), reply.getDetail());
+            opened++;
+          }
+        }
+      }
+
+      ProposeResult after = good.group("a").propose(bytes("after")).join();
+      assertEquals(Status.OK, after.status(), after.detail());
+    }
+  }
+
   private static Hello.Builder hello() {
     return Hello.newBuilder().setOldestVersion(1).setNewestVersion(1).setClusterName("skywalker");
   }

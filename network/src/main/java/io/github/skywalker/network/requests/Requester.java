@@ -7,6 +7,14 @@ public interface Requester {
   /** Whether the sender is a client, which may use only the groups of the application. */
   boolean isClient();
 
+  /**
+   * Identifies the connection of a client: its host in the high 32 bits, and its port in the
+   * others. 0 for a node.
+   */
+  default long owner() {
+    return 0;
+  }
+
   /** Sends a reply. Each request gets exactly one. */
   void reply(GroupReply reply);
 }

@@ -121,6 +121,7 @@ public final class Proposals {
    * Queues a proposal of a session, like {@link #propose}. The output of its result is a {@code
    * SessionResult}. Rule E10.
    *
+   * @param answeredUpTo see {@link SessionStep}; to open the session, its owner
    * @param value the value for the machine; null to open the session, or to cancel a proposal
    */
   public void proposeInSession(

@@ -174,7 +174,7 @@ final class RequestServer {
         .proposeInSession(
             request.getSession(),
             request.getSequence(),
-            request.getAnsweredUpTo(),
+            opens ? from.owner() : request.getAnsweredUpTo(),
             proposes ? request.getValue().asReadOnlyByteBuffer() : null,
             proposes ? optionsOf(request) : ProposeOptions.DEFAULT,
             result -> {
