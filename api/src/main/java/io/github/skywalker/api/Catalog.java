@@ -10,7 +10,8 @@ import java.util.concurrent.CompletableFuture;
  * <p>Thread: any. No method blocks. The futures are completed on the callback executor, when this
  * node knows the effect of the call. They fail with {@link NodeException}: with {@link
  * Status#INVALID_NODE} if a group or node does not exist, and otherwise with a status of {@link
- * Node#propose}. Calls that change the catalog need a majority of its members.
+ * Node#propose}. Calls that change the catalog need a majority of its members. A call right after
+ * the start waits up to ten seconds until the node has joined its cluster.
  *
  * <p>Programs do not implement this interface; later versions add methods.
  */
@@ -107,7 +108,9 @@ public interface Catalog {
   /**
    * Replaces a group that has lost its majority for good by a group with the same name and a new
    * id. The new group begins with the state and the votes of the {@link Outage#survivor}, and then
-   * gets its other replicas. The former id counts as deleted, also on nodes that return. The nodes keep its replicas closed until the new group has two members. If the survivor is lost before, the call can be repeated with the new id.
+   * gets its other replicas. The former id counts as deleted, also on nodes that return. The nodes
+   * keep its replicas closed until the new group has two members. If the survivor is lost before,
+   * the call can be repeated with the new id.
    *
    * <p><b>Acknowledged proposals may be lost</b>: those that the survivor has not received. A
    * proposal for which it has voted takes effect, even if it was never acknowledged.

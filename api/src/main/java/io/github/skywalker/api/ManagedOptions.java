@@ -121,6 +121,17 @@ public final class ManagedOptions {
   }
 
   /**
+   * The time after which a move that has not ended is cancelled. Its target then gets no move of
+   * that group for the same time, so the group goes to another node if there is one. Each timeout
+   * of a group doubles the time for its next move, so a large group is moved in the end.
+   *
+   * <p>Default: 30 minutes. It should be longer than the copy of the largest group takes.
+   */
+  public Duration moveTimeout() {
+    return values.moveTimeout;
+  }
+
+  /**
    * The number of clients that may be connected to this node.
    *
    * <p>Default: 0, so that the node accepts no clients.
@@ -152,6 +163,7 @@ public final class ManagedOptions {
     private Duration replaceAfter = Duration.ofMinutes(5);
     private int maxDownPercent = 35;
     private int maxMovesPerNode = 8;
+    private Duration moveTimeout = Duration.ofMinutes(30);
     private int maxClients;
     private int maxClientValueBytes = 1 << 20;
 
@@ -219,6 +231,14 @@ public final class ManagedOptions {
     /** Sets {@link ManagedOptions#maxMovesPerNode}: 1 to 256. */
     public Builder maxMovesPerNode(int count) {
       this.maxMovesPerNode = Checks.between("ManagedOptions.maxMovesPerNode", count, 1, 256);
+      return this;
+    }
+
+    /** Sets {@link ManagedOptions#moveTimeout}: 100 ms to 365 days. */
+    public Builder moveTimeout(Duration time) {
+      this.moveTimeout =
+          Checks.between(
+              "ManagedOptions.moveTimeout", time, Duration.ofMillis(100), Duration.ofDays(365));
       return this;
     }
 

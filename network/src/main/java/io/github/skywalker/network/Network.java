@@ -95,7 +95,10 @@ public interface Network extends AutoCloseable {
     return Optional.empty();
   }
 
-  /** Removes a peer and closes its connections. */
+  /**
+   * Removes a peer and closes its connections. It is added again only as a seed, or when it
+   * connects.
+   */
   void forget(int node);
 
   /**

@@ -24,6 +24,9 @@ final class Peers {
   private final Receiver receiver;
   private final Map<Integer, Peer> peers = new ConcurrentHashMap<>();
 
+  /** The nodes that were removed, and that old memberships may still name. */
+  private final Set<Integer> forgotten = new HashSet<>();
+
   Peers(int self, Connector connector, LinkLimits limits, Reporter reporter, Receiver receiver) {
     this.self = self;
     this.connector = connector;
@@ -52,7 +55,8 @@ final class Peers {
     Peer known = peers.get(member.nodeId());
     if (known != null) {
       known.know(member, source);
-    } else if (member.nodeId() != self) {
+    } else if (member.nodeId() != self
+        && (source == AddressSource.SEEDS || !forgotten.contains(member.nodeId()))) {
       add(member, source);
     }
   }
@@ -68,6 +72,7 @@ final class Peers {
 
   /** Removes a node and closes its connections. */
   void forget(int node) {
+    forgotten.add(node);
     Peer known = peers.remove(node);
     if (known != null) {
       known.close();
@@ -106,6 +111,7 @@ final class Peers {
             limits,
             reporter,
             receiver);
+    forgotten.remove(member.nodeId());
     peers.put(member.nodeId(), peer);
     peer.begin();
     return peer;

@@ -177,7 +177,8 @@ final class ManagedRegistry implements HostedGroups {
   public CompletableFuture<Void> delete(int id) {
     Group group = registry.getUnlessClosed(id);
     if (group != null && registry.forget(group)) {
-      return group.shutdown().drop(); }
+      return group.shutdown().drop();
+    }
     CompletableFuture<Void> closed = closing.get(id);
     if (closed != null) {
       return closed.thenCompose(nothing -> delete(id));
@@ -301,12 +302,13 @@ final class ManagedRegistry implements HostedGroups {
     // A damaged log may have lost the state record of a copy that has voted since, so the copy
     // must not be repeated. Once the source is deleted, the group has other members to learn from.
     if (contains(from)) {
-throw new IOException(
+      throw new IOException(
           "the log is damaged, so this node cannot copy group "
               + from
               + " into group "
               + group
-              + ". Keep its data directory, stop it, and recover the group again or restore a backup");
+              + ". Keep its data directory, stop it, and recover the group again or restore a"
+              + " backup");
     }
     return true;
   }

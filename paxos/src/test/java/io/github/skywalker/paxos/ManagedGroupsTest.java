@@ -26,6 +26,8 @@ import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.client.Client;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -324,6 +326,87 @@ final class ManagedGroupsTest {
 
     cluster.awaitSettled(0, layout -> replicasOn(layout, master) == 0);
     assertEquals("kept", valuesOf(0, group));
+  }
+
+  @Test
+  @Tag("extended")
+  void aGroupIsFoundRightAfterAStart() throws IOException {
+    cluster.start(3);
+    CompletableFuture<Integer> neverJoined = cluster.catalog(3).findGroup("a");
+    assertFalse(neverJoined.isDone());
+    cluster.stop(3);
+    assertEquals(Status.UNAVAILABLE, statusOf(neverJoined));
+
+    int group = cluster.startFirst(3).catalog(0).createGroup("a", TYPE, 3).join();
+    assertEquals(group, cluster.start(3).control().catalog().findGroup("a").join());
+    cluster.stop(0);
+    assertEquals(group, cluster.start(0).control().catalog().findGroup("a").join());
+  }
+
+  @Test
+  @Tag("extended")
+  void aFounderThatHasLeftTheCatalogIsNotDialled() throws IOException {
+    cluster.managedOptions = managed -> managed.replaceAfter(Duration.ofMillis(300));
+    cluster.startFirst(4);
+    int group = cluster.catalog(0).createGroup("a", TYPE, 4).join();
+    cluster.catalog(0).setReplicas("a", 2).join();
+    int founder = cluster.id(3);
+    cluster.catalog(0).drain(founder).join();
+    cluster.awaitSettled(
+        0,
+        layout ->
+            replicasOn(layout, founder) == 0
+                && layout.group("a").orElseThrow().replicas().size() == 2);
+    cluster.stop(3);
+    for (int place = 0; place < 3; place++) {
+      cluster.awaitLayout(place, layout -> layout.nodes().size() == 3);
+    }
+    await(
+        () ->
+            IntStream.range(0, 3)
+                    .filter(place -> cluster.node(place).groups().contains(group))
+                    .count()
+                == 2);
+    // Each node has checked the catalog since the removal when it has opened a later group.
+    cluster.catalog(0).createGroup("later", TYPE, 3).join();
+    cluster.awaitSettled(0, layout -> true);
+
+    try (ServerSocketChannel formerAddress = ServerSocketChannel.open()) {
+      formerAddress.bind(
+          new InetSocketAddress("127.0.0.1", Address.parse(cluster.address(3)).port()));
+      formerAddress.configureBlocking(false);
+      cluster.catalog(0).setReplicas("a", 3).join();
+      cluster.awaitSettled(0, layout -> layout.group("a").orElseThrow().replicas().size() == 3);
+      assertNull(formerAddress.accept());
+    }
+
+    cluster.start(3);
+    cluster.awaitLayout(
+        0, layout -> layout.nodes().stream().filter(Layout.Host::isUp).count() == 4);
+  }
+
+  @Test
+  @Tag("extended")
+  void aMoveToANodeThatCannotOpenTheGroupGoesElsewhere() throws IOException {
+    cluster.managedOptions = managed -> managed.moveTimeout(Duration.ofSeconds(1));
+    cluster.startFirst(3);
+    cluster.catalog(0).createGroup("a", TYPE, 1).join();
+    int host = cluster.awaitSettled(0, layout -> true).group("a").orElseThrow().master();
+    AtomicReference<String> broken = new AtomicReference<>();
+    cluster.groupOptions =
+        group -> {
+          // The names of the threads tell the nodes apart.
+          String thread = Thread.currentThread().getName();
+          if (broken.compareAndSet(null, thread) || thread.equals(broken.get())) {
+            throw new IllegalStateException("The storage of the machine is not mounted");
+          }
+          return group;
+        };
+
+    cluster.catalog(0).drain(host).join();
+
+    cluster.awaitSettled(0, layout -> replicasOn(layout, host) == 0);
+    assertNotNull(broken.get());
   }
 
   @Test

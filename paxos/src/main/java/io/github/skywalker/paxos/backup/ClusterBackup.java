@@ -234,7 +234,8 @@ public final class ClusterBackup {
         // A static group may have been converted meanwhile.
         if (round == 1
             || row.getId() < Catalog.GROUP
-            || wanted.contains(row.getId()) || row.getFormerList().stream().anyMatch(wanted::contains)
+            || wanted.contains(row.getId())
+            || row.getFormerList().stream().anyMatch(wanted::contains)
             || (row.hasRecoveredFrom() && wanted.contains(row.getRecoveredFrom()))) {
           names.put(row.getId(), row.getName());
         }

@@ -87,7 +87,8 @@ public record SavedGroup(
     return newestCheckpoint(GroupCheckpoints.openReadOnly(dataDirectory, group), group);
   }
 
-  private static @Nullable SavedCheckpoint newestCheckpoint(GroupCheckpoints kept, int group) throws IOException {
+  private static @Nullable SavedCheckpoint newestCheckpoint(GroupCheckpoints kept, int group)
+      throws IOException {
     for (long instance : kept.instances()) {
       try {
         return SavedCheckpoint.verified(kept, instance);
@@ -103,7 +104,8 @@ public record SavedGroup(
   }
 
   /** Returns a group of a running node, with its values and votes up to the first missing one. */
-  public static SavedGroup stored(@Nullable GroupCheckpoints checkpoints, LogStore store, int id) throws IOException {
+  public static SavedGroup stored(@Nullable GroupCheckpoints checkpoints, LogStore store, int id)
+      throws IOException {
     LogRecord record = store.state(id);
     LogRecordCodec.State state = record == null ? null : LogRecordCodec.readState(record);
     SavedCheckpoint checkpoint = checkpoints == null ? null : newestCheckpoint(checkpoints, id);

@@ -27,21 +27,24 @@ import java.util.function.Supplier;
 
 /** The calls of users and of the managed layer that change the catalog. Thread: any. */
 final class CatalogCalls implements Catalog {
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final Set<String> types;
   private final ClusterView view;
   private final RequestRouter<Integer> router;
   private final Supplier<Layout> layout;
   private final Sources sources;
+  private final CatalogLoading loading;
 
   CatalogCalls(
       ManagedOptions options,
       ClusterView view,
       RequestRouter<Integer> router,
       Sources sources,
+      CatalogLoading loading,
       Supplier<Layout> layout) {
     this.sources = sources;
+    this.loading = loading;
     this.types = options.groupTypes().keySet();
     this.view = view;
     this.router = router;
@@ -87,16 +90,19 @@ final class CatalogCalls implements Catalog {
   }
 
   private CompletableFuture<Long> catchUp() {
+    return loading.await().thenCompose(loaded -> readBarrier());
+  }
+
+  private CompletableFuture<Long> readBarrier() {
     Group catalog = view.local(GROUP);
     return catalog == null
         ? CompletableFuture.failedFuture(
-            new NodeException(
-                Status.UNAVAILABLE, "This node has not joined a cluster yet, or is closing"))
+            new NodeException(Status.UNAVAILABLE, CatalogLoading.CLOSING))
         : catalog.reads().begin(ReadConsistency.LINEARIZABLE, null, null);
   }
 
   /** Like {@link #submit}, without the result. */
-CompletableFuture<Void> run(CatalogCommand.Builder command) {
+  CompletableFuture<Void> run(CatalogCommand.Builder command) {
     return submit(command).thenAccept(result -> {});
   }
 
@@ -138,7 +144,12 @@ CompletableFuture<Void> run(CatalogCommand.Builder command) {
 
   @Override
   public CompletableFuture<Integer> findGroup(String name) {
-    CatalogGroup known = view.catalog().group(checkName(name));
+    checkName(name);
+    return loading.await().thenCompose(loaded -> findLoaded(name));
+  }
+
+  private CompletableFuture<Integer> findLoaded(String name) {
+    CatalogGroup known = view.catalog().group(name);
     return known != null
         ? CompletableFuture.completedFuture(known.getId())
         : catchUp()
@@ -270,7 +281,7 @@ CompletableFuture<Void> run(CatalogCommand.Builder command) {
       }
     }
     KeptReplica newest = sources.newest(row);
-if (newest.getNode() == 0) {
+    if (newest.getNode() == 0) {
       throw new NodeException(
           Status.UNAVAILABLE,
           "no running node has a working replica of the group \""
@@ -279,7 +290,8 @@ if (newest.getNode() == 0) {
               + row.getMembersList()
               + ", or delete the group");
     }
-    RecoverGroup.Builder recovery = RecoverGroup.newBuilder().setGroup(group).setNode(newest.getNode());
+    RecoverGroup.Builder recovery =
+        RecoverGroup.newBuilder().setGroup(group).setNode(newest.getNode());
     return (newest.getGroup() == group ? recovery : recovery.setSource(newest.getGroup())).build();
   }
 

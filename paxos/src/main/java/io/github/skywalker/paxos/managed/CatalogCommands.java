@@ -41,8 +41,8 @@ final class CatalogCommands {
       case UNDRAIN -> drain(command.getUndrain(), CatalogNode.State.ACTIVE);
       case PAUSE -> pause(command.getPause());
       case RECOVER -> recover(command.getRecover());
-case KEEP -> keep(command.getKeep());
-case RELEASE -> release(command.getRelease());
+      case KEEP -> keep(command.getKeep());
+      case RELEASE -> release(command.getRelease());
       case PLAN -> plan(command.getPlan());
       // A command of a later version must not take effect on some nodes only.
       case COMMAND_NOT_SET ->
@@ -222,9 +222,11 @@ case RELEASE -> release(command.getRelease());
     if (asked.hasSource() && !lost.getFormerList().contains(asked.getSource())) {
       return refusal(
           Status.CONFLICT,
-          "the former replicas of the group \"" + lost.getName() + "\" were deleted meanwhile. Look at its state again");
+          "the former replicas of the group \""
+              + lost.getName()
+              + "\" were deleted meanwhile. Look at its state again");
     }
-if (state.nextGroup() == Integer.MAX_VALUE) {
+    if (state.nextGroup() == Integer.MAX_VALUE) {
       return refusal(Status.UNAVAILABLE, "the cluster has used all ids for groups");
     }
     CatalogGroup group =
@@ -236,7 +238,9 @@ if (state.nextGroup() == Integer.MAX_VALUE) {
             .addFounders(asked.getNode())
             .addMembers(asked.getNode())
             .setRecoveredFrom(asked.hasSource() ? asked.getSource() : lost.getId())
-.addAllFormer(lost.getFormerList()).addFormer(lost.getId()).addAllKept(lost.getKeptList())
+            .addAllFormer(lost.getFormerList())
+            .addFormer(lost.getId())
+            .addAllKept(lost.getKeptList())
             .build();
     state.add(group); // First, so that no node sees only the deletion.
     state.remove(lost);

@@ -173,7 +173,7 @@ final class CatalogState {
 
   void remove(CatalogGroup group) {
     ids.remove(group.getName(), group.getId());
-group.getFormerList().forEach(former -> recoveredBy.remove(former, group.getId()));
+    group.getFormerList().forEach(former -> recoveredBy.remove(former, group.getId()));
     count(groups.remove(group.getId()), -1);
     own.remove(group.getId());
   }

@@ -29,7 +29,9 @@ final class FormerReplicas {
     this.calls = calls;
   }
 
-  /** Closes the replica of a deleted group, so that it does not vote, and tells the catalog of it. */
+  /**
+   * Closes the replica of a deleted group, so that it does not vote, and tells the catalog of it.
+   */
   void keep(int id, CatalogGroup recovery) {
     if (settled.contains(id)) {
       return;
@@ -43,7 +45,8 @@ final class FormerReplicas {
         () ->
             groups
                 .close(id)
-                .thenCompose(closed -> isListed ? CompletableFuture.completedFuture(null) : offer(id))
+                .thenCompose(
+                    closed -> isListed ? CompletableFuture.completedFuture(null) : offer(id))
                 .thenRun(() -> settled.add(id)));
   }
 
@@ -63,7 +66,9 @@ final class FormerReplicas {
     settled.remove(id);
   }
 
-  /** Lets all nodes delete their former replicas of a group that this node leads, if that is safe. */
+  /**
+   * Lets all nodes delete their former replicas of a group that this node leads, if that is safe.
+   */
   void releaseIfSafe(CatalogGroup row, GroupView replica) {
     if (row.getFormerCount() > 0
         && replica.leads()

@@ -31,15 +31,18 @@ public interface HostedGroups {
       int group, Callable<GroupOptions> options, Runnable cleanUp, boolean isCopy);
 
   /**
-   * Writes a group that is not open with the state and the votes of another group of this node, which it closes first.
-   * Does nothing if that was done before.
+   * Writes a group that is not open with the state and the votes of another group of this node,
+   * which it closes first. Does nothing if that was done before.
    */
   CompletableFuture<Void> copy(int from, int group, Membership founding);
 
   /** Closes a group if it is open, and keeps its log and its checkpoints. */
   CompletableFuture<Void> close(int group);
 
-  /** Returns the last instance that {@link #copy} would copy from a closed group; 0 if it is unusable. */
+  /**
+   * Returns the last instance that {@link #copy} would copy from a closed group; 0 if it is
+   * unusable.
+   */
   CompletableFuture<Long> copyableUpTo(int group);
 
   /** Replaces the catalog, which is not open, by one that begins with an image. */

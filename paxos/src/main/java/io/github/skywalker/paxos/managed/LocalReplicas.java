@@ -57,7 +57,9 @@ final class LocalReplicas {
       ClusterView view,
       HostedGroups groups,
       Tasks tasks,
-      Mover mover, FormerReplicas former, Consumer<GroupOptions.Builder> listen) {
+      Mover mover,
+      FormerReplicas former,
+      Consumer<GroupOptions.Builder> listen) {
     this.options = resources.options();
     this.types = options.managed().orElseThrow().groupTypes();
     this.slowTasks = resources.loops().slowTasks();
@@ -65,7 +67,7 @@ final class LocalReplicas {
     this.groups = groups;
     this.tasks = tasks;
     this.mover = mover;
-this.former = former;
+    this.former = former;
     this.listen = listen;
     this.unchecked = new TreeSet<>(resources.storage().log().groups());
   }
@@ -125,7 +127,7 @@ this.former = former;
                       slowTasks));
     } else if (row != null && group != null) {
       former.releaseIfSafe(row, group.view());
-mover.check(row, group, now);
+      mover.check(row, group, now);
     } else if (isFirstCheck && state.isManaged(id) && !groups.contains(id)) {
       tasks.run(id, "Cleaning up", () -> CompletableFuture.runAsync(() -> removed(id), slowTasks));
     }

@@ -73,6 +73,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   private final RequestServer server;
   private final NodeRoutes routes;
   private final CatalogCalls calls;
+  private final CatalogLoading loading;
   private final Tasks tasks;
   private final Outages outages;
   private final Planner planner;
@@ -123,15 +124,22 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
     this.view = new ClusterView(resources, machine::state, groups, peers, grants);
     this.server = new RequestServer(options, view);
     this.routes = new NodeRoutes(resources, network, view, server);
+    this.loading = new CatalogLoading(resources);
     this.calls =
         new CatalogCalls(
-            managed, view, routes.router(), new Sources(view, checkpoints), this::layout);
+            managed, view, routes.router(), new Sources(view, checkpoints), loading, this::layout);
     this.tasks = new Tasks(loop, clock, options.lease().dividedBy(2), this::checkSoon);
     this.outages = new Outages(view, managed);
     this.planner = new Planner(options, view, machine, outages, tasks, calls);
     this.replicas =
         new LocalReplicas(
-            resources, view, groups, tasks, new Mover(options, view, tasks, calls), new FormerReplicas(resources.nodeId(), groups, tasks, calls), this::listen);
+            resources,
+            view,
+            groups,
+            tasks,
+            new Mover(options, view, tasks, calls),
+            new FormerReplicas(resources.nodeId(), groups, tasks, calls),
+            this::listen);
     this.joining = new Joining(resources, cluster, network, view, this::joined);
   }
 
@@ -151,6 +159,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
           isStopped = true;
           joining.stop();
           tasks.stop();
+          loading.stop();
         },
         loop);
   }
@@ -201,6 +210,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   private void checkPeriodically() {
     if (!isStopped) {
       loop.at(clock.nanos() + periodNanos, this::checkPeriodically);
+      loading.expire(() -> String.valueOf(whyNotStarted()));
       check();
     }
   }
@@ -235,6 +245,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
     replayUpTo = replayUpTo < 0 ? catalog.view().chosenUpTo() : replayUpTo;
     if (catalog.applier().appliedUpTo() >= replayUpTo) {
       long now = clock.nanos();
+      loading.loaded();
       connect();
       boolean isRegistered = register();
       boolean areOpen = replicas.check(now);
@@ -264,7 +275,9 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
       }
       if (node.getState() != CatalogNode.State.REMOVED) {
         network.know(Members.read(node.getMember()), AddressSource.SEEDS);
-      } else if (!view.isUp(id)) {
+      } else if (view.isUp(id)) {
+        told.remove(id); // It registers again, or is forgotten when it is down.
+      } else {
         network.forget(id);
       }
     }

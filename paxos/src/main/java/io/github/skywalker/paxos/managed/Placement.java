@@ -40,6 +40,28 @@ final class Placement {
     }
   }
 
+  /** The moves that have not ended in time. Rule G8. */
+  interface Setbacks {
+    Setbacks NONE =
+        new Setbacks() {
+          @Override
+          public int timeoutsOf(int group) {
+            return 0;
+          }
+
+          @Override
+          public boolean avoids(int group, int node) {
+            return false;
+          }
+        };
+
+    /** Returns the number of timeouts since the members of a group have last changed. */
+    int timeoutsOf(int group);
+
+    /** Whether a group must not move to a node now. */
+    boolean avoids(int group, int node);
+  }
+
   /** A node, as if all moves that are planned so far had ended. */
   private static final class Spot {
     final Site site;
@@ -88,9 +110,11 @@ final class Placement {
   private final Map<Integer, Spot> spots = new TreeMap<>();
   private final List<Spot> targets;
   private final int maxMovesPerNode;
+  private final Setbacks setbacks;
   private final List<CatalogMove> planned = new ArrayList<>();
 
-  private Placement(Collection<Site> sites, int maxMovesPerNode) {
+  private Placement(Collection<Site> sites, Setbacks setbacks, int maxMovesPerNode) {
+    this.setbacks = setbacks;
     sites.forEach(site -> spots.put(site.id, new Spot(site)));
     this.targets = spots.values().stream().filter(Spot::takesReplicas).toList();
     this.maxMovesPerNode = maxMovesPerNode;
@@ -142,8 +166,9 @@ final class Placement {
       Collection<Site> sites,
       Collection<CatalogGroup> groups,
       Predicate<CatalogGroup> canChange,
+      Setbacks setbacks,
       int maxMovesPerNode) {
-    Placement placement = new Placement(sites, maxMovesPerNode);
+    Placement placement = new Placement(sites, setbacks, maxMovesPerNode);
     List<Spread> idle = new ArrayList<>();
     for (CatalogGroup group : groups) {
       Spread spread = placement.add(group);
@@ -151,9 +176,10 @@ final class Placement {
         idle.add(spread);
       }
     }
+    // The weakest first, but after all groups whose moves have not timed out.
     idle.sort(
-        Comparator.comparingLong(
-            spread -> spread.up() - spread.members.size())); // The weakest first.
+        Comparator.<Spread>comparingInt(spread -> setbacks.timeoutsOf(spread.group.getId()))
+            .thenComparingLong(spread -> spread.up() - spread.members.size()));
     long staying = sites.stream().filter(site -> !site.isLeaving).count();
     for (Spread spread : idle) {
       boolean isSettled = !placement.repair(spread, wantedReplicas(spread.group, staying));
@@ -249,11 +275,11 @@ final class Placement {
 
   private @Nullable Spot target(Spread spread, Spot replaced) {
     Spot successor = spots.get(replaced.site.successor);
-    if (successor != null && !successor.site.isLeaving && !spread.members.contains(successor)) {
+    if (successor != null && !successor.site.isLeaving && mayGet(successor, spread)) {
       return successor.site.isUp ? successor : null;
     }
     return targets.stream()
-        .filter(spot -> !spread.members.contains(spot))
+        .filter(spot -> mayGet(spot, spread))
         .min(
             Comparator.<Spot>comparingInt(spot -> spread.in(spot.site.zone))
                 .thenComparingInt(spot -> spot.load)
@@ -293,8 +319,12 @@ final class Placement {
     return false;
   }
 
-  private static boolean mayMove(Spread spread, Spot from, Spot to) {
-    return !spread.members.contains(to)
+  private boolean mayGet(Spot spot, Spread spread) {
+    return !spread.members.contains(spot) && !setbacks.avoids(spread.group.getId(), spot.site.id);
+  }
+
+  private boolean mayMove(Spread spread, Spot from, Spot to) {
+    return mayGet(to, spread)
         && (from.site.zone.equals(to.site.zone)
             || spread.in(to.site.zone) < spread.in(from.site.zone));
   }

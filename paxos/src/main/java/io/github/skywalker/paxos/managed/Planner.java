@@ -24,6 +24,7 @@ final class Planner {
   private final Outages outages;
   private final Tasks tasks;
   private final CatalogCalls calls;
+  private final MoveTimeouts timeouts;
   private final int maxMovesPerNode;
   private final long pauseNanos;
 
@@ -48,17 +49,25 @@ final class Planner {
     this.outages = outages;
     this.tasks = tasks;
     this.calls = calls;
+    this.timeouts = new MoveTimeouts(options.managed().orElseThrow().moveTimeout());
     this.maxMovesPerNode = options.managed().orElseThrow().maxMovesPerNode();
     this.pauseNanos = options.heartbeatPeriod().toNanos() / 2;
   }
 
   void check(List<Placement.Site> sites, long now) {
     Group catalog = view.local(Catalog.GROUP);
+    if (catalog == null || !catalog.readOnly().leads()) {
+      timeouts.clear();
+      settledSites = List.of();
+      return;
+    }
     long changes = machine.changes();
-    boolean isSettled = !isIncomplete && changes == settledChanges && sites.equals(settledSites);
-    if (catalog == null
-        || !catalog.readOnly().leads()
-        || isSettled
+    boolean isSettled =
+        !isIncomplete
+            && changes == settledChanges
+            && sites.equals(settledSites)
+            && !timeouts.isDue(now);
+    if (isSettled
         || tasks.isBusy(Tasks.PLAN)
         || (settledChanges >= 0 && now - plannedAt < pauseNanos)) {
       return;
@@ -94,16 +103,20 @@ final class Planner {
             .collect(Collectors.toSet());
     List<CatalogGroup> groups = List.copyOf(state.groups());
     isIncomplete = false;
+    timeouts.update(state, now);
     for (CatalogGroup group : groups) {
       int to = group.getMove().getTo();
       if (group.hasMove()
           && plan.getCancelledCount() < MAX_MOVES
-          && (state.isPaused() || (to != 0 && !targets.contains(to)) || !view.hasMajority(group))) {
+          && (state.isPaused()
+              || timeouts.isOverdue(group.getMove())
+              || (to != 0 && !targets.contains(to))
+              || !view.hasMajority(group))) {
         plan.addCancelled(group.getMove());
       }
     }
     if (!state.isPaused()) {
-      Placement.plan(sites, groups, this::canChange, maxMovesPerNode).stream()
+      Placement.plan(sites, groups, this::canChange, timeouts, maxMovesPerNode).stream()
           .limit(MAX_MOVES)
           .forEach(plan::addStarted);
     }

@@ -2,7 +2,6 @@ package io.github.skywalker.paxos.managed;
 
 import com.google.common.primitives.Longs;
 import io.github.skywalker.api.Catalog;
-import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.CatalogGroup;
@@ -74,18 +73,23 @@ final class Sources {
       return null;
     }
     KeptReplica newest = newest(row);
-long reported =
+    long reported =
         row.getMembersList().stream()
             .mapToLong(node -> view.replica(node, row.getId()).chosenUpTo())
             .max()
             .orElse(0);
     long kept = row.getKeptList().stream().mapToLong(KeptReplica::getUpTo).max().orElse(0);
-return new Catalog.Outage(row.getId(), row.getName(), newest.getNode(), newest.getUpTo(), Longs.max(reported, kept, newest.getUpTo()));
+    return new Catalog.Outage(
+        row.getId(),
+        row.getName(),
+        newest.getNode(),
+        newest.getUpTo(),
+        Longs.max(reported, kept, newest.getUpTo()));
   }
 
-/**
-   * Returns the newest replica on a running node: one of the group, or a kept one of a group that it
-   * recovers. Its node is 0 if there is none.
+  /**
+   * Returns the newest replica on a running node: one of the group, or a kept one of a group that
+   * it recovers. Its node is 0 if there is none.
    */
   KeptReplica newest(CatalogGroup row) {
     // The last change of the members may not have reached the catalog.

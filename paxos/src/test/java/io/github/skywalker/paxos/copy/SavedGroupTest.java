@@ -49,12 +49,16 @@ final class SavedGroupTest {
   @Test
   void aCleanedLogWithoutItsCheckpointIsRefused() throws IOException {
     write(new Write.Chosen(1, Value.NOOP, 1), vote(2), new Write.Covered(1, 1));
-    assertThrows(DamagedException.class, () -> SavedGroup.stored(GroupCheckpoints.openReadOnly(directory, 7), log, 7));
+    assertThrows(
+        DamagedException.class,
+        () -> SavedGroup.stored(GroupCheckpoints.openReadOnly(directory, 7), log, 7));
   }
 
   @Test
   void aRemovedGroupIsRefused() throws IOException {
     write(new Write.Promised(Ballot.ZERO, true, 0));
-    assertThrows(DamagedException.class, () -> SavedGroup.stored(GroupCheckpoints.openReadOnly(directory, 7), log, 7));
+    assertThrows(
+        DamagedException.class,
+        () -> SavedGroup.stored(GroupCheckpoints.openReadOnly(directory, 7), log, 7));
   }
 }

@@ -63,7 +63,9 @@ final class CatalogImagesTest {
       assertEquals(100, restored.namedGroups());
       assertEquals(former.getNextGroup() + CatalogImages.SKIPPED_IDS, restored.nextGroup());
       assertEquals(
-          List.of(), Placement.plan(sites, restored.groups(), group -> true, 8), count + " nodes");
+          List.of(),
+          Placement.plan(sites, restored.groups(), group -> true, Placement.Setbacks.NONE, 8),
+          count + " nodes");
     }
   }
 

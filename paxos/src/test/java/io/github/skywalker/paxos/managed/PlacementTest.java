@@ -57,7 +57,8 @@ final class PlacementTest {
     int moves = 0;
     while (true) {
       List<CatalogMove> planned =
-          Placement.plan(sites.values(), groups.values(), group -> true, MAX_MOVES);
+          Placement.plan(
+              sites.values(), groups.values(), group -> true, Placement.Setbacks.NONE, MAX_MOVES);
       if (planned.isEmpty()) {
         return moves;
       }

@@ -123,7 +123,11 @@ final class GroupRecovery {
                 .after(script.random.nextLong(script.swarm.diskNanos), chosen::cutPower);
           }
         });
-    recover(script.hosts.stream().filter(host -> host != chosen && host.isUp()).findFirst().orElseThrow());
+    recover(
+        script.hosts.stream()
+            .filter(host -> host != chosen && host.isUp())
+            .findFirst()
+            .orElseThrow());
     script.await("a crash during the copy", () -> !chosen.isUp());
     chosen.onWrite(() -> {});
   }
@@ -154,7 +158,9 @@ final class GroupRecovery {
       for (int former : ids.subList(0, ids.size() - 1)) {
         script.await(
             "the deletion of group " + former + " on host " + host.id(),
-            () -> host.process().logged(former, 1) == null && host.storage().checkpoints(former).isEmpty());
+            () ->
+                host.process().logged(former, 1) == null
+                    && host.storage().checkpoints(former).isEmpty());
       }
     }
   }

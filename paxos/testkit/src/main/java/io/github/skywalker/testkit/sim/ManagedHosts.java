@@ -19,6 +19,7 @@ final class ManagedHosts {
   private static final int REPLACE_LEASES = 3;
 
   private static final int FOUNDING_LEASES = 2;
+  private static final int MOVE_LEASES = 10;
 
   /** Lets one node be down, and not two of seven. */
   private static final int FEW_DOWN_PERCENT = 10;
@@ -92,6 +93,7 @@ final class ManagedHosts {
             .replaceAfter(Duration.ofNanos(replaceNanos()))
             .maxDownPercent(maxDownPercent)
             .maxMovesPerNode(maxMovesPerNode)
+            .moveTimeout(Duration.ofNanos(MOVE_LEASES * script.swarm.leaseNanos))
             .groupType(CatalogOperator.TYPE, type);
     nextOptions.getOrDefault(host, same -> {}).accept(options);
     nextOptions.remove(host);

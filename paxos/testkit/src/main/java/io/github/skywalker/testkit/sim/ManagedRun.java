@@ -30,7 +30,13 @@ final class ManagedRun {
   private final RoutedClients clients;
   private final CatalogOperator operator;
   private final Convergence convergence;
-private final Oracle oracle;
+  private final Oracle oracle;
+
+  /** Whether the next host that opens a group becomes {@link #broken}. */
+  private boolean breaksNextTarget;
+
+  /** The host that cannot open groups; null if there is none. */
+  private Host broken;
 
   ManagedRun(Script script, Agenda agenda, Oracle oracle, FaultInjector faults) {
     this.script = script;
@@ -40,7 +46,7 @@ private final Oracle oracle;
     this.random = script.random;
     this.agenda = agenda;
     this.faults = faults;
-this.oracle = oracle;
+    this.oracle = oracle;
     this.managed = new ManagedHosts(script);
     this.clients = new RoutedClients(script, agenda);
     this.operator = new CatalogOperator(script, agenda, oracle, faults.crashes(), managed);
@@ -54,9 +60,19 @@ this.oracle = oracle;
         host,
         group ->
             limits
-                .apply(group)
-                .machine(
-                    new CountingMachine(host, clients.history(group.id()), fabric.judge())));
+                .apply(unlessBroken(host, group))
+                .machine(new CountingMachine(host, clients.history(group.id()), fabric.judge())));
+  }
+
+  private GroupOptions.Builder unlessBroken(Host host, GroupOptions.Builder group) {
+    if (breaksNextTarget) {
+      breaksNextTarget = false;
+      broken = host;
+    }
+    if (host == broken) {
+      throw new IllegalStateException("The machines cannot be created");
+    }
+    return group;
   }
 
   void play() {
@@ -148,7 +164,7 @@ this.oracle = oracle;
     boolean hasRoom = sizes.getMax() < hosts.size() && hosts.size() > 3;
     boolean keepsMajorities = sizes.getMin() >= 3;
     int task = random.nextInt(3);
-int rareTask = agenda.draws().of("rare last task").nextInt(6);
+    int rareTask = agenda.draws().of("rare last task").nextInt(6);
     if (hasRoom
         && keepsMajorities
         && managed.replacesSoon()
@@ -157,6 +173,8 @@ int rareTask = agenda.draws().of("rare last task").nextInt(6);
       stopTwo(hosts.get(random.nextInt(hosts.size() - 1)), last);
     } else if (rareTask == 0) {
       new GroupRecovery(script, oracle, clients).play();
+    } else if (task == 1 && sizes.getMax() + 2 <= hosts.size() && rareTask < 3) {
+      drainPastBrokenTarget(host);
     } else if (task == 0 && keepsMajorities && managed.mayLoseDisk(host)) {
       replaceAtAddress(host);
     } else if (task == 1 && hasRoom) {
@@ -193,6 +211,22 @@ int rareTask = agenda.draws().of("rare last task").nextInt(6);
 
   private static List<List<Integer>> members(Host witness) {
     return ManagedHosts.layout(witness).groups().stream().map(Evenness::members).toList();
+  }
+
+  /** The first target of a move cannot open any group, and the drain must end anyway. Rule G8. */
+  private void drainPastBrokenTarget(Host drained) {
+    fabric.figures().count("last task: drain past a broken node");
+    breaksNextTarget = true;
+    script.call(
+        "the drain", () -> Script.node(drained).control().catalog().drain(drained.nodeId()));
+    script.await(
+        "the end of the drain",
+        () ->
+            ManagedHosts.layout(drained).groups().stream()
+                .filter(group -> group.id() != Catalog.GROUP)
+                .noneMatch(group -> Evenness.members(group).contains(drained.nodeId())));
+    breaksNextTarget = false;
+    broken = null;
   }
 
   /** An empty node takes the place of the node that had its address. Rule J4. */

@@ -40,7 +40,8 @@ final class RoutedClients {
   }
 
   GroupHistory history(int group) {
-    return histories.computeIfAbsent(group, id -> recovered != null ? recovered : new GroupHistory(id, judge));
+    return histories.computeIfAbsent(
+        group, id -> recovered != null ? recovered : new GroupHistory(id, judge));
   }
 
   /** Lets all later groups continue the history of a group, as its recoveries without a loss do. */

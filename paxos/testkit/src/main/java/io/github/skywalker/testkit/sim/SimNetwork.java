@@ -68,6 +68,7 @@ final class SimNetwork implements Network {
   private final long reconnectNanos;
   private final Admission admission;
   private final Receiver receiver;
+  private final Set<Integer> forgotten = new HashSet<>();
   private final Map<Integer, Peer> peers = new TreeMap<>();
   private final Map<Integer, Reassembly> sentFragments = new TreeMap<>();
   private final PieceRequests requests;
@@ -176,6 +177,9 @@ final class SimNetwork implements Network {
       return;
     }
     Peer known = peers.get(member.nodeId());
+    if (known == null && source != AddressSource.SEEDS && forgotten.contains(member.nodeId())) {
+      return;
+    }
     Peer peer = known != null ? known : add(member);
     peer.isMember |= source == AddressSource.LOG;
     peer.isSeed |= source == AddressSource.SEEDS;
@@ -213,6 +217,7 @@ final class SimNetwork implements Network {
 
   @Override
   public void forget(int node) {
+    forgotten.add(node);
     Peer peer = peers.remove(node);
     if (peer != null) {
       endAll(peer);

@@ -1,0 +1,121 @@
+package io.github.skywalker.paxos.managed;
+
+import com.google.common.math.LongMath;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogMove;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Times the moves while this node leads the catalog. A new master begins to count again. Rule G8.
+ *
+ * <p>Thread: management loop.
+ */
+final class MoveTimeouts implements Placement.Setbacks {
+  /** Keeps all deadlines within the range in which times of the clock can be compared. */
+  private static final long MAX_NANOS = Duration.ofDays(3_650).toNanos();
+
+  private static final Logger log = LoggerFactory.getLogger(MoveTimeouts.class);
+
+  /** The attempts to change one membership of a group. */
+  private static final class Attempts {
+    final long version;
+
+    /** The time until which each former target is avoided. */
+    final Map<Integer, Long> avoided = new HashMap<>();
+
+    @Nullable CatalogMove move;
+    long deadline;
+    boolean isOverdue;
+    int timeouts;
+
+    Attempts(long version) {
+      this.version = version;
+    }
+  }
+
+  private final long timeoutNanos;
+  private final Map<Integer, Attempts> byGroup = new HashMap<>();
+
+  MoveTimeouts(Duration timeout) {
+    this.timeoutNanos = timeout.toNanos();
+  }
+
+  void clear() {
+    byGroup.clear();
+  }
+
+  /** Notes the present moves, and those whose time is over. */
+  void update(CatalogState state, long now) {
+    byGroup
+        .entrySet()
+        .removeIf(
+            each -> {
+              CatalogGroup group = state.group(each.getKey());
+              return group == null || group.getVersion() != each.getValue().version;
+            });
+    for (CatalogGroup group : state.groups()) {
+      if (group.hasMove() || byGroup.containsKey(group.getId())) {
+        update(
+            byGroup.computeIfAbsent(group.getId(), id -> new Attempts(group.getVersion())),
+            group.hasMove() ? group.getMove() : null,
+            now);
+      }
+    }
+  }
+
+  private void update(Attempts attempts, @Nullable CatalogMove move, long now) {
+    attempts.avoided.values().removeIf(until -> until - now <= 0);
+    long allowed =
+        Math.min(
+            MAX_NANOS,
+            LongMath.saturatedMultiply(timeoutNanos, LongMath.saturatedPow(2, attempts.timeouts)));
+    if (!Objects.equals(move, attempts.move)) {
+      attempts.move = move;
+      attempts.deadline = now + allowed;
+      attempts.isOverdue = false;
+    } else if (move != null && !attempts.isOverdue && attempts.deadline - now <= 0) {
+      attempts.isOverdue = true;
+      attempts.timeouts++;
+      attempts.avoided.put(move.getTo(), now + allowed);
+      log.warn(
+          "Group {}: the move from node {} to node {} has not ended within {} s, and is cancelled."
+              + " Look at the health of these nodes, or increase ManagedOptions.moveTimeout.",
+          move.getGroup(),
+          move.getFrom(),
+          move.getTo(),
+          Duration.ofNanos(allowed).toSeconds());
+    }
+  }
+
+  /** Whether a time has ended since the last {@link #update}. */
+  boolean isDue(long now) {
+    return byGroup.values().stream()
+        .anyMatch(
+            attempts ->
+                (attempts.move != null && attempts.deadline - now <= 0)
+                    || attempts.avoided.values().stream().anyMatch(until -> until - now <= 0));
+  }
+
+  boolean isOverdue(CatalogMove move) {
+    Attempts attempts = byGroup.get(move.getGroup());
+    return attempts != null && attempts.isOverdue && move.equals(attempts.move);
+  }
+
+  @Override
+  public int timeoutsOf(int group) {
+    Attempts attempts = byGroup.get(group);
+    return attempts == null ? 0 : attempts.timeouts;
+  }
+
+  @Override
+  public boolean avoids(int group, int node) {
+    Attempts attempts = byGroup.get(group);
+    return attempts != null && attempts.avoided.containsKey(node);
+  }
+}
