@@ -295,13 +295,15 @@ final class ManagedRegistry implements HostedGroups {
                     : close(from).thenCompose(closed -> rewrite(group, writing)));
   }
 
-  private boolean isCopied(LogStore log, int from, int group) throws IOException {
+  /** Whether a group must be opened without making its copy. Throws if neither is safe. */
+  static boolean isCopied(LogStore log, int from, int group) throws IOException {
     if (log.state(group) != null || log.damageOf(group) == null) {
       return log.state(group) != null;
     }
     // A damaged log may have lost the state record of a copy that has voted since, so the copy
     // must not be repeated. Once the source is deleted, the group has other members to learn from.
-    if (contains(from)) {
+    LogRecord source = log.state(from);
+    if (source != null && !LogRecordCodec.readState(source).dropped()) {
       throw new IOException(
           "the log is damaged, so this node cannot copy group "
               + from

@@ -243,6 +243,57 @@ final class ConversionTest {
     }
   }
 
+  @Test
+  void aGroupThatIsConvertedDuringABackupIsRestoredAsAManagedOne() throws IOException {
+    for (int place = 1; place <= 3; place++) {
+      start(place, Stage.STATIC);
+    }
+    awaitReady();
+    assertEquals(Status.OK, nodes.get(1).propose(GROUP, bytes("static")).join().status());
+    close();
+    for (int place = 1; place <= 3; place++) {
+      start(place, Stage.BOTH);
+    }
+    awaitLayout(layout -> layout.nodes().size() == 3);
+    catalog(1).createGroup("deleted", TYPE, 3).join();
+
+    // The deletion makes the backup read the catalog again, which then names the converted group.
+    Path backup = directory.resolve("backup");
+    AtomicBoolean isConverted = new AtomicBoolean();
+    ClusterBackup.of(nodes.get(1))
+        .onProgress(
+            progress -> {
+              if (progress.groups() == 2 && !isConverted.getAndSet(true)) {
+                catalog(1).adoptGroup(GROUP, "orders", TYPE).join();
+                nodes.get(1).propose(GROUP, bytes("managed")).join();
+                catalog(1).deleteGroup("deleted").join();
+                Await.seconds(30).until(() -> nodes.get(1).groups().size() == 2);
+              }
+            })
+        .writeTo(backup);
+    close();
+    nodes.clear();
+
+    try (ManagedCluster restored = new ManagedCluster(directory.resolve("restored"), 2)) {
+      List<ManagedRestore.Host> hosts =
+          List.of(
+              ManagedRestore.Host.parse(restored.address(0) + "=zone-0"),
+              ManagedRestore.Host.parse(restored.address(1) + "=zone-1"));
+      ManagedRestore restore = ManagedRestore.of(backup, hosts);
+      assertEquals(List.of(), restore.staticGroups());
+      for (int place = 0; place < 2; place++) {
+        restore.createNode(hosts.get(place).address(), restored.dataDirectory(place));
+      }
+      Node node = restored.startFirst(2).node(1);
+
+      assertEquals(GROUP, restored.catalog(1).findGroup("orders").join());
+      assertEquals("3", text(node.propose(GROUP, bytes("restored")).join().output()));
+      assertEquals(
+          "static,managed,restored",
+          text(node.query(GROUP, new byte[0], ReadConsistency.LINEARIZABLE).join()));
+    }
+  }
+
   private String refusal(CompletableFuture<?> call) {
     return assertThrows(CompletionException.class, call::join).getCause().getMessage();
   }

@@ -92,10 +92,19 @@ final class Sources {
    * it recovers. Its node is 0 if there is none.
    */
   KeptReplica newest(CatalogGroup row) {
-    // The last change of the members may not have reached the catalog.
-    Stream<KeptReplica> open =
+    // The last change of the members may not have reached the catalog, so all nodes count.
+    return newest(
+        row,
         view.runningNodes()
             .map(node -> view.replica(node.getMember().getNode(), row.getId()))
+            .toList());
+  }
+
+  /** Like {@link #newest(CatalogGroup)}, given the state of the group on each running node. */
+  static KeptReplica newest(CatalogGroup row, List<Layout.Replica> running) {
+    Set<Integer> up = running.stream().map(Layout.Replica::nodeId).collect(Collectors.toSet());
+    Stream<KeptReplica> open =
+        running.stream()
             .filter(
                 replica ->
                     replica.isVoting()
@@ -108,7 +117,8 @@ final class Sources {
                         .setNode(replica.nodeId())
                         .setUpTo(replica.chosenUpTo())
                         .build());
-    return Stream.concat(open, row.getKeptList().stream().filter(kept -> view.isUp(kept.getNode())))
+    return Stream.concat(
+            open, row.getKeptList().stream().filter(kept -> up.contains(kept.getNode())))
         .max(
             Comparator.comparingLong(KeptReplica::getUpTo)
                 .thenComparingInt(KeptReplica::getGroup)

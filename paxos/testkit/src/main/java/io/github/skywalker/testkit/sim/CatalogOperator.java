@@ -85,7 +85,7 @@ final class CatalogOperator {
         run / 6,
         (random, host) ->
             call(host, "checkpoint", node -> node.control().local().checkpoint(Catalog.GROUP)));
-    if (!returns) {
+    if (!returns && !swarm.has(Fault.SECOND_PROCESSES)) {
       recur("zone outage", run, this::stopZone);
     }
     if (swarm.has(Fault.LOST_DISKS)) {
@@ -139,7 +139,8 @@ final class CatalogOperator {
                 Fault.ROT,
                 Fault.MISDIRECTED_WRITES,
                 Fault.SHORT_WRITES,
-                Fault.CUT_LOGS)
+                Fault.CUT_LOGS,
+                Fault.ROLLBACKS)
             .anyMatch(swarm::has);
     int most = Math.min(MAX_REPLICAS, script.hosts.size());
     return random.nextBoolean() ? 3 : random.nextInt(losesDisks ? 3 : 1, most + 1);

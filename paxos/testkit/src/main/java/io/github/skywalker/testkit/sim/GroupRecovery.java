@@ -2,8 +2,6 @@ package io.github.skywalker.testkit.sim;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
-import io.github.skywalker.api.ReadConsistency;
-import io.github.skywalker.api.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +47,7 @@ final class GroupRecovery {
       return;
     }
     script.call("the pause", () -> catalog(first).pauseMoves());
-    script.hosts.forEach(host -> propose(host, PROPOSALS));
+    script.hosts.forEach(host -> clients.write(host, id(), PROPOSALS));
     List<Host> members = awaitEqualMembers(first);
     if (script.hasFailed()) {
       return;
@@ -145,7 +143,7 @@ final class GroupRecovery {
 
   private void checkEnd(Host chosen) {
     script.call("the end of the pause", () -> catalog(chosen).resumeMoves());
-    script.hosts.forEach(host -> propose(host, 1));
+    script.hosts.forEach(host -> clients.write(host, id(), 1));
     for (Host host : script.hosts) {
       script.await(
           "a second member, as host " + host.id() + " sees it",
@@ -163,24 +161,5 @@ final class GroupRecovery {
                     && host.storage().checkpoints(former).isEmpty());
       }
     }
-  }
-
-  /** Proposes values one after the other, and then checks that a query sees all executions. */
-  private void propose(Host host, int count) {
-    for (int i = 0; i < count; i++) {
-      script.call(
-          "a proposal of host " + host.id(),
-          () -> {
-            CompletableFuture<Status> done = new CompletableFuture<>();
-            clients.propose(host, id(), 0, result -> done.complete(result.status()));
-            return done.thenCompose(
-                status ->
-                    status == Status.OK
-                        ? done
-                        : CompletableFuture.failedFuture(new IllegalStateException(status.name())));
-          });
-    }
-    clients.query(host, id(), ReadConsistency.LINEARIZABLE, seen -> {});
-    script.await(clients::unanswered);
   }
 }

@@ -391,6 +391,7 @@ final class Host {
     disk = newDisk(new CrashDisk(0));
     disk.onWrite(onWrite);
     givenUp = false;
+    directory = Directory.OWN;
   }
 
   /** Copies all files. The copy is consistent only if no process runs. */

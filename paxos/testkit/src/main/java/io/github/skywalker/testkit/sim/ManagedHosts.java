@@ -94,7 +94,8 @@ final class ManagedHosts {
             .maxDownPercent(maxDownPercent)
             .maxMovesPerNode(maxMovesPerNode)
             .moveTimeout(Duration.ofNanos(MOVE_LEASES * script.swarm.leaseNanos))
-            .groupType(CatalogOperator.TYPE, type);
+            .groupType(CatalogOperator.TYPE, type)
+            .groupType("unknown", type);
     nextOptions.getOrDefault(host, same -> {}).accept(options);
     nextOptions.remove(host);
     return options.build();
@@ -114,6 +115,12 @@ final class ManagedHosts {
   void setStranger(Host host, boolean isAlone) {
     stranger = host;
     isStrangerAlone = isAlone;
+  }
+
+  /** Expects a new id of the cluster on all hosts, except on one that is lost. */
+  void replaceCluster(String id, Host lost) {
+    clusterId = id;
+    stranger = lost;
   }
 
   static Layout layout(Host host) {

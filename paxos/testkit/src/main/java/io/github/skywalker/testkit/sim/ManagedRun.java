@@ -96,6 +96,7 @@ final class ManagedRun {
     faults.begin();
     script.pass(swarm.runNanos);
     agenda.stop();
+    faults.end();
     if (endFaults() && convergence.await(0)) {
       fabric.figures().count("managed clusters converged");
       awaitSilence();
@@ -171,6 +172,8 @@ final class ManagedRun {
         && managed.areTwoMany()
         && hosts.size() >= 5) {
       stopTwo(hosts.get(random.nextInt(hosts.size() - 1)), last);
+    } else if (rareTask == 5 && task == 2) {
+      new CatalogLoss(script, oracle, managed, clients).play();
     } else if (rareTask == 0) {
       new GroupRecovery(script, oracle, clients).play();
     } else if (task == 1 && sizes.getMax() + 2 <= hosts.size() && rareTask < 3) {

@@ -59,7 +59,12 @@ final class Rollbacks {
     if (swarm.founders < 3 || !node.isUp() || waiting) {
       return; // The other members must be a majority.
     }
-    boolean isKnown = fabric.knowsAll(node, hosts);
+    boolean isManaged = swarm.seed.scenario().isManaged();
+    if (isManaged && ManagedHosts.clusterOf(node).isEmpty()) {
+      return; // Such a copy could found another cluster.
+    }
+    // A managed node gets another id with an empty directory.
+    boolean isKnown = !isManaged && fabric.knowsAll(node, hosts);
     if (random.nextInt(4) == 0) {
       trace.line(node.id(), "its data directory is copied while it runs");
       copy = node.copyFiles();
@@ -106,7 +111,10 @@ final class Rollbacks {
       ObservedReplica own = group.observed(node);
       long votedUpTo = own.votes().keySet().stream().mapToLong(at -> at).max().orElse(0);
       for (Host other : hosts) {
-        boolean counts = other != node && group.chosen().members(0).contains(other.id());
+        boolean counts =
+            other != node
+                && !group.isLeaving()
+                && group.chosen().members(group.chosen().version()).contains(other.nodeId());
         if (counts && !holds(group.observed(other), own, votedUpTo)) {
           return true;
         }

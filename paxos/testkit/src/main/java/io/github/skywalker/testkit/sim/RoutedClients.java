@@ -121,6 +121,31 @@ final class RoutedClients {
     hasReturned.set(true);
   }
 
+  /** Lets values be executed one after the other, and checks that a query sees all executions. */
+  void write(Host host, int group, int count) {
+    for (int i = 0; i < count; i++) {
+      script.call(
+          "a proposal of host " + host.id() + " in group " + group,
+          () -> {
+            CompletableFuture<Void> done = new CompletableFuture<>();
+            propose(
+                host,
+                group,
+                0,
+                result -> {
+                  var unused =
+                      result.status() == Status.OK
+                          ? done.complete(null)
+                          : done.completeExceptionally(
+                              new IllegalStateException(result.toString()));
+                });
+            return done;
+          });
+    }
+    query(host, group, ReadConsistency.LINEARIZABLE, seen -> {});
+    script.await(this::unanswered);
+  }
+
   /** Asks for the number of executions. The consumer gets -1 if the query fails. */
   void query(Host host, int group, ReadConsistency consistency, IntConsumer answered) {
     GroupHistory history = history(group);

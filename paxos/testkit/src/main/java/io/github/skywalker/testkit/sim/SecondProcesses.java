@@ -77,7 +77,11 @@ final class SecondProcesses {
   private boolean areConnected() {
     for (Host host : hosts.subList(0, swarm.founders)) {
       SimNetwork network = fabric.at(host.id());
-      if (!host.isOpen() || network == null || !network.isConnectedWithAll()) {
+      boolean isJoining =
+          swarm.seed.scenario().isManaged()
+              && host.isOpen()
+              && !Script.node(host).health().isReady();
+      if (!host.isOpen() || isJoining || network == null || !network.isConnectedWithAll()) {
         return false;
       }
     }
@@ -100,6 +104,14 @@ final class SecondProcesses {
 
   /** Proposes a value at the second process. */
   private void propose(SimProcess process) {
+    if (swarm.seed.scenario().isManaged()) {
+      process.run(
+          "a command",
+          () -> {
+            var unused = process.api().control().catalog().resumeMoves().thenRun(this::executed);
+          });
+      return;
+    }
     process.run(
         "a proposal",
         () ->
@@ -114,11 +126,15 @@ final class SecondProcesses {
 
   private void answered(ProposeResult result) {
     if (result.status().fate() == Fate.APPLIED) {
-      judge.fail(
-          "one process for each node",
-          "the second process of node %d answers that a proposal was executed",
-          node.id());
+      executed();
     }
+  }
+
+  private void executed() {
+    judge.fail(
+        "one process for each node",
+        "the second process of node %d answers that a proposal was executed",
+        node.id());
   }
 
   private void checkExcluded(SimProcess process) {

@@ -36,8 +36,11 @@ final class MasterWatch {
         for (int group : node.groups()) {
           try {
             ask(group);
-          } catch (NodeException gone) {
-            // The group has just left this node.
+          } catch (NodeException failed) {
+            // This status tells that the group has just left the node.
+            if (failed.status() != Status.INVALID_NODE) {
+              throw failed;
+            }
           }
         }
         if (round % (PRINT_MILLIS / periodMillis) == 0) {
