@@ -5,10 +5,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -25,12 +23,6 @@ import org.jspecify.annotations.Nullable;
 public final class NodeOptions {
 
   private static final int DEFAULT_CATCH_UP_PIECE_BYTES = 256 << 10;
-
-  /** A frame must hold 1 MiB of log entries, or a heartbeat with the state of 10,000 groups. */
-  private static final int LEAST_FRAME_BYTES = 2 << 20;
-
-  /** The size of the largest command of the catalog. */
-  private static final int LEAST_MANAGED_PENDING_BYTES = 128 << 10;
 
   /** Where a node stores its log. */
   public enum Storage {
@@ -484,7 +476,7 @@ public final class NodeOptions {
    *     values do not fit into a frame, a journal file or the limit for pending bytes
    */
   public void checkFits(GroupOptions group) {
-    values.checkGroup(self(), group);
+    new NodeOptionsCheck(this).checkGroup(self(), group);
   }
 
   /**
@@ -797,7 +789,9 @@ public final class NodeOptions {
      *     id, or two options contradict each other; the message names the options
      */
     public NodeOptions build() {
-      checkIdentity();
+      if (managed == null) {
+        required("self", self);
+      }
       required("dataDirectory", dataDirectory);
       Checks.that(
           tlsProvider == null || (tls == null && managed == null),
@@ -809,34 +803,11 @@ public final class NodeOptions {
             Duration.ofMillis(10),
             lease.dividedBy(3));
       }
-      Checks.that(
-          catchUpPieceBytes <= maxFrameBytes / 2,
-          "NodeOptions.catchUpPieceBytes must be at most half of maxFrameBytes, "
-              + maxFrameBytes
-              + "; got "
-              + catchUpPieceBytes);
-      Checks.that(
-          maxLogBytes >= 8L * segmentBytes,
-          "NodeOptions.maxLogBytes must be at least 8 times segmentBytes, "
-              + segmentBytes
-              + "; got "
-              + maxLogBytes);
-      Set<Integer> ids = new HashSet<>();
-      for (GroupOptions group : groups) {
-        Checks.that(ids.add(group.id()), "NodeOptions.group: two groups have the id " + group.id());
-        Checks.that(
-            managed == null || group.id() < Catalog.GROUP,
-            "NodeOptions.group: the static groups of a managed node have ids below "
-                + Catalog.GROUP
-                + "; got "
-                + group.id());
-        if (self != null) { // Otherwise, the group is checked when the node has its id.
-          checkGroup(self, group);
-        }
-      }
       Builder copy = copy();
       copy.groups = List.copyOf(groups);
-      return new NodeOptions(copy);
+      NodeOptions options = new NodeOptions(copy);
+      new NodeOptionsCheck(options).check(self);
+      return options;
     }
 
     private Builder copy() {
@@ -845,89 +816,6 @@ public final class NodeOptions {
       } catch (CloneNotSupportedException impossible) {
         throw new AssertionError(impossible);
       }
-    }
-
-    private void checkIdentity() {
-      if (managed == null) {
-        required("self", self);
-        return;
-      }
-      Checks.that(
-          maxFrameBytes >= LEAST_FRAME_BYTES && maxPendingBytes >= LEAST_MANAGED_PENDING_BYTES,
-          "A managed node needs a NodeOptions.maxFrameBytes of at least "
-              + LEAST_FRAME_BYTES
-              + ", and a maxPendingBytes of at least "
-              + LEAST_MANAGED_PENDING_BYTES
-              + "; got "
-              + maxFrameBytes
-              + " and "
-              + maxPendingBytes);
-      Address address = managed.address().orElse(null);
-      Checks.that(self != null || address != null, "ManagedOptions.address is required");
-      Checks.that(
-          self == null || address == null || address.equals(Address.of(self)),
-          "NodeOptions.self is "
-              + self
-              + ", but ManagedOptions.address is "
-              + address
-              + "; set only one of them");
-    }
-
-    private void checkGroup(Member node, GroupOptions group) {
-      Checks.that(
-          group.membership().isPresent() || !seeds.isEmpty() || !group.followed().isEmpty(),
-          "NodeOptions.group: group "
-              + group.id()
-              + " has no members. Set GroupOptions.membership on a founding member; otherwise set"
-              + " GroupOptions.follow or NodeOptions.seeds, to learn the members from other nodes");
-      Checks.that(
-          group.followed().isEmpty()
-              || group.membership().stream().noneMatch(all -> all.contains(node.nodeId())),
-          "GroupOptions.follow: node "
-              + node.nodeId()
-              + " cannot follow group "
-              + group.id()
-              + ", because it is a founding member");
-      group
-          .membership()
-          .flatMap(founding -> founding.find(node.nodeId()))
-          .ifPresent(
-              listed ->
-                  Checks.that(
-                      listed.equals(node),
-                      "NodeOptions.self is "
-                          + node
-                          + ", but the founding membership of group "
-                          + group.id()
-                          + " lists "
-                          + listed
-                          + "; they must be equal"));
-      Checks.that(
-          maxFrameBytes >= LEAST_FRAME_BYTES,
-          "NodeOptions.maxFrameBytes must be at least "
-              + LEAST_FRAME_BYTES
-              + " for a node with groups; got "
-              + maxFrameBytes);
-      Checks.that(
-          group.maxProposalBytes() <= maxPendingBytes,
-          "NodeOptions.maxPendingBytes must be at least GroupOptions.maxProposalBytes, "
-              + group.maxProposalBytes()
-              + " in group "
-              + group.id()
-              + "; got "
-              + maxPendingBytes);
-      long largest = (long) Math.max(group.maxValueBytes(), group.maxProposalBytes()) + 4096;
-      Checks.that(
-          largest <= maxFrameBytes && largest <= segmentBytes / 2,
-          "The larger of GroupOptions.maxProposalBytes and maxValueBytes, plus 4 KiB, must be at"
-              + " most NodeOptions.maxFrameBytes, "
-              + maxFrameBytes
-              + ", and at most half of NodeOptions.segmentBytes, "
-              + segmentBytes
-              + "; it is "
-              + largest
-              + " for group "
-              + group.id());
     }
 
     private static <T> T required(String name, @Nullable T value) {

@@ -482,11 +482,11 @@ public final class Applier {
    * is being called. Thread: any.
    */
   public long blockedNanos() {
-    return machines.blockedNanos();
+    return machines.calls().blockedNanos();
   }
 
   /** Returns the id of the machine that was called last. Thread: any. */
   public int calledMachine() {
-    return machines.calledMachine();
+    return machines.calls().calledMachine();
   }
 }

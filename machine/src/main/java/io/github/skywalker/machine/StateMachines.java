@@ -7,7 +7,6 @@ import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.MemoryAlarm;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -45,7 +44,7 @@ final class StateMachines {
   private static final Instant LAST = Instant.ofEpochMilli(Long.MAX_VALUE / 2);
 
   private final int group;
-  private final Clock clock;
+  private final MachineCalls calls;
   private final BooleanSupplier stopped;
   private final Map<Integer, StateMachine> machines = new TreeMap<>();
 
@@ -82,11 +81,6 @@ final class StateMachines {
    */
   private long wakeUpAt = Long.MIN_VALUE;
 
-  /** When the present call began; {@link Long#MIN_VALUE} if no machine is being called. */
-  private volatile long callSince = Long.MIN_VALUE;
-
-  private volatile int calledMachine;
-
   /**
    * Asks each machine for the last instance that it has executed.
    *
@@ -94,7 +88,7 @@ final class StateMachines {
    */
   StateMachines(int group, List<StateMachine> machines, Clock clock, BooleanSupplier stopped) {
     this.group = group;
-    this.clock = clock;
+    this.calls = new MachineCalls(group, clock);
     this.stopped = stopped;
     boolean interruptedBefore = Thread.currentThread().isInterrupted();
     for (StateMachine machine : machines) {
@@ -190,7 +184,7 @@ final class StateMachines {
       Entry entry = entries.get(i);
       executions.add(new Execution(group, instance, entry.node(), payloads.of(entry), now));
     }
-    return call(machine, instance, executions);
+    return calls.execute(machine, instance, executions);
   }
 
   private @Nullable Object[] executeInSessions(
@@ -236,16 +230,16 @@ final class StateMachines {
       if (stopped.getAsBoolean() || isDone || !used.contains(id)) {
         continue;
       }
-      beginCall(id);
+      calls.begin(id);
       try {
         Optional<Instant> due = machine.wakeUpTime();
         if (due.isPresent() && !due.get().isAfter(now)) {
           machine.wakeUp(now);
         }
       } catch (Throwable fault) {
-        throw failure(instance, " failed: " + fault, fault);
+        throw calls.failure(id, instance, fault);
       } finally {
-        endCall();
+        calls.end();
       }
     }
   }
@@ -266,8 +260,7 @@ final class StateMachines {
           first = Math.min(first, millisUpTo(wanted.get()));
         }
       } catch (Throwable fault) {
-        calledMachine = machine.machineId();
-        throw failure(instance, " failed: " + fault, fault);
+        throw calls.failure(machine.machineId(), instance, fault);
       }
     }
     wakeUpAt = first;
@@ -346,50 +339,13 @@ final class StateMachines {
     lastId = id;
     boolean isNew = instance > executedUpTo.getOrDefault(id, 0L);
     if (isNew && !executions.isEmpty()) {
-      @Nullable Object[] results = call(machine, instance, executions);
+      @Nullable Object[] results = calls.execute(machine, instance, executions);
       for (int i = 0; i < results.length; i++) {
         outputs[indexes[i]] = results[i];
       }
     }
     requested.forEach((request, i) -> requests.add(request, time, instance, outputs[i], isNew));
     repeated.forEach((i, request) -> outputs[i] = requests.find(request, time));
-  }
-
-  private @Nullable Object[] call(StateMachine machine, long instance, List<Execution> executions)
-      throws ExecutionFailedException {
-    String failure;
-    Throwable thrown = null;
-    beginCall(machine.machineId());
-    try {
-      @Nullable Object[] outputs = machine.executeAll(executions);
-      if (outputs.length == executions.size()) {
-        return outputs;
-      }
-      failure = " returned " + outputs.length + " outputs for " + executions.size() + " executions";
-    } catch (Throwable fault) {
-      failure = " failed: " + fault;
-      thrown = fault;
-    } finally {
-      endCall();
-    }
-    throw failure(instance, failure, thrown);
-  }
-
-  private ExecutionFailedException failure(
-      long instance, String failure, @Nullable Throwable thrown) {
-    if (thrown != null) {
-      MemoryAlarm.check(thrown);
-    }
-    return new ExecutionFailedException(
-        "machine "
-            + calledMachine
-            + " of group "
-            + group
-            + failure
-            + ", at instance "
-            + instance
-            + "; all nodes execute the same value, so the group probably halts on each of them",
-        thrown);
   }
 
   /** Captures the state of all machines. */
@@ -401,7 +357,7 @@ final class StateMachines {
           machines.values(),
           requests.isEmpty() && open.length == 0 ? null : requests.copy(open));
     } finally {
-      endCall();
+      calls.end();
     }
   }
 
@@ -413,7 +369,7 @@ final class StateMachines {
     }
     try {
       for (StateMachine machine : machines.values()) {
-        beginCall(machine.machineId());
+        calls.begin(machine.machineId());
         machine.stateDigest().ifPresent(digest -> captured.put(machine.machineId(), digest));
       }
       return captured;
@@ -421,7 +377,7 @@ final class StateMachines {
       captured.values().forEach(StateDigest::close);
       throw failed;
     } finally {
-      endCall();
+      calls.end();
     }
   }
 
@@ -478,40 +434,17 @@ final class StateMachines {
         machine
             .checkpoint()
             .orElseThrow(() -> new IOException("machine " + id + " does not support checkpoints"));
-    beginCall(id);
+    calls.begin(id);
     try {
       support.restore(instance, checkpoint.directoryOf(id));
     } finally {
-      endCall();
+      calls.end();
     }
     executedUpTo.put(id, instance);
   }
 
-  private void beginCall(int machine) {
-    calledMachine = machine;
-    callSince = clock.nanos();
-  }
-
-  /**
-   * Also clears an interrupt that the machine has caused. It would close the next file channel that
-   * this thread uses.
-   */
-  private void endCall() {
-    callSince = Long.MIN_VALUE;
-    boolean unused = Thread.interrupted();
-  }
-
-  /**
-   * Returns the duration of the present call so far, in nanoseconds; 0 if no machine is being
-   * called. Thread: any.
-   */
-  long blockedNanos() {
-    long since = callSince;
-    return since == Long.MIN_VALUE ? 0 : Math.max(0, clock.nanos() - since);
-  }
-
-  /** Returns the id of the machine that was called last. Thread: any. */
-  int calledMachine() {
-    return calledMachine;
+  /** Returns the calls of the machines, for other threads to watch. Thread: any. */
+  MachineCalls calls() {
+    return calls;
   }
 }

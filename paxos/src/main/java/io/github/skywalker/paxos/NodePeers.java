@@ -117,7 +117,7 @@ final class NodePeers {
   private void route() {
     router.route(this::receivedHeartbeat, MessageCase.HEARTBEAT);
     router.route(
-        (node, boot, grant) -> admission.heard(node, grant.getGrant().getSentNanos()),
+        (node, boot, grant) -> admission.liveness().heard(node, grant.getGrant().getSentNanos()),
         MessageCase.GRANT);
     router.route(formatUpgrade::received, MessageCase.UPGRADE, MessageCase.UPGRADE_ANSWER);
     router.listen(this::connected, admission::disconnected);
@@ -130,7 +130,9 @@ final class NodePeers {
 
   private void connected(Member peer) {
     int node = peer.nodeId();
-    admission.connected(node, message -> network.send(node, Network.Lane.PROMPT, message));
+    admission
+        .liveness()
+        .connected(node, message -> network.send(node, Network.Lane.PROMPT, message));
     startCheck.answered(node);
   }
 

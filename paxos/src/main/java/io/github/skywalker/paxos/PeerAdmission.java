@@ -25,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,9 +42,6 @@ final class PeerAdmission implements Admission {
 
   /** The number of earlier starts in a handshake. The receiver can ask for older ones. */
   static final int MAX_EARLIER = 64;
-
-  /** The longest time in which an admitted process must show that it is still running. */
-  private static final long MAX_ANSWER_NANOS = 2_000_000_000;
 
   /**
    * The period after which the reported batches of the peers are stored. If this node crashes, it
@@ -74,14 +70,11 @@ final class PeerAdmission implements Admission {
     }
   }
 
-  /** A heartbeat that shows whether an admitted process still answers. */
-  private record LivenessCheck(long sentNanos, CompletableFuture<Boolean> answer) {}
-
   private final NodeDirectory directory;
   private final long recoveredBatch;
   private final RunLoop loop;
   private final Clock clock;
-  private final long answerNanos;
+  private final PeerLiveness liveness;
   private final OwnExclusion exclusion;
   private final Grants grants;
   private final LogWriter writer;
@@ -90,9 +83,6 @@ final class PeerAdmission implements Admission {
 
   /** The last admitted process of each peer. */
   private final Map<Integer, Running> running = new ConcurrentHashMap<>();
-
-  /** Sends a message to each peer that is connected. */
-  private final Map<Integer, Consumer<Envelope>> connected = new ConcurrentHashMap<>();
 
   /** The peers whose last process this node has refused because of its data directory. */
   private final Set<Integer> refused = new ConcurrentSkipListSet<>();
@@ -103,8 +93,6 @@ final class PeerAdmission implements Admission {
   /** The earlier start of this node for which each peer has asked. */
   private final Map<Integer, Long> wanted = new ConcurrentHashMap<>();
 
-  private final Map<Integer, LivenessCheck> checks = new ConcurrentHashMap<>();
-
   PeerAdmission(
       NodeResources resources, OwnExclusion exclusion, Grants grants, JoinedCluster cluster) {
     this.cluster = cluster;
@@ -112,7 +100,7 @@ final class PeerAdmission implements Admission {
     this.recoveredBatch = resources.storage().log().recoveredBatch();
     this.loop = resources.loops().background();
     this.clock = resources.clock();
-    this.answerNanos = Math.min(resources.options().lease().toNanos(), MAX_ANSWER_NANOS);
+    this.liveness = new PeerLiveness(resources);
     this.exclusion = exclusion;
     this.grants = grants;
     this.writer = resources.writer();
@@ -239,7 +227,7 @@ final class PeerAdmission implements Admission {
     try {
       int node = hello.getNodeId();
       Running before = running.get(node);
-      boolean mayRun = before != null && !before.is(hello) && connected.containsKey(node);
+      boolean mayRun = before != null && !before.is(hello) && liveness.isConnected(node);
       // Skips the check of the log length while another process of the node may run. Every copy of
       // its log is too short then, and the refusal must name the second process instead.
       Verdict flaw = flaw(hello, mayRun ? 0 : reportedBy(node));
@@ -250,7 +238,8 @@ final class PeerAdmission implements Admission {
         }
         verdict.complete(flaw);
       } else if (before != null && mayRun) {
-        ask(node)
+        liveness
+            .ask(node)
             .thenAcceptAsync(
                 answers -> {
                   if (answers) {
@@ -370,7 +359,7 @@ final class PeerAdmission implements Admission {
   /** Returns the present start of a connected peer; null if it is not connected. Thread: any. */
   @Nullable StartRecord startOf(int node) {
     Running process = running.get(node);
-    return process == null || !connected.containsKey(node) ? null : process.start;
+    return process == null || !liveness.isConnected(node) ? null : process.start;
   }
 
   /**
@@ -392,57 +381,15 @@ final class PeerAdmission implements Admission {
     directory.notePeers(changed);
   }
 
-  /** Called when a peer was connected in both directions. Thread: any. */
-  void connected(int node, Consumer<Envelope> sender) {
-    connected.put(node, sender);
+  /** Returns the connections and answers of the admitted processes. Thread: any. */
+  PeerLiveness liveness() {
+    return liveness;
   }
 
   /** Called when one of the two connections with a peer has ended. Thread: any. */
   void disconnected(int node) {
-    connected.remove(node);
-    LivenessCheck check = checks.get(node);
-    if (check != null) {
-      answered(node, check, false);
-    }
+    liveness.disconnected(node);
     loop.execute(this::storeReported);
-  }
-
-  /* Whether an admitted process still runs. */
-
-  /** Sends a heartbeat to a process; completes with false if it does not answer in time. */
-  private CompletableFuture<Boolean> ask(int node) {
-    Consumer<Envelope> sender = connected.get(node);
-    if (sender == null) {
-      return CompletableFuture.completedFuture(false);
-    }
-    LivenessCheck before = checks.get(node);
-    if (before != null) {
-      return before.answer;
-    }
-    long now = clock.nanos();
-    LivenessCheck check = new LivenessCheck(now, new CompletableFuture<>());
-    checks.put(node, check);
-    sender.accept(
-        Envelope.newBuilder().setHeartbeat(Heartbeat.newBuilder().setSentNanos(now)).build());
-    loop.at(now + answerNanos, () -> answered(node, check, false));
-    return check.answer;
-  }
-
-  /**
-   * Called when a peer has answered a heartbeat. Thread: any.
-   *
-   * @param sentNanos when the heartbeat was sent, by the clock of this node
-   */
-  void heard(int node, long sentNanos) {
-    LivenessCheck check = checks.get(node);
-    if (check != null && sentNanos - check.sentNanos >= 0) {
-      answered(node, check, true);
-    }
-  }
-
-  private void answered(int node, LivenessCheck check, boolean answers) {
-    checks.remove(node, check);
-    check.answer.complete(answers);
   }
 
   /* The newest synced batches of peers. */
@@ -462,7 +409,7 @@ final class PeerAdmission implements Admission {
       reported.put(node, heartbeat.getSyncedBatch());
     }
     for (int other : heartbeat.getExcludedList()) {
-      if (!connected.containsKey(other) && directory.peer(other) != null) {
+      if (!liveness.isConnected(other) && directory.peer(other) != null) {
         grants.setExcluded(other, true);
       }
     }
