@@ -68,7 +68,7 @@ public final class NodeServer {
     try (ServerSocket port = new ServerSocket()) {
       port.bind(settings.clients());
       startDaemon("accept", () -> server.accept(port));
-      startDaemon("watch", new MasterWatch(server.node, !settings.zone().isEmpty(), out)::run);
+      startDaemon("watch", () -> haltOnFailure(new MasterWatch(server.node, !settings.zone().isEmpty(), out)::run));
       out.println(NodeOutput.READY);
       while (System.in.read() >= 0) {
         // Standard input carries no data. It ends when the node is to stop, or when its parent
@@ -76,6 +76,16 @@ public final class NodeServer {
       }
     } finally {
       server.groups.close();
+    }
+  }
+
+  /** Runs a check. If it fails, the process exits, so that the run does not pass without it. */
+  private static void haltOnFailure(Runnable check) {
+    try {
+      check.run();
+    } catch (RuntimeException failed) {
+      log.error("A check of this node has failed, so its process exits.", failed);
+      Runtime.getRuntime().halt(1);
     }
   }
 
