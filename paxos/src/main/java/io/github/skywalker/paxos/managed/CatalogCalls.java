@@ -17,6 +17,7 @@ import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogResult;
 import io.github.skywalker.proto.CreateGroup;
+import io.github.skywalker.proto.KeptReplica;
 import io.github.skywalker.proto.RecoverGroup;
 import java.time.Duration;
 import java.util.List;

@@ -9,6 +9,7 @@ import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.CatalogPlan;
 import io.github.skywalker.proto.CatalogResult;
 import io.github.skywalker.proto.CreateGroup;
+import io.github.skywalker.proto.KeptReplica;
 import io.github.skywalker.proto.PlacedNode;
 import io.github.skywalker.proto.RecoverGroup;
 import java.util.HashSet;

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.managed;
 
+import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.KeptReplica;

@@ -2,12 +2,17 @@ package io.github.skywalker.paxos.managed;
 
 import com.google.common.primitives.Longs;
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.KeptReplica;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses the replicas that backups and recoveries read. Thread: any. */

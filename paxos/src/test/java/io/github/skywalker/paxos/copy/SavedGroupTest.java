@@ -11,6 +11,7 @@ import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.core.Write;
 import io.github.skywalker.storage.MemoryLogStore;
+import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -16,6 +16,13 @@ final class GroupRecovery {
   private static final String NAME = "recovered";
   private static final int PROPOSALS = 6;
 
+  /** What happens to the node from which the group is recovered. */
+  private enum Fate {
+    RUNS,
+    RESTARTS,
+    STAYS_DOWN
+  }
+
   private final Script script;
   private final Oracle oracle;
   private final RoutedClients clients;
@@ -59,13 +66,14 @@ final class GroupRecovery {
     clients.continueHistory(id());
 
     lost.kill();
-    int fate = script.random.nextInt(3);
-    if (fate == 0) {
+    Fate fate = Fate.values()[script.random.nextInt(Fate.values().length)];
+    script.fabric.figures().count("recoveries whose node " + fate);
+    if (fate == Fate.RUNS) {
       recover(chosen);
     } else {
       crashDuringRecovery(chosen);
     }
-    if (fate == 2) {
+    if (fate == Fate.STAYS_DOWN) {
       recoverFromFormerMember(lost);
     }
     script.hosts.forEach(Host::start);

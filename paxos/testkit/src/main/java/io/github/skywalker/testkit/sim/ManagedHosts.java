@@ -4,10 +4,13 @@ import io.github.skywalker.api.GroupType;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.ManagedOptions;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**

@@ -1,11 +1,13 @@
 package io.github.skywalker.testkit.sim;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.Outcome;
 import io.github.skywalker.paxos.core.Ready;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.group.Probe;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

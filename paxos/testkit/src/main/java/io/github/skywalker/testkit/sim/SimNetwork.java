@@ -14,6 +14,7 @@ import io.github.skywalker.proto.NodeCard;
 import io.github.skywalker.proto.RefusalKind;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;

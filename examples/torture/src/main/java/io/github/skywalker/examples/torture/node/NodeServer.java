@@ -68,7 +68,9 @@ public final class NodeServer {
     try (ServerSocket port = new ServerSocket()) {
       port.bind(settings.clients());
       startDaemon("accept", () -> server.accept(port));
-      startDaemon("watch", () -> haltOnFailure(new MasterWatch(server.node, !settings.zone().isEmpty(), out)::run));
+      startDaemon(
+          "watch",
+          () -> haltOnFailure(new MasterWatch(server.node, !settings.zone().isEmpty(), out)::run));
       out.println(NodeOutput.READY);
       while (System.in.read() >= 0) {
         // Standard input carries no data. It ends when the node is to stop, or when its parent
