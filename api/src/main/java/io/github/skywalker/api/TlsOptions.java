@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.IntUnaryOperator;
 
 /**
  * The certificate and key files that a program uses for TLS, in PEM format. The files can be
@@ -27,9 +28,18 @@ import java.util.Optional;
  *     other programs. The trusted authorities of the system and the JDK are not used.
  * @param keyPassword the source of the password for an encrypted key (PKCS #8, {@code BEGIN
  *     ENCRYPTED PRIVATE KEY}). Default: empty. It is not used if the key is not encrypted.
+ * @param certifiedId returns the id that the certificate of a node must name. Default: the id of
+ *     the node. A program that gives a server a new node id after the loss of its disk can map all
+ *     these ids to one. The function must be the same on all nodes.
  */
 public record TlsOptions(
-    Path certificate, Path key, Path authority, Optional<KeyPassword> keyPassword) {
+    Path certificate,
+    Path key,
+    Path authority,
+    Optional<KeyPassword> keyPassword,
+    IntUnaryOperator certifiedId) {
+
+  private static final IntUnaryOperator NODE_ID = nodeId -> nodeId;
 
   /** The source of a password; for a file, use {@link PasswordFile}. */
   @FunctionalInterface
@@ -54,6 +64,12 @@ public record TlsOptions(
     Objects.requireNonNull(key, "TlsOptions.key");
     Objects.requireNonNull(authority, "TlsOptions.authority");
     Objects.requireNonNull(keyPassword, "TlsOptions.keyPassword");
+    Objects.requireNonNull(certifiedId, "TlsOptions.certifiedId");
+  }
+
+  /** Creates options for certificates that name the ids of their nodes. */
+  public TlsOptions(Path certificate, Path key, Path authority, Optional<KeyPassword> keyPassword) {
+    this(certificate, key, authority, keyPassword, NODE_ID);
   }
 
   /**
@@ -67,7 +83,12 @@ public record TlsOptions(
 
   /** Returns a copy with this source of the password for the key. */
   public TlsOptions withKeyPassword(KeyPassword password) {
-    return new TlsOptions(certificate, key, authority, Optional.of(password));
+    return new TlsOptions(certificate, key, authority, Optional.of(password), certifiedId);
+  }
+
+  /** Returns a copy with this {@link #certifiedId}. */
+  public TlsOptions withCertifiedId(IntUnaryOperator ofNode) {
+    return new TlsOptions(certificate, key, authority, keyPassword, ofNode);
   }
 
   /**

@@ -29,6 +29,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -71,6 +72,7 @@ final class Tls implements AutoCloseable {
   private final TlsProvider engines;
   private final @Nullable Path certificate;
   private final String clusterName;
+  private final IntUnaryOperator certifiedId;
 
   /** The certificate of this program must contain one of these. */
   private final List<String> ownUris;
@@ -95,6 +97,7 @@ final class Tls implements AutoCloseable {
     this.engines = read == null ? requireNonNull(provider) : (client, peer) -> read.engine(client);
     this.certificate = where == null ? null : where.certificate();
     this.clusterName = clusterName;
+    this.certifiedId = where == null ? IntUnaryOperator.identity() : where.certifiedId();
     this.ownUris = ownUris;
     this.isManaged = isManaged;
     this.reporter = reporter;
@@ -124,11 +127,12 @@ final class Tls implements AutoCloseable {
     }
     String name = options.tlsClusterName();
     int self = options.self().nodeId();
+    int certified = options.tls().map(files -> files.certifiedId().applyAsInt(self)).orElse(self);
     boolean isManaged = options.managed().isPresent();
     List<String> uris =
         isManaged
-            ? List.of(TlsOptions.nodeUri(name), TlsOptions.nodeUri(name, self))
-            : List.of(TlsOptions.nodeUri(name, self));
+            ? List.of(TlsOptions.nodeUri(name), TlsOptions.nodeUri(name, certified))
+            : List.of(TlsOptions.nodeUri(name, certified));
     Tls tls =
         new Tls(
             options.tls().orElse(null),
@@ -245,7 +249,7 @@ final class Tls implements AutoCloseable {
    * certificate names that node.
    */
   @Nullable String flaw(Channel channel, int node) {
-    String own = TlsOptions.nodeUri(clusterName, node);
+    String own = TlsOptions.nodeUri(clusterName, certifiedId.applyAsInt(node));
     return flaw(
         channel,
         uri -> uri.equals(own) || (isManaged && uri.equals(TlsOptions.nodeUri(clusterName))),
