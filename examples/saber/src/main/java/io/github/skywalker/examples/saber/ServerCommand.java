@@ -72,7 +72,7 @@ final class ServerCommand implements Callable<Integer> {
       paramLabel = "ID=HOST:PORT",
       split = ",",
       description =
-          "founding servers, with their ports for other servers (server.N); default: this server"
+          "the servers, with their ports for other servers (server.N); default: this server"
               + " alone")
   private Map<String, String> members = new LinkedHashMap<>();
 
@@ -98,8 +98,8 @@ final class ServerCommand implements Callable<Integer> {
   @Option(
       names = "--join",
       description =
-          "for a server that is not a founding one: learn from the other servers, and serve after a"
-              + " reconfig has added this one")
+          "for a new server that a reconfig will add: never found an ensemble, and take the id of"
+              + " the server as node id if that is unused")
   private boolean joins;
 
   @Mixin private ServerLifetime lifetime = new ServerLifetime();

@@ -114,7 +114,7 @@ public record Settings(
         file.number("snapCount", 100_000, 2, Integer.MAX_VALUE),
         file.number("digestCount", 100_000, 1, Integer.MAX_VALUE),
         file.longNumber(
-            "maxTreeBytes", Runtime.getRuntime().maxMemory() / 4, 65_536, Long.MAX_VALUE),
+            "maxTreeBytes", Runtime.getRuntime().maxMemory() / 8 * 3, 65_536, Long.MAX_VALUE),
         file.flag("reconfigEnabled"),
         file.flag(READ_ONLY_MODE),
         file.flag("finalizeUpgrade"),

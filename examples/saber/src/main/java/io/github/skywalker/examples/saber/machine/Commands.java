@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.saber.machine;
 
+import com.google.common.collect.Sets;
 import io.github.skywalker.examples.saber.wire.Encoder;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,11 @@ public final class Commands {
   static final int BATCH = 2;
   static final int HEARTBEAT = 3;
   static final int ANNOUNCE = 4;
+  static final int LIST = 5;
+  static final int LIMIT = 6;
+
+  /** The format that {@link #list} and {@link #limit} need. Version 0.2.0 cannot execute them. */
+  public static final int LISTS_AND_LIMITS_FORMAT = 3;
 
   /** A connection that has closed or fallen silent, and the time until its session expires. */
   public record LostClient(long session, long connection, int remainingMillis) {}
@@ -94,6 +100,26 @@ public final class Commands {
   public static byte[] announce(Set<Integer> members, Map<Integer, String> addresses) {
     Encoder out = new Encoder().putInt(ANNOUNCE);
     members.forEach(id -> out.putInt(id).putString(addresses.getOrDefault(id, "")));
+    return out.toArray();
+  }
+
+  /**
+   * Like {@link #announce}, and keeps the observers that are listed, except those that leave. A
+   * server in {@code addresses} that is not among the members is an observer.
+   */
+  public static byte[] list(
+      Set<Integer> members, Map<Integer, String> addresses, Set<Integer> leaving) {
+    Encoder out = new Encoder().putInt(LIST).putInt(leaving.size());
+    leaving.forEach(out::putInt);
+    Sets.union(members, addresses.keySet())
+        .forEach(id -> out.putInt(id).putString(addresses.getOrDefault(id, "")));
+    return out.toArray();
+  }
+
+  /** Sets the size of the tree that a member can hold, and forgets the sizes of former members. */
+  public static byte[] limit(int server, long bytes, Set<Integer> members) {
+    Encoder out = new Encoder().putInt(LIMIT).putInt(server).putLong(bytes);
+    members.forEach(out::putInt);
     return out.toArray();
   }
 }

@@ -19,8 +19,8 @@ import java.util.List;
 /**
  * The state of the machine at one instance, for a checkpoint or a comparison between servers.
  *
- * @param header the encoded state other than the nodes: zxid, time of the last sweep, servers and
- *     sessions
+ * @param header the encoded state other than the nodes: zxid, time of the last sweep, servers,
+ *     sessions and limits
  */
 record Image(byte[] header, List<Znode> nodes) implements Checkpoint.Snapshot, StateDigest {
 

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.saber.machine;
 
+import com.google.common.collect.Maps;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.StateDigest;
@@ -12,6 +13,8 @@ import io.github.skywalker.examples.saber.wire.RequestException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,8 +42,11 @@ public final class SaberMachine implements StateMachine, Checkpoint {
   private final Sessions sessions = new Sessions();
   private final LocalClients clients;
 
-  /** The addresses of each member; empty until the member has announced them. */
+  /** The addresses of each member and observer; empty until a member has announced them. */
   private final SortedMap<Integer, String> servers = new TreeMap<>();
+
+  /** The size of the tree that each member can hold. The smallest one is the limit. */
+  private final SortedMap<Integer, Long> limits = new TreeMap<>();
 
   private long lastSweep;
 
@@ -56,9 +62,19 @@ public final class SaberMachine implements StateMachine, Checkpoint {
     return sessions;
   }
 
-  /** Whether {@link Commands#announce} would change nothing. */
-  public synchronized boolean isAnnounced(int server, String addresses, Set<Integer> members) {
-    return addresses.equals(servers.get(server)) && servers.keySet().equals(members);
+  /** Returns the announced addresses of each server; empty for a member that has announced none. */
+  public synchronized SortedMap<Integer, String> servers() {
+    return new TreeMap<>(servers);
+  }
+
+  /** Whether the announced addresses are those of an observer. */
+  public static boolean isObserver(String addresses) {
+    return addresses.endsWith(":observer") || addresses.contains(":observer;");
+  }
+
+  /** Whether {@link Commands#limit} would change nothing. */
+  public synchronized boolean hasLimit(int server, long bytes, Set<Integer> members) {
+    return Long.valueOf(bytes).equals(limits.get(server)) && members.containsAll(limits.keySet());
   }
 
   @Override
@@ -75,7 +91,9 @@ public final class SaberMachine implements StateMachine, Checkpoint {
       case Commands.CONNECT -> connect(in, time);
       case Commands.BATCH -> batch(in, time);
       case Commands.HEARTBEAT -> heartbeat(in, time);
-      case Commands.ANNOUNCE -> announce(in, time);
+      case Commands.ANNOUNCE -> announce(in, Map.of(), time);
+      case Commands.LIST -> announce(in, remainingObservers(in), time);
+      case Commands.LIMIT -> limit(in);
       default -> throw new IOException("Command " + command + " needs a later version of saber");
     }
     return null;
@@ -205,9 +223,10 @@ public final class SaberMachine implements StateMachine, Checkpoint {
    * Updates the list of servers. Writes it to {@link Tree#CONFIG} only when the addresses of all
    * members are known, because Curator replaces its own list with that one.
    */
-  private void announce(Decoder in, long time) throws IOException {
+  private void announce(Decoder in, Map<Integer, String> observers, long time) throws IOException {
     Map<Integer, String> before = Map.copyOf(servers);
     servers.clear();
+    servers.putAll(observers);
     while (in.hasMore()) {
       int member = in.readInt("member");
       String addresses = in.readString("addresses");
@@ -220,6 +239,29 @@ public final class SaberMachine implements StateMachine, Checkpoint {
       transaction.setConfig(lines.toString());
       transaction.commit(clients);
     }
+  }
+
+  private Map<Integer, String> remainingObservers(Decoder in) throws IOException {
+    Map<Integer, String> observers =
+        new HashMap<>(Maps.filterValues(servers, SaberMachine::isObserver));
+    for (int left = in.readInt("leaving"); left > 0; left--) {
+      observers.remove(in.readInt("server"));
+    }
+    return observers;
+  }
+
+  private void limit(Decoder in) throws IOException {
+    limits.put(in.readInt("server"), in.readLong("bytes"));
+    Set<Integer> members = new HashSet<>();
+    while (in.hasMore()) {
+      members.add(in.readInt("member"));
+    }
+    limits.keySet().retainAll(members);
+    applyLimits();
+  }
+
+  private void applyLimits() {
+    tree.setLimit(limits.values().stream().min(Long::compare).orElse(Long.MAX_VALUE));
   }
 
   private void disconnect(long connection, String reason) {
@@ -248,6 +290,11 @@ public final class SaberMachine implements StateMachine, Checkpoint {
     Encoder header = new Encoder().putLong(tree.zxid()).putLong(lastSweep).putInt(servers.size());
     servers.forEach((id, addresses) -> header.putInt(id).putString(addresses));
     sessions.writeTo(header);
+    // Before format 3 there are no limits, and the header is that of version 0.2.0.
+    if (!limits.isEmpty()) {
+      header.putInt(limits.size());
+      limits.forEach((id, bytes) -> header.putInt(id).putLong(bytes));
+    }
     return new Image(header.toArray(), tree.snapshot());
   }
 
@@ -268,5 +315,10 @@ public final class SaberMachine implements StateMachine, Checkpoint {
       servers.put(header.readInt("id"), header.readString("addresses"));
     }
     sessions.readFrom(header);
+    limits.clear();
+    for (int left = header.hasMore() ? header.readInt("limits") : 0; left > 0; left--) {
+      limits.put(header.readInt("id"), header.readLong("bytes"));
+    }
+    applyLimits();
   }
 }

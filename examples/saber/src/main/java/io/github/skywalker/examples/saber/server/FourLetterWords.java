@@ -29,7 +29,7 @@ final class FourLetterWords {
 
   String answer(String word) {
     return switch (word) {
-      case "ruok" -> "imok";
+      case "ruok" -> server.roster().obstacle().orElse("imok");
       case "isro" -> server.heartbeat().hasLease() ? "rw" : server.isReadOnly() ? "ro" : "null";
       case "srvr" -> ifServing(() -> "Zookeeper version: " + VERSION + "\n" + summary());
       case "stat" ->

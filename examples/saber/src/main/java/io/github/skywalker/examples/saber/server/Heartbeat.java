@@ -2,7 +2,6 @@ package io.github.skywalker.examples.saber.server;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.examples.saber.config.Settings;
@@ -13,11 +12,8 @@ import io.github.skywalker.examples.saber.machine.Sessions;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,7 +66,6 @@ final class Heartbeat implements AutoCloseable {
   private void beat() {
     try {
       logChange();
-      announce();
       long start = System.nanoTime();
       byte[] command =
           Commands.heartbeat(
@@ -135,27 +130,6 @@ final class Heartbeat implements AutoCloseable {
               });
     }
     return lost;
-  }
-
-  private void announce() {
-    int id = settings.self().member().nodeId();
-    Set<Integer> members = memberIds(node);
-    boolean isListed = members.contains(id) && !(settings.isStandalone() && members.size() == 1);
-    String addresses = isListed ? settings.self().addresses() : "";
-    if (!machine.isAnnounced(id, addresses, members)
-        && !addresses.isEmpty()
-        && node.health().isReady()) {
-      node.propose(
-          Shared.GROUP,
-          Commands.announce(members, Map.of(id, addresses)),
-          result -> LOG.debug("The announcement has ended with {}", result.status()));
-    }
-  }
-
-  static Set<Integer> memberIds(Node node) {
-    return node.membership(Shared.GROUP).members().stream()
-        .map(Member::nodeId)
-        .collect(Collectors.toSet());
   }
 
   @Override

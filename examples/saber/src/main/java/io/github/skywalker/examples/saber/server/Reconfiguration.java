@@ -1,24 +1,29 @@
 package io.github.skywalker.examples.saber.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.Sets;
+import io.github.skywalker.api.Cluster;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.MembershipChange;
-import io.github.skywalker.api.Node;
+import io.github.skywalker.api.Status;
 import io.github.skywalker.examples.saber.config.ServerLine;
-import io.github.skywalker.examples.saber.machine.Commands;
+import io.github.skywalker.examples.saber.ensemble.Servers;
 import io.github.skywalker.examples.saber.tree.Tree;
 import io.github.skywalker.examples.saber.tree.Znode;
 import io.github.skywalker.examples.saber.wire.RequestException;
 import io.github.skywalker.examples.service.shell.Printable;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.ZooDefs.Perms;
@@ -27,16 +32,33 @@ import org.apache.zookeeper.proto.ReconfigRequest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Executes ZooKeeper's request {@code reconfig} as a change of the membership. */
+/**
+ * Executes ZooKeeper's request {@code reconfig} as a change of the membership and of the list of
+ * servers.
+ */
 final class Reconfiguration {
 
   private static final Logger LOG = LoggerFactory.getLogger(Reconfiguration.class);
   private static final Splitter LIST = Splitter.on(',').trimResults().omitEmptyStrings();
 
+  /**
+   * The effects of a request.
+   *
+   * @param addresses the new lines, by their numbers in the list
+   * @param leaving the servers that leave the list
+   */
+  private record Plan(
+      long version,
+      List<MembershipChange> changes,
+      Map<Integer, String> addresses,
+      Set<Integer> leaving) {}
+
   private final Shared server;
+  private final ServerList list;
 
   Reconfiguration(Shared server) {
     this.server = server;
+    this.list = new ServerList(server.node());
   }
 
   /**
@@ -45,16 +67,22 @@ final class Reconfiguration {
    */
   CompletableFuture<Code> start(Request request, List<Id> caller) {
     try {
-      RequestException.check(server.settings().reconfigEnabled(), Code.RECONFIGDISABLED);
-      Znode config = server.machine().tree().access(Tree.CONFIG, Perms.WRITE, caller);
       ReconfigRequest wanted = request.body().read(new ReconfigRequest());
+      RequestException.check(server.settings().reconfigEnabled(), Code.RECONFIGDISABLED);
+      Tree tree = server.machine().tree();
+      Znode config = requireNonNull(tree.find(Tree.CONFIG));
+
       RequestException.check(
           wanted.getCurConfigId() == -1 || wanted.getCurConfigId() == config.mzxid(),
           Code.BADVERSION);
-      return change(wanted);
+      Plan plan = plan(wanted);
+      tree.access(Tree.CONFIG, Perms.WRITE, caller); // ZooKeeper checks the permission last.
+      return execute(plan);
     } catch (RequestException refusal) {
       return CompletableFuture.completedFuture(refusal.code());
-    } catch (IOException | IllegalArgumentException invalid) {
+    } catch (IOException malformed) {
+      return CompletableFuture.completedFuture(Code.MARSHALLINGERROR);
+    } catch (IllegalArgumentException invalid) {
       LOG.warn(
           "Refused a reconfig: {}",
           Printable.show(String.valueOf(invalid.getMessage()).getBytes(UTF_8)));
@@ -62,56 +90,76 @@ final class Reconfiguration {
     }
   }
 
-  private CompletableFuture<Code> change(ReconfigRequest wanted) {
-    Node node = server.node();
-    Membership present = node.membership(Shared.GROUP);
+  private Plan plan(ReconfigRequest wanted) {
+    Cluster cluster = server.node().cluster(Shared.GROUP);
     boolean isComplete = !wanted.getNewMembers().isEmpty();
-    List<MembershipChange> changes = new ArrayList<>();
+    String lines = isComplete ? wanted.getNewMembers() : wanted.getJoiningServers();
+    Map<Integer, Member> voters = new TreeMap<>();
+    cluster.members().forEach(member -> voters.put(Servers.idOf(member), member));
+    Set<Integer> leaving = new HashSet<>();
+    if (isComplete) {
+      leaving.addAll(Sets.union(voters.keySet(), server.machine().servers().keySet()));
+    }
+    LIST.split(wanted.getLeavingServers()).forEach(id -> leaving.add(Integer.valueOf(id)));
+    voters.keySet().removeAll(leaving);
     Map<Integer, String> addresses = new HashMap<>();
-    for (String text :
-        LIST.split(isComplete ? wanted.getNewMembers() : wanted.getJoiningServers())) {
+    for (String text : LIST.split(lines)) {
       ServerLine line = ServerLine.parse(text.startsWith("server.") ? text : "server." + text);
-      addresses.put(line.member().nodeId(), line.addresses());
-      Member member = line.member();
-      Member known = present.find(member.nodeId()).orElse(null);
-      if (!member.equals(known)) {
-        changes.add(
-            known == null
-                ? new MembershipChange.Add(member)
-                : new MembershipChange.Replace(member.nodeId(), member));
+      Member node = nodeOf(line, cluster);
+      addresses.put(list.numberOf(node), line.addresses());
+      if (!line.isObserver()) {
+        voters.put(line.id(), node);
+      } else if (list.hasNewFormat()) {
+        voters.remove(line.id());
+      } else {
+        throw new IllegalArgumentException("observers need a finalized upgrade");
       }
     }
-    List<Integer> leaving =
-        LIST.splitToStream(wanted.getLeavingServers()).map(Integer::valueOf).toList();
-    for (Member member : present.members()) {
-      if (isComplete
-          ? !addresses.containsKey(member.nodeId())
-          : leaving.contains(member.nodeId())) {
-        changes.add(new MembershipChange.Remove(member.nodeId()));
-      }
-    }
-    if (addresses.isEmpty() && changes.size() == present.members().size()) {
+    if (voters.isEmpty()) {
       throw new IllegalArgumentException("no server would remain");
     }
-    if (changes.isEmpty()) {
-      return CompletableFuture.completedFuture(Code.OK);
-    }
-    return node.control()
-        .changeMembership(Shared.GROUP, present.version(), changes)
-        .thenCompose(result -> publish(result, addresses));
+    Membership present = cluster.membership();
+    return new Plan(
+        present.version(), Servers.changes(present, voters.values()), addresses, leaving);
   }
 
-  private CompletableFuture<Code> publish(ControlResult result, Map<Integer, String> addresses) {
+  /** Returns the node of a server at the address in its line. A member keeps its node. */
+  private static Member nodeOf(ServerLine line, Cluster cluster) {
+    Member node =
+        Servers.find(cluster.members(), line.id())
+            .or(() -> Servers.find(cluster.followers(), line.id()))
+            .orElse(line.member());
+    return line.hasWildcardHost() ? node : Servers.at(line.member(), node.nodeId());
+  }
+
+  private CompletableFuture<Code> execute(Plan plan) {
+    if (plan.changes().isEmpty()) {
+      return list.publish(plan.addresses(), plan.leaving())
+          .thenCompose(
+              result ->
+                  result.status() == Status.OK
+                      ? CompletableFuture.completedFuture(Code.OK)
+                      : unknown(result.status()));
+    }
+    return server
+        .node()
+        .control()
+        .changeMembership(Shared.GROUP, plan.version(), plan.changes())
+        .thenCompose(result -> publish(result, plan));
+  }
+
+  private CompletableFuture<Code> publish(ControlResult result, Plan plan) {
     LOG.info("A reconfig has ended with {} {}", result.status(), result.detail());
-    Node node = server.node();
     return switch (result.status()) {
-      // If this proposal fails, the next heartbeat of a member publishes the list.
-      case OK ->
-          node.propose(Shared.GROUP, Commands.announce(Heartbeat.memberIds(node), addresses))
-              .thenApply(published -> Code.OK);
+      // If this proposal fails, the members publish the lines in their files.
+      case OK -> list.publish(plan.addresses(), plan.leaving()).thenApply(published -> Code.OK);
       case NOT_CAUGHT_UP -> CompletableFuture.completedFuture(Code.NEWCONFIGNOQUORUM);
       case CONFLICT -> CompletableFuture.completedFuture(Code.RECONFIGINPROGRESS);
-      default -> CompletableFuture.failedFuture(new IOException("reconfig: " + result.status()));
+      default -> unknown(result.status());
     };
+  }
+
+  private static CompletableFuture<Code> unknown(Status status) {
+    return CompletableFuture.failedFuture(new IOException("reconfig: " + status));
   }
 }

@@ -2,16 +2,22 @@ package io.github.skywalker.examples.saber.server;
 
 import com.google.common.io.Closer;
 import io.github.skywalker.api.GroupOptions;
-import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.TlsOptions;
+import io.github.skywalker.examples.saber.config.ServerLine;
 import io.github.skywalker.examples.saber.config.Settings;
+import io.github.skywalker.examples.saber.ensemble.Identity;
+import io.github.skywalker.examples.saber.ensemble.Lobby;
+import io.github.skywalker.examples.saber.ensemble.Roster;
 import io.github.skywalker.examples.saber.machine.SaberMachine;
 import io.github.skywalker.paxos.PaxosNode;
+import io.github.skywalker.paxos.runtime.DataPaths;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** One server of the service: the machine, the node that replicates it, and the client port. */
@@ -30,27 +36,60 @@ public final class Server implements AutoCloseable {
   }
 
   /**
-   * Starts a server. It serves clients as soon as it has contact with a majority.
+   * Starts a server. It serves clients as soon as it has contact with a majority. With an empty
+   * data directory, the call first waits until the server can found or join an ensemble.
    *
-   * @param joins whether this server joins a cluster that the other servers in the settings have
-   *     founded
+   * @param joins whether the operator has said that the id of this server is new in its ensemble
    * @param tls the certificates for both ports; null for connections without TLS
-   * @throws IOException if a file or a port cannot be used; all resources are closed in that case
+   * @throws IOException if a file or a port cannot be used, or the wait is interrupted; all
+   *     resources are closed in that case
    */
   public static Server start(Settings settings, boolean joins, @Nullable TlsOptions tls)
+      throws IOException {
+    Identity identity = Identity.read(settings).orElse(null);
+    return start(settings, identity == null ? awaitIdentity(settings, joins, tls) : identity, tls);
+  }
+
+  @SuppressWarnings("try") // The ports only have to be open.
+  private static Identity awaitIdentity(Settings settings, boolean joins, @Nullable TlsOptions tls)
+      throws IOException {
+    DataPaths.create(settings.data()); // An unusable directory is reported before the wait.
+    try (Lobby lobby = new Lobby(settings, joins, networkOptions(settings, tls).build())) {
+      Optional<Identity> identity = lobby.tryToEnter();
+      if (identity.isEmpty()) {
+        try (ClientPorts probes =
+            ClientPorts.open(settings, tls, new WaitingRoom(settings, lobby))) {
+          while (identity.isEmpty()) {
+            identity = lobby.tryToEnter();
+          }
+        }
+      }
+      return identity.get();
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("The wait for an ensemble was interrupted");
+    }
+  }
+
+  private static Server start(Settings settings, Identity identity, @Nullable TlsOptions tls)
       throws IOException {
     Closer closer = Closer.create();
     try {
       Clients clients = new Clients();
       SaberMachine machine = new SaberMachine(clients);
-      Node node = PaxosNode.start(nodeOptions(settings, joins, tls, machine));
+      Node node = PaxosNode.start(nodeOptions(settings, identity, tls, machine));
       closer.register(node::close);
+      Roster roster = new Roster(settings, identity, node, Shared.GROUP);
       Heartbeat heartbeat = new Heartbeat(settings, node, machine, clients);
       closer.register(heartbeat::close);
-      Shared shared = new Shared(settings, node, machine, clients, new Proposer(node), heartbeat);
+      Shared shared =
+          new Shared(settings, node, machine, clients, new Proposer(node), heartbeat, roster);
       ClientPorts ports = ClientPorts.open(shared, tls);
       closer.register(ports::close);
       heartbeat.start();
+      Upkeep upkeep = new Upkeep(shared, identity, ports);
+      closer.register(upkeep::close);
+      upkeep.start();
       if (settings.finalizeUpgrade()) {
         UpgradeFinalizer finalizer = new UpgradeFinalizer(node);
         closer.register(finalizer::close);
@@ -64,39 +103,41 @@ public final class Server implements AutoCloseable {
   }
 
   static NodeOptions nodeOptions(
-      Settings settings, boolean joins, @Nullable TlsOptions tls, SaberMachine machine) {
-    Member self = settings.self().member();
+      Settings settings, Identity identity, @Nullable TlsOptions tls, SaberMachine machine)
+      throws IOException {
     GroupOptions.Builder group =
         GroupOptions.builder(Shared.GROUP)
             .fastFailover(true)
             .followersPropose(settings.isObserver())
             .machine(machine)
-            .maxProposalBytes(Settings.MAX_REQUEST_BYTES + (1 << 20))
             .maxElectionDelay(Duration.ofMillis(125))
             .checkpointInstances(settings.checkpointInstances())
             .digestInstances(settings.digestInstances())
             .keptInstances(settings.checkpointInstances() / 10);
-    if (joins || settings.isObserver()) {
-      group.follow(settings.members().stream().filter(member -> !member.equals(self)).toList());
-    } else {
-      group.foundingMembers(settings.members());
-    }
-    NodeOptions.Builder options =
-        NodeOptions.builder()
-            .self(self)
-            .listen(settings.listen())
-            .clusterName(settings.clusterName())
-            .dataDirectory(settings.data())
+    NodeOptions.Builder node =
+        networkOptions(settings, tls)
             .lease(Duration.ofMillis(settings.masterLease()))
             .masterPriority(settings.masterPriority())
             .groupLoops(1)
-            .applyLoops(1)
-            .group(group.build());
+            .applyLoops(1);
+    identity.configure(node, group);
+    DiskBudget.apply(DiskBudget.space(settings.data()), settings.maxRequestBytes(), node, group);
+    return node.group(group.build()).build();
+  }
+
+  /** Returns the options that a server needs before it has a node. */
+  private static NodeOptions.Builder networkOptions(Settings settings, @Nullable TlsOptions tls) {
+    NodeOptions.Builder options =
+        NodeOptions.builder()
+            .self(settings.self().member())
+            .listen(settings.listen())
+            .clusterName(settings.clusterName())
+            .dataDirectory(settings.data());
     if (tls != null) {
-      options.tls(tls);
+      options.tls(tls.withCertifiedId(ServerLine::idOf));
     }
     settings.quorumTls().ifPresent(options::tlsProvider);
-    return options.build();
+    return options;
   }
 
   public Node node() {

@@ -2,6 +2,7 @@ package io.github.skywalker.examples.saber.server;
 
 import io.github.skywalker.api.Node;
 import io.github.skywalker.examples.saber.config.Settings;
+import io.github.skywalker.examples.saber.ensemble.Roster;
 import io.github.skywalker.examples.saber.machine.SaberMachine;
 
 /** The parts of a server that all connections use. */
@@ -11,7 +12,8 @@ record Shared(
     SaberMachine machine,
     Clients clients,
     Proposer proposer,
-    Heartbeat heartbeat) {
+    Heartbeat heartbeat,
+    Roster roster) {
 
   /** The id of the only group. */
   static final int GROUP = 0;

@@ -75,6 +75,7 @@ public final class Transaction {
     check(tree.find(valid(path)) == null, Code.NODEEXISTS);
     check(!parent.isEphemeral(), Code.NOCHILDRENFOREPHEMERALS);
     Znode node = Znode.created(path, request.getData(), acl, lifetime, zxid, time);
+    tree.checkRoom(node.footprint());
     tree.add(node);
     changes.add(new Change(EventType.NodeCreated, node, node));
     replace(
@@ -132,7 +133,7 @@ public final class Transaction {
     }
     Znode node = access(path, Perms.WRITE);
     compare(node.version(), version);
-    return replace(
+    return resize(
         EventType.NodeDataChanged, node, node.withData(data, node.version() + 1, zxid, time));
   }
 
@@ -142,8 +143,9 @@ public final class Transaction {
     Znode imported = node.withStat(source.getStat(), resolve(source.getAcl()));
     long newest = Math.max(imported.czxid(), Math.max(imported.mzxid(), imported.pzxid()));
     check(newest < MAX_IMPORTED_ZXID, Code.BADARGUMENTS);
+    resize(EventType.None, node, imported);
     zxid = Math.max(zxid, newest + 1);
-    return replace(EventType.None, node, imported);
+    return imported;
   }
 
   /** Sets the list of servers in {@link Tree#CONFIG}. Its version stays -1, as in ZooKeeper. */
@@ -158,7 +160,7 @@ public final class Transaction {
     Acl acl = resolve(entries);
     Znode node = access(path, Perms.ADMIN);
     compare(node.aversion(), version);
-    return replace(EventType.None, node, node.withAcl(acl, node.aversion() + 1));
+    return resize(EventType.None, node, node.withAcl(acl, node.aversion() + 1));
   }
 
   public void checkVersion(String path, int version) throws RequestException {
@@ -206,6 +208,11 @@ public final class Transaction {
     expandedBytes += Acl.expandedBytes(requested, caller);
     check(expandedBytes <= MAX_EXPANDED_BYTES, Code.INVALIDACL);
     return acl;
+  }
+
+  private Znode resize(EventType type, Znode before, Znode after) throws RequestException {
+    tree.checkRoom(after.footprint() - before.footprint());
+    return replace(type, before, after);
   }
 
   private Znode replace(EventType type, Znode before, Znode after) {

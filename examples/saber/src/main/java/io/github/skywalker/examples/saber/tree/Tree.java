@@ -41,6 +41,8 @@ public final class Tree {
   private final Map<Long, SortedSet<String>> ephemerals = new HashMap<>();
   private final SortedSet<String> expirable = new TreeSet<>();
   private long bytes;
+  private long footprint;
+  private long limit = Long.MAX_VALUE;
   private long zxid;
 
   /** Creates a tree with the built-in nodes, which have the same stats as in ZooKeeper. */
@@ -79,6 +81,25 @@ public final class Tree {
   /** The total length of all paths and data. */
   public long bytes() {
     return bytes;
+  }
+
+  /** An estimate of the bytes that all nodes take in the heap. It is the same on all servers. */
+  public long footprint() {
+    return footprint;
+  }
+
+  /** The footprint beyond which writes that enlarge the tree are refused. */
+  public long limit() {
+    return limit;
+  }
+
+  public void setLimit(long maxFootprint) {
+    limit = maxFootprint;
+  }
+
+  /** Refuses a growth that would exceed the limit. */
+  void checkRoom(long growth) throws RequestException {
+    RequestException.check(growth <= 0 || growth <= limit - footprint, Code.QUOTAEXCEEDED);
   }
 
   public @Nullable Znode find(String path) {
@@ -127,9 +148,9 @@ public final class Tree {
     return ephemerals.values().stream().mapToInt(Set::size).sum();
   }
 
-  /** Returns up to {@code limit} paths of containers and TTL nodes that are due for deletion. */
-  public List<String> expired(long time, int limit) {
-    return expirable.stream().filter(path -> get(path).hasExpired(time)).limit(limit).toList();
+  /** Returns up to {@code count} paths of containers and TTL nodes that are due for deletion. */
+  public List<String> expired(long time, int count) {
+    return expirable.stream().filter(path -> get(path).hasExpired(time)).limit(count).toList();
   }
 
   void add(Znode node) {
@@ -202,6 +223,7 @@ public final class Tree {
 
   private void enter(Znode version) {
     bytes += version.path().length() + version.dataLength();
+    footprint += version.footprint();
     if (version.canExpire()) {
       expirable.add(version.path());
     }
@@ -209,6 +231,7 @@ public final class Tree {
 
   private void leave(Znode version) {
     bytes -= version.path().length() + version.dataLength();
+    footprint -= version.footprint();
     if (version.canExpire()) {
       expirable.remove(version.path());
     }
@@ -226,6 +249,7 @@ public final class Tree {
     ephemerals.clear();
     expirable.clear();
     bytes = 0;
+    footprint = 0;
   }
 
   /** Replaces all nodes by those of a snapshot, in which children may precede their parents. */

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.saber.tree;
 
+import com.google.common.base.CharMatcher;
 import io.github.skywalker.examples.saber.wire.Decoder;
 import io.github.skywalker.examples.saber.wire.Encoder;
 import java.io.IOException;
@@ -34,6 +35,11 @@ public record Znode(
 
   static final long PERSISTENT = 0;
   static final long CONTAINER = Long.MIN_VALUE;
+
+  private static final int NODE_BYTES = 260;
+  private static final int ACL_ENTRY_BYTES = 160;
+  private static final int INDEX_BYTES = 40;
+  private static final int LARGE_DATA = 128 << 10;
 
   static Znode created(
       String path, byte @Nullable [] data, Acl acl, long lifetime, long zxid, long time) {
@@ -127,6 +133,24 @@ public record Znode(
 
   public int dataLength() {
     return data == null ? 0 : data.length;
+  }
+
+  /**
+   * Returns an estimate of the bytes that the node takes in the heap, with its indexes. All servers
+   * compute the same number, so a change of the formula needs a new format.
+   */
+  long footprint() {
+    // A collector with regions may need twice the length for a large array.
+    long bytes = NODE_BYTES + path.length() + dataLength() * (dataLength() > LARGE_DATA ? 2L : 1L);
+    if (!CharMatcher.ascii().matchesAllOf(path)) {
+      bytes += path.length();
+    }
+    if (!acl.equals(Acl.OPEN)) {
+      for (ACL entry : acl.entries()) {
+        bytes += ACL_ENTRY_BYTES + 2L * entry.getId().getId().length();
+      }
+    }
+    return lifetime == PERSISTENT ? bytes : bytes + INDEX_BYTES;
   }
 
   boolean isEphemeral() {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.examples.saber.config.ConfigFile;
 import io.github.skywalker.examples.saber.config.Settings;
+import io.github.skywalker.examples.saber.ensemble.Identity;
 import io.github.skywalker.examples.saber.machine.SaberMachine;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,7 +25,9 @@ class NodeOptionsTest {
     file.set("dataDir", directory.toString());
     Settings settings = Settings.of(file);
     SaberMachine machine = new SaberMachine(new Clients());
-    return Server.nodeOptions(settings, false, null, machine).groups().get(0);
+    return Server.nodeOptions(settings, Identity.createFounder(settings), null, machine)
+        .groups()
+        .get(0);
   }
 
   @Test
@@ -43,7 +46,10 @@ class NodeOptionsTest {
     file.set("dataDir", directory.toString());
     file.set("masterPriority", Integer.toString(priority));
     SaberMachine machine = new SaberMachine(new Clients());
+    Settings settings = Settings.of(file);
     assertEquals(
-        priority, Server.nodeOptions(Settings.of(file), false, null, machine).masterPriority());
+        priority,
+        Server.nodeOptions(settings, Identity.createFounder(settings), null, machine)
+            .masterPriority());
   }
 }

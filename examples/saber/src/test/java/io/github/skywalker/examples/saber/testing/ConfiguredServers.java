@@ -2,7 +2,6 @@ package io.github.skywalker.examples.saber.testing;
 
 import io.github.skywalker.examples.saber.config.ConfigFile;
 import io.github.skywalker.examples.saber.config.Settings;
-import io.github.skywalker.examples.saber.server.Server;
 import io.github.skywalker.examples.saber.wire.Probe;
 import io.github.skywalker.util.FreePorts;
 import java.io.Closeable;
@@ -115,7 +114,7 @@ public final class ConfiguredServers implements AutoCloseable {
     ConfigFile config = new ConfigFile();
     config.loadProperties(system);
     config.load(file);
-    return Server.start(Settings.of(config), false, null)::close;
+    return new StartingServer(Settings.of(config), null);
   }
 
   private static Closeable zooKeeper(Path file, List<String> options) throws IOException {

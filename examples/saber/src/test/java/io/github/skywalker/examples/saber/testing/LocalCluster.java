@@ -3,9 +3,11 @@ package io.github.skywalker.examples.saber.testing;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.examples.saber.config.ConfigFile;
 import io.github.skywalker.examples.saber.config.Settings;
+import io.github.skywalker.examples.saber.ensemble.Identity;
 import io.github.skywalker.examples.saber.server.Server;
 import io.github.skywalker.util.FreePorts;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +64,11 @@ public final class LocalCluster extends Ensemble {
     Stream.concat(lines.stream().limit(Math.max(id, founders)), settings.stream())
         .map(line -> line.split("=", 2))
         .forEach(pair -> file.set(pair[0], pair[1]));
-    running.put(id, Server.start(Settings.of(file), id > founders, null));
+    Settings read = Settings.of(file);
+    if (id <= founders && !Files.exists(read.data())) {
+      Identity.createFounder(read); // Saves the time in which an empty server listens.
+    }
+    running.put(id, Server.start(read, id > founders, null));
   }
 
   public Node node(int id) {

@@ -1,0 +1,41 @@
+package io.github.skywalker.examples.saber.server;
+
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.examples.saber.ensemble.Servers;
+import io.github.skywalker.examples.saber.machine.Commands;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/** Changes the replicated list of servers, in the format that all servers can execute. */
+record ServerList(Node node) {
+
+  boolean hasNewFormat() {
+    return node.formats().enabled() >= Commands.LISTS_AND_LIMITS_FORMAT;
+  }
+
+  /**
+   * Returns the number of a node in the list. Version 0.2.0 lists the members by their node ids.
+   */
+  int numberOf(Member member) {
+    return hasNewFormat() ? Servers.idOf(member) : member.nodeId();
+  }
+
+  Set<Integer> members() {
+    return node.membership(Shared.GROUP).members().stream()
+        .map(this::numberOf)
+        .collect(Collectors.toSet());
+  }
+
+  /** Lists the present members, sets some addresses, and removes some observers. */
+  CompletableFuture<ProposeResult> publish(Map<Integer, String> addresses, Set<Integer> leaving) {
+    return node.propose(
+        Shared.GROUP,
+        hasNewFormat()
+            ? Commands.list(members(), addresses, leaving)
+            : Commands.announce(members(), addresses));
+  }
+}
