@@ -19,6 +19,7 @@
     <main.class>io.github.skywalker.examples.saber.Main</main.class>
     <zookeeper.version>3.9.7</zookeeper.version>
     <curator.version>5.9.0</curator.version>
+    <kafka.version>3.9.2</kafka.version>
   </properties>
 
   <dependencies>
@@ -92,6 +93,13 @@
       <groupId>org.apache.curator</groupId>
       <artifactId>curator-recipes</artifactId>
       <version>${curator.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- Kafka 3.9 is the last version with ZooKeeper mode. -->
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka_2.13</artifactId>
+      <version>${kafka.version}</version>
       <scope>test</scope>
     </dependency>
     <!-- ZooKeeper's server, which the tests compare with saber, needs these two. -->
