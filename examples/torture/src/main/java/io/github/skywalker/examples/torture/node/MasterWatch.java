@@ -3,6 +3,7 @@ package io.github.skywalker.examples.torture.node;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.Status;
 import java.io.PrintStream;
 import java.util.HashMap;
 import java.util.Map;
