@@ -161,6 +161,28 @@ class SmallHeapTest {
     String piece = "x".repeat(100_000);
     client.repeat(5000, 100, i -> List.of("APPEND", "bits", piece));
     assertEquals(":0", client.call("SETBIT bits 4294967295 1"));
+    fillStreams(client);
+  }
+
+  /** Stores a stream with long entries, and one with four million pending entries. */
+  private static void fillStreams(RawClient client) throws IOException {
+    client.repeat(ELEMENTS, 100, i -> List.of("XADD", "stream", "" + (i + 1), "f", element(i)));
+    client.repeat(1_000_000, 1000, i -> List.of("XADD", "events", "" + (i + 1), "f", "v"));
+    client.repeat(4, 1, i -> List.of("XGROUP", "CREATE", "events", "g" + i, "0"));
+    client.repeat(
+        400,
+        1,
+        i ->
+            List.of(
+                "XREADGROUP",
+                "GROUP",
+                "g" + i % 4,
+                "c",
+                "COUNT",
+                "10000",
+                "STREAMS",
+                "events",
+                ">"));
   }
 
   private static String element(int number) {

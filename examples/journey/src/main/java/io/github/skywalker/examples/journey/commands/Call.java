@@ -50,7 +50,11 @@ final class Call {
 
   /** Returns the beginning of a word as text. */
   String shown(int index) {
-    return new String(words[index], 0, Math.min(words[index].length, SHOWN_BYTES), ISO_8859_1);
+    return shown(words[index]);
+  }
+
+  static String shown(byte[] word) {
+    return new String(word, 0, Math.min(word.length, SHOWN_BYTES), ISO_8859_1);
   }
 
   /** Returns a word in lower case, for a comparison with the names of options. */
@@ -125,7 +129,7 @@ final class Call {
   /** Tells the server to let the client wait, if this is a blocking command. */
   void foundNothing() {
     if (command.isBlocking()) {
-      out.markBlocked();
+      out.markBlocked(Blocking.Unserved.WAITING);
     }
   }
 

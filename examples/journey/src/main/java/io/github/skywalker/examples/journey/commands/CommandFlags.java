@@ -19,7 +19,7 @@ final class CommandFlags {
           hmset hset hsetnx incr incrby incrbyfloat linsert lmove lpush lpushx lset mset msetnx
           psetex rpoplpush rpush rpushx sadd sdiffstore set setbit setex setnx setrange
           sinterstore sort sunionstore zadd zdiffstore zincrby zinterstore zrangestore
-          zunionstore
+          zunionstore xadd xsetid
           """);
 
   /** The commands that take constant or logarithmic time. */
@@ -32,7 +32,7 @@ final class CommandFlags {
           persist pexpire pexpireat pexpiretime ping pttl publish renamenx rpop rpush rpushx
           sadd scard setnx sismember smismember smove spop spublish srem strlen time touch ttl
           type unlink zadd zcard zcount zincrby zlexcount zmscore zpopmax zpopmin zrank zrem
-          zrevrank zscore move swapdb
+          zrevrank zscore xack xadd xautoclaim xclaim xdel xlen xsetid move swapdb
           """);
 
   private CommandFlags() {}

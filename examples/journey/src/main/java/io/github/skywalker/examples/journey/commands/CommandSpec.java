@@ -169,6 +169,11 @@ public final class CommandSpec {
     return flags.contains("denyoom");
   }
 
+  /** Returns whether the command lists, counts or removes the keys of a whole database. */
+  boolean concernsAllKeys() {
+    return category.equals("keyspace") && firstKey == 0;
+  }
+
   public boolean isBlocking() {
     return timeoutIndex != 0;
   }
@@ -242,6 +247,9 @@ public final class CommandSpec {
   }
 
   void run(Call call) {
+    if (isBlocking()) {
+      Blocking.markOtherType(call);
+    }
     code.accept(call);
   }
 }

@@ -33,6 +33,7 @@ public final class DataCommands {
     define("sortedset", SortedSetCommands::define);
     define("sortedset", SortedSetRanges::define);
     define("sortedset", SortedSetAlgebra::define);
+    define("stream", StreamCommands::define);
     define("scripting", ScriptCommands::define);
     define("pubsub", MessageCommands::definePublishing);
     define("connection", MessageCommands::defineEchoes);

@@ -9,7 +9,9 @@ import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.StringValue;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The replies of consecutive commands, encoded in RESP2 or RESP3. Not thread-safe. */
@@ -35,7 +37,7 @@ public final class Replies {
   private int[] ends = new int[4];
   private int count;
   private boolean resp3;
-  private @Nullable BitSet blocked;
+  private @Nullable Map<Integer, Blocking.Unserved> blocked;
   private @Nullable BitSet discarded;
   private @Nullable String refusal;
   private boolean isAborted;
@@ -110,9 +112,9 @@ public final class Replies {
     return ends[reply];
   }
 
-  /** Returns whether a blocking command has found no element. Its reply is then a null. */
-  public boolean wouldBlock(int reply) {
-    return blocked != null && blocked.get(reply);
+  /** Returns the mark of a blocking command that has found nothing; otherwise null. */
+  public Blocking.@Nullable Unserved unserved(int reply) {
+    return blocked == null ? null : blocked.get(reply);
   }
 
   /** Adds an empty reply for a command of a transaction that the limit of the data has refused. */
@@ -157,11 +159,11 @@ public final class Replies {
     return resp3;
   }
 
-  void markBlocked() {
+  void markBlocked(Blocking.Unserved mark) {
     if (blocked == null) {
-      blocked = new BitSet();
+      blocked = new HashMap<>();
     }
-    blocked.set(count);
+    blocked.put(count, mark);
   }
 
   public void ok() {

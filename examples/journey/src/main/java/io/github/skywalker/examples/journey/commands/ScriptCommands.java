@@ -201,15 +201,19 @@ final class ScriptCommands {
     }
 
     private @Nullable String refusal(@Nullable CommandSpec command, byte[][] words) {
-      if (command == null
-          || (command.needsFormat3() && runner.keys.limits() == DataLimits.FORMAT_2)) {
-        return "ERR Unknown Redis command called from script";
+      // A script can store an error, so in format 2 the errors must be those of version 0.2.0.
+      boolean isFormat2 = runner.keys.limits() == DataLimits.FORMAT_2;
+      if (command == null || (command.needsFormat3() && isFormat2)) {
+        return "ERR Unknown Redis command called from script"
+            + (isFormat2 ? "" : ": '" + Call.shown(words[0]) + "'");
       } else if (!command.accepts(words.length)) {
         return "ERR Wrong number of args calling Redis command from script";
       } else if (command.flags().contains("noscript")) {
         return "ERR This Redis command is not allowed from script";
       } else if (isReadOnly && !command.isReadOnly()) {
         return "ERR Write commands are not allowed from read-only scripts.";
+      } else if (command.concernsAllKeys() && runner.keys.isSharded() && !isFormat2) {
+        return "CROSSSLOT '" + command.name() + "' concerns all slots; send it outside the script";
       }
       return command.storedKeys(words).stream().allMatch(runner.keys::owns)
           ? null

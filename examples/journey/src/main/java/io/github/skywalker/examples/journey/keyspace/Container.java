@@ -3,14 +3,14 @@ package io.github.skywalker.examples.journey.keyspace;
 import java.nio.ByteBuffer;
 
 /**
- * A hash, list, set, sorted set or string. Its body, of a few kilobytes at most, is loaded and
- * written as a whole. The rest of a large container is in {@link Parts}, which are read as a
+ * A hash, list, set, sorted set, stream or string. Its body, of a few kilobytes at most, is loaded
+ * and written as a whole. The rest of a large container is in {@link Parts}, which are read as a
  * command needs them.
  *
  * <p>An object is valid until the end of the command that has obtained it. A command that changes a
  * container must use only one object for it.
  */
-public abstract sealed class Container permits ListValue, MemberTable, StringValue {
+public abstract sealed class Container permits ListValue, MemberTable, StreamValue, StringValue {
   private static final int HEAD_BYTES = 1 + 2 * Long.BYTES;
 
   final Parts parts;
@@ -35,6 +35,7 @@ public abstract sealed class Container permits ListValue, MemberTable, StringVal
     return switch (type) {
       case LIST -> new ListValue(parts, endPosition, new Page(0));
       case STRING -> new StringValue(parts, (int) endPosition);
+      case STREAM -> new StreamValue(parts);
       default -> new MemberTable(parts, type, endPosition);
     };
   }
@@ -50,6 +51,7 @@ public abstract sealed class Container permits ListValue, MemberTable, StringVal
         switch (type) {
           case LIST -> new ListValue(parts, end, Page.decode(from));
           case STRING -> new StringValue(parts, (int) end);
+          case STREAM -> new StreamValue(parts, from);
           default -> new MemberTable(parts, type, end, from);
         };
     container.hasKey = true;

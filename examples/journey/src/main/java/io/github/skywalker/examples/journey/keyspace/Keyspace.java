@@ -292,6 +292,17 @@ public final class Keyspace {
     return entry == null ? newTable(type) : (MemberTable) use(entry);
   }
 
+  /** Returns a stream, or null. After a change, call {@link #update}. */
+  public @Nullable StreamValue stream(byte[] key) {
+    KeyEntry entry = live(key, ValueType.STREAM);
+    return entry == null ? null : (StreamValue) use(entry);
+  }
+
+  /** Like {@link #newList}, for a stream. */
+  public StreamValue newStream() {
+    return new StreamValue(parts);
+  }
+
   /** Returns a string without a key. The array belongs to it afterwards. */
   public StringValue newString(byte[] value) {
     return new StringValue(parts, value);
@@ -358,6 +369,18 @@ public final class Keyspace {
       state.limits.checkElements(key, collection.size());
       replace(cache.findOrAdd(key), collection, NEVER);
     }
+  }
+
+  /** Like {@link #update}, but WATCH does not notice the change of an existing stream. */
+  public void updateUnwatched(byte[] key, StreamValue stream) {
+    if (!stream.hasKey) {
+      update(key, stream);
+      return;
+    }
+    KeyEntry entry = cache.findOrAdd(key);
+    long version = entry.version;
+    changed(entry, stream);
+    entry.version = version;
   }
 
   private void changed(KeyEntry entry, Container container) {
@@ -443,6 +466,7 @@ public final class Keyspace {
 
   private void assign(KeyEntry entry, @Nullable Container value, long expiry) {
     byte[] whole = value instanceof StringValue string ? string.whole() : null;
+    boolean concernsStream = entry.type == ValueType.STREAM || value instanceof StreamValue;
     boolean hasExpired = entry.isExpiredAt(now);
     boolean isNew = value != null && (hasExpired || entry.type == ValueType.NONE);
     cache.beginChange(entry);
@@ -462,7 +486,7 @@ public final class Keyspace {
     if (isNew) {
       events.report(EventClass.NEW_KEY, "new", entry.key);
     }
-    if (entry.type == ValueType.LIST || entry.type == ValueType.ZSET) {
+    if (entry.type == ValueType.LIST || entry.type == ValueType.ZSET || concernsStream) {
       listener.keyReady(entry.key);
     }
   }

@@ -6,7 +6,7 @@ package io.github.skywalker.examples.journey.keyspace;
  */
 public interface KeyspaceListener {
 
-  /** A list or sorted set was created, in any database, so a blocked command may succeed now. */
+  /** A key has changed, in any database, in a way that may end the waiting of a command. */
   default void keyReady(byte[] key) {}
 
   /** A key of any database was changed or removed. */

@@ -9,7 +9,8 @@ public enum ValueType {
   HASH(2),
   LIST(3),
   SET(4),
-  ZSET(5);
+  ZSET(5),
+  STREAM(7);
 
   /** The code of the type in the record of a key. */
   final byte code;

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.server;
 
+import io.github.skywalker.examples.journey.commands.Blocking;
 import io.github.skywalker.examples.journey.commands.CommandSpec;
 import io.github.skywalker.examples.journey.server.groups.BlockedCommand;
 import io.github.skywalker.examples.journey.server.groups.FanOut;
@@ -96,8 +97,9 @@ final class DataDispatcher {
   }
 
   private boolean startIn(int group, CommandSpec spec, Request.Call sent) {
-    if (spec.isBlocking()) {
-      return pipeline.runAlone(() -> block(group, spec, sent));
+    Blocking blocking = Blocking.of(spec, sent.words());
+    if (blocking != null) {
+      return pipeline.runAlone(() -> block(group, blocking, sent));
     }
     Request.Call call = scripts.complete(group, spec, sent);
     if (call == null) {
@@ -143,10 +145,11 @@ final class DataDispatcher {
     return true;
   }
 
-  private CompletableFuture<Reply> block(int group, CommandSpec spec, Request.Call call) {
-    BlockedCommand command = new BlockedCommand(access, spec, call, client.usesResp3());
+  private CompletableFuture<Reply> block(int group, Blocking blocking, Request.Call call) {
+    BlockedCommand command =
+        new BlockedCommand(access, services.blocked, blocking, call, client.usesResp3());
     pipeline.written().set(group);
     pipeline.blocksUntil(command::expire);
-    return command.start(services.blocked);
+    return command.start();
   }
 }

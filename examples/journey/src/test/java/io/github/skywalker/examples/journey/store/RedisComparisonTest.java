@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends the same commands to redis-server 7.0 and to journey, and compares the replies. */
@@ -38,6 +39,7 @@ class RedisComparisonTest {
   private static final int COMMANDS = Integer.getInteger("commands", 5000);
   private static final String SYNTAX_ERROR =
       "-ERR Error compiling script (new function): user_script:1: ";
+  private static final String UNKNOWN_COMMAND = "-ERR Unknown Redis command called from script";
   private static final long SEED = Long.getLong("seed", 1);
   private static final Set<String> UNORDERED =
       Set.of("keys", "scan", "sscan", "smembers", "sinter", "sunion", "sdiff", "spop");
@@ -85,6 +87,18 @@ class RedisComparisonTest {
       Stream<String[]> commands =
           Stream.generate(generator::next).filter(words -> !words[0].matches("(?i)spop|[hsz]scan"));
       compareGenerated(connect(replica, 2), commands.iterator()::next, COMMANDS);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, false", "3, false", "2, true"})
+  void streamsBehaveLikeThoseOfRedis(int protocol, boolean isLarge) throws IOException {
+    long cache = protocol == 2 ? 50 * Replica.TINY_CACHE : Replica.LARGE_CACHE;
+    try (Replica replica = new Replica(directory.resolve("0"), cache)) {
+      compareGenerated(
+          connect(replica, protocol),
+          new StreamGenerator(SEED * 10 + protocol, isLarge)::next,
+          COMMANDS);
     }
   }
 
@@ -219,7 +233,10 @@ class RedisComparisonTest {
   private boolean compare(Journey journey, String... words) throws IOException {
     Resp expected = redis.callWithoutWaiting(words);
     Resp actual = journey.call(words);
-    boolean agrees = agree(words[0].toLowerCase(Locale.ROOT), expected, actual);
+    boolean agrees =
+        List.of(words).contains("xinfo") || List.of(words).contains("xpending")
+            ? agreeExceptForTimes(expected, actual, "")
+            : agree(words[0].toLowerCase(Locale.ROOT), expected, actual);
     if (!agrees) {
       differences.add(
           (shown(List.of(words).toString())
@@ -240,6 +257,11 @@ class RedisComparisonTest {
     if (expected.head().startsWith(SYNTAX_ERROR)) {
       return actual.head().startsWith(SYNTAX_ERROR); // The rest is the text of another compiler.
     }
+    if (expected.head().startsWith(UNKNOWN_COMMAND)) {
+      return actual
+          .head()
+          .equals(expected.head().replace(UNKNOWN_COMMAND, UNKNOWN_COMMAND + ": 'nothing'"));
+    }
     if (UNORDERED.contains(name)) {
       return expected.sorted().equals(actual.sorted());
     }
@@ -254,5 +276,24 @@ class RedisComparisonTest {
       return Math.abs(difference) <= (name.startsWith("p") ? 30_000 : 30);
     }
     return expected.equals(actual);
+  }
+
+  /** Compares descriptions of a stream. {@code field} is the name of the value, if it has one. */
+  private static boolean agreeExceptForTimes(Resp expected, Resp actual, String field) {
+    if (expected.head().startsWith(":") && actual.head().startsWith(":")) {
+      long value = Long.parseLong(expected.toString());
+      boolean isTime = field.equals("idle") || value > 1_000_000_000_000L;
+      return field.startsWith("radix-tree")
+          || Math.abs(value - Long.parseLong(actual.toString())) <= (isTime ? 30_000 : 0);
+    }
+    List<Resp> elements = expected.elements();
+    boolean agrees = expected.head().equals(actual.head()) && expected.body().equals(actual.body());
+    // A pending entry has an ID, a consumer, a time and a count.
+    boolean isPending = elements.size() == 4 && elements.get(0).toString().matches("[0-9]+-[0-9]+");
+    for (int i = 0; agrees && i < elements.size(); i++) {
+      String name = isPending && i == 2 ? "idle" : i == 0 ? "" : elements.get(i - 1).body().strip();
+      agrees = agreeExceptForTimes(elements.get(i), actual.elements().get(i), name);
+    }
+    return agrees;
   }
 }

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.store;
 
+import io.github.skywalker.examples.journey.commands.Blocking;
 import io.github.skywalker.examples.journey.commands.CommandSpec;
 import io.github.skywalker.examples.journey.commands.DataCommands;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
@@ -46,7 +47,7 @@ final class RespConnection implements AutoCloseable {
   /** Sends a command. A blocking one goes into a transaction, where it does not wait. */
   Resp callWithoutWaiting(String... words) throws IOException {
     CommandSpec command = DataCommands.find(Bytes.of(words[0]));
-    if (!command.isBlocking() || !command.accepts(words.length)) {
+    if (Blocking.of(command, Replica.words(words)) == null || !command.accepts(words.length)) {
       return call(words);
     }
     call("multi");

@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.journey.server.groups;
 
-import java.nio.ByteBuffer;
+import io.github.skywalker.examples.journey.keyspace.Bytes;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
@@ -8,42 +9,55 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The blocking commands that wait on this server, in the order of their arrival. When a key is
- * created, the first command that waits for the key tries again. When that command ends, the next
- * one tries. Thread: any.
+ * The blocking commands that wait on this server. Commands that compete for the elements of a key
+ * form a queue, in the order of their arrival. When the key changes, the first command of each of
+ * its queues tries again. When that command ends, the next one tries. Thread: any.
  */
 public final class BlockedClients {
+  /**
+   * For each key, its queues by {@link BlockedCommand#queue}. Changes of the outer map, and all use
+   * of its values, are guarded by {@code this}.
+   */
+  private final Map<Bytes, Map<Object, Set<BlockedCommand>>> byKey = new ConcurrentHashMap<>();
 
-  /** Changes of the map, and all use of its sets, are guarded by {@code this}. */
-  private final Map<ByteBuffer, Set<BlockedCommand>> byKey = new ConcurrentHashMap<>();
-
-  private int count;
+  private int waiting;
 
   synchronized void add(BlockedCommand command) {
-    count++;
-    for (ByteBuffer key : command.keys()) {
-      byKey.computeIfAbsent(key, each -> new LinkedHashSet<>()).add(command);
+    for (Bytes key : command.keys()) {
+      byKey
+          .computeIfAbsent(key, each -> new LinkedHashMap<>())
+          .computeIfAbsent(command.queue(), each -> new LinkedHashSet<>())
+          .add(command);
     }
   }
 
-  synchronized void remove(BlockedCommand command) {
-    count--;
-    for (ByteBuffer key : command.keys()) {
-      Set<BlockedCommand> waiting = Objects.requireNonNull(byKey.get(key));
-      boolean wasFirst = waiting.iterator().next().equals(command);
-      waiting.remove(command);
-      if (waiting.isEmpty()) {
-        byKey.remove(key);
+  /** Counts a command whose first attempt has found nothing. */
+  synchronized void beginWaiting() {
+    waiting++;
+  }
+
+  synchronized void remove(BlockedCommand command, boolean hasWaited) {
+    waiting -= hasWaited ? 1 : 0;
+    for (Bytes key : command.keys()) {
+      Map<Object, Set<BlockedCommand>> queues = Objects.requireNonNull(byKey.get(key));
+      Set<BlockedCommand> queue = Objects.requireNonNull(queues.get(command.queue()));
+      boolean wasFirst = queue.iterator().next().equals(command);
+      queue.remove(command);
+      if (queue.isEmpty()) {
+        queues.remove(command.queue());
       } else if (wasFirst) {
-        wakeFirst(key);
+        queue.iterator().next().wake(key);
+      }
+      if (queues.isEmpty()) {
+        byKey.remove(key);
       }
     }
   }
 
-  /** Called when a list or a sorted set has been created. */
+  /** Called when a change of a key, in any database, may end the waiting of a command. */
   public void keyReady(byte[] key) {
     if (!byKey.isEmpty()) {
-      wakeFirst(ByteBuffer.wrap(key));
+      wakeFirst(new Bytes(key));
     }
   }
 
@@ -52,14 +66,14 @@ public final class BlockedClients {
     byKey.keySet().forEach(this::wakeFirst);
   }
 
-  private synchronized void wakeFirst(ByteBuffer key) {
-    Set<BlockedCommand> waiting = byKey.get(key);
-    if (waiting != null) {
-      waiting.iterator().next().wake();
+  private synchronized void wakeFirst(Bytes key) {
+    for (Set<BlockedCommand> queue : byKey.getOrDefault(key, Map.of()).values()) {
+      queue.iterator().next().wake(key);
     }
   }
 
+  /** Returns the number of commands that have found nothing, and wait. */
   public synchronized int count() {
-    return count;
+    return waiting;
   }
 }

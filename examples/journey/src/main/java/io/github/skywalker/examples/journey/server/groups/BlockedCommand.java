@@ -1,65 +1,108 @@
 package io.github.skywalker.examples.journey.server.groups;
 
-import io.github.skywalker.examples.journey.commands.CommandSpec;
+import com.google.common.collect.Iterables;
+import io.github.skywalker.examples.journey.commands.Blocking;
+import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.ReplyWriter;
 import io.github.skywalker.examples.journey.server.wire.Request;
-import java.nio.ByteBuffer;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A running blocking command, such as BLPOP. The database never waits: it takes an element, or
- * reports that there is none. This class proposes the command again when one of its keys has been
- * created. Thread: the event loop of the connection, except {@link #wake}.
+ * reports that there is none. When a key has changed, this class proposes another attempt, by the
+ * rules of {@link Blocking}. Thread: the event loop of the connection, except {@link #wake}.
  */
 public final class BlockedCommand {
+  private record Competition(int database, String name) {}
 
   private final GroupAccess access;
-  private final CommandSpec spec;
+  private final BlockedClients blocked;
+  private final Blocking rules;
   private final Request.Call call;
   private final boolean resp3;
-  private final Set<ByteBuffer> keys = new LinkedHashSet<>();
+  private final Object queue;
+
+  /** Each awaited key, with its index. */
+  private final Map<Bytes, Integer> keys = new LinkedHashMap<>();
+
+  /** The keys that need an attempt, in the order of their changes. Guarded by itself. */
+  private final Set<Bytes> changed = new LinkedHashSet<>();
+
   private final CompletableFuture<Reply> reply = new CompletableFuture<>();
-  private final AtomicBoolean isWoken = new AtomicBoolean();
+
+  /** Null until the first attempt has found nothing. */
+  private Blocking.@Nullable Unserved first;
+
   private @Nullable ScheduledFuture<?> timer;
   private boolean isProposed;
   private boolean isExpired;
 
-  public BlockedCommand(GroupAccess access, CommandSpec spec, Request.Call call, boolean resp3) {
+  public BlockedCommand(
+      GroupAccess access,
+      BlockedClients blocked,
+      Blocking rules,
+      Request.Call call,
+      boolean resp3) {
     this.access = access;
-    this.spec = spec;
+    this.blocked = blocked;
+    this.rules = rules;
     this.call = call;
     this.resp3 = resp3;
-    spec.awaitedKeys(call.words()).forEach(key -> keys.add(ByteBuffer.wrap(key)));
+    String competition = rules.competition();
+    this.queue = competition == null ? new Object() : new Competition(call.database(), competition);
+    List<byte[]> awaited = rules.keys();
+    for (int i = 0; i < awaited.size(); i++) {
+      keys.putIfAbsent(new Bytes(awaited.get(i)), i);
+    }
   }
 
   /** Makes the first attempt, and returns the final reply. */
-  public CompletableFuture<Reply> start(BlockedClients blocked) {
-    blocked.add(this); // Before the attempt, so that no creation of a key is missed.
-    attempt();
+  public CompletableFuture<Reply> start() {
+    blocked.add(this); // Before the attempt, so that no change of a key is missed.
+    attempt(call);
     return reply.whenComplete(
         (sent, failure) -> {
-          blocked.remove(this);
+          blocked.remove(this, first != null);
           if (timer != null) {
             timer.cancel(false);
           }
         });
   }
 
-  Set<ByteBuffer> keys() {
-    return keys;
+  Set<Bytes> keys() {
+    return keys.keySet();
   }
 
-  /** Requests another attempt. Thread: any. */
-  void wake() {
-    if (!isWoken.getAndSet(true)) {
-      access.loop().execute(this::proceed);
+  /** Returns an object that is equal for the commands that are served one after the other. */
+  Object queue() {
+    return queue;
+  }
+
+  /** Requests an attempt for a key. Thread: any. */
+  void wake(Bytes key) {
+    synchronized (changed) {
+      if (!changed.add(key)) {
+        return;
+      }
+    }
+    access.loop().execute(this::proceed);
+  }
+
+  private @Nullable Bytes takeChanged() {
+    synchronized (changed) {
+      Bytes key = Iterables.getFirst(changed, null);
+      changed.remove(key);
+      return key;
     }
   }
 
@@ -75,28 +118,42 @@ public final class BlockedCommand {
     }
     if (isExpired) {
       reply.complete(ReplyWriter::noArray);
-    } else if (isWoken.getAndSet(false)) {
-      attempt();
+      return;
+    }
+    Bytes key = takeChanged();
+    if (key != null) {
+      int index = Objects.requireNonNull(keys.get(key));
+      attempt(new Request.Call(rules.retry(index, Objects.requireNonNull(first)), call.database()));
     }
   }
 
-  private void attempt() {
+  private void attempt(Request.Call attempt) {
     isProposed = true;
     int group =
-        keys.isEmpty() ? 0 : access.groups().store().groupOf(spec.awaitedKeys(call.words()).get(0));
-    access.proposals(group).add(call, resp3, this::attempted);
+        keys.isEmpty() ? 0 : access.groups().store().groupOf(keys().iterator().next().array());
+    access.proposals(group).add(attempt, resp3, this::attempted);
   }
 
   private void attempted(Outcome outcome) {
     isProposed = false;
-    if (!(outcome instanceof Outcome.Executed done && done.replies().wouldBlock(done.first()))) {
+    Blocking.Unserved unserved =
+        outcome instanceof Outcome.Executed done ? done.replies().unserved(done.first()) : null;
+    if (unserved == null || (first == null && outcome.reply(0).isError())) {
       reply.complete(outcome.reply(0));
-      return;
-    }
-    long millis = spec.timeoutMillis(call.words());
-    if (timer == null && millis > 0) {
-      timer = access.loop().schedule(this::expire, millis, TimeUnit.MILLISECONDS);
+    } else if (unserved.error() != null) {
+      reply.complete(Reply.error(unserved.error()));
+    } else if (first == null) {
+      beginWaiting(unserved);
     }
     proceed();
+  }
+
+  private void beginWaiting(Blocking.Unserved unserved) {
+    first = unserved;
+    blocked.beginWaiting();
+    long millis = rules.timeoutMillis();
+    if (millis > 0) {
+      timer = access.loop().schedule(this::expire, millis, TimeUnit.MILLISECONDS);
+    }
   }
 }
