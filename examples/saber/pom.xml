@@ -78,6 +78,14 @@
       <artifactId>netty-handler</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -102,18 +110,16 @@
       <version>${kafka.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- ZooKeeper's server, which the tests compare with saber, needs these two. -->
+    <!-- The classes that read ZooKeeper's data directory need these two. -->
     <dependency>
       <groupId>io.dropwizard.metrics</groupId>
       <artifactId>metrics-core</artifactId>
       <version>4.2.37</version>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.xerial.snappy</groupId>
       <artifactId>snappy-java</artifactId>
       <version>1.1.10.8</version>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.github.skywalker</groupId>

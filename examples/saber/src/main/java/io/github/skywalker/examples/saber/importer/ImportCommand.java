@@ -24,23 +24,36 @@ import picocli.CommandLine.Spec;
     name = "import",
     mixinStandardHelpOptions = true,
     description = {
-      "Copies the tree of a running ZooKeeper to a running saber.",
+      "Copies the tree of a running ZooKeeper, or of its data directory, to a running saber.",
       "Data, ACLs, stats and sequence counters are kept. Stop the clients that write first: the"
           + " exit code is 3 if the source changes during the import."
     },
-    footer = {"Example:", "  saber import --from zookeeper:2181 --to a:2181"})
+    footer = {
+      "Examples:",
+      "  saber import --from zookeeper:2181 --to a:2181",
+      "  saber import --from-dir /var/lib/zookeeper --to a:2181"
+    })
 public final class ImportCommand implements Callable<Integer> {
 
   private static final int SOURCE_CHANGED = 3;
 
   @Spec private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
 
-  @Option(
-      names = "--from",
-      paramLabel = "HOST:PORT,...",
-      required = true,
-      description = "servers of ZooKeeper")
+  @Option(names = "--from", paramLabel = "HOST:PORT,...", description = "servers of ZooKeeper")
   private String from = "";
+
+  @Option(
+      names = "--from-dir",
+      paramLabel = "DIR",
+      description =
+          "dataDir of a stopped ZooKeeper, instead of --from; keeps container and TTL nodes")
+  private @Nullable Path fromDirectory;
+
+  @Option(
+      names = "--from-log-dir",
+      paramLabel = "DIR",
+      description = "its dataLogDir, if it has one")
+  private @Nullable Path fromLogs;
 
   @Option(
       names = {"--to", "--servers"},
@@ -90,22 +103,59 @@ public final class ImportCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "The whole tree is copied: give --from and --to as HOST:PORT, without a path");
     }
-    ZooKeeper source = open(from, fromConfig, fromAuth);
+    if (from.isEmpty() == (fromDirectory == null)) {
+      throw new IllegalArgumentException(
+          "Give either --from with the servers of ZooKeeper, or --from-dir with its dataDir");
+    }
+    if (fromDirectory == null ? fromLogs != null : fromAuth != null || fromConfig != null) {
+      throw new IllegalArgumentException(
+          "--from-log-dir belongs to --from-dir; --from-auth-file and --from-config belong to"
+              + " --from");
+    }
+    PrintWriter out = spec.commandLine().getOut();
     try {
-      ZooKeeper target = open(to, toConfig, toAuth);
-      try {
-        return copy(source, target, spec.commandLine().getOut());
-      } finally {
-        target.close();
-      }
+      return fromDirectory == null ? copyRunning(out) : copyStored(fromDirectory, out);
     } catch (KeeperException.NoAuthException denied) {
       throw new IOException(
           "The target denies permission. Give credentials with --to-auth-file.", denied);
     } catch (KeeperException failure) {
       throw new IOException("The import has failed: " + failure.getMessage(), failure);
+    }
+  }
+
+  private int copyRunning(PrintWriter out)
+      throws IOException, InterruptedException, KeeperException {
+    ZooKeeper source = open(from, fromConfig, fromAuth);
+    try {
+      ZooKeeper target = open(to, toConfig, toAuth);
+      try {
+        return copy(source, target, out);
+      } finally {
+        target.close();
+      }
     } finally {
       source.close();
     }
+  }
+
+  private int copyStored(Path directory, PrintWriter out)
+      throws IOException, InterruptedException, KeeperException {
+    StoredTree tree = StoredTree.read(directory, fromLogs, out);
+    ZooKeeper target = open(to, toConfig, toAuth);
+    try {
+      TreeWriter writer = new TreeWriter(target, out);
+      writer.checkTarget();
+      writer.checkSchemes(tree.nodes());
+      writer.makeRoom(tree.nodes(), replace);
+      writer.write(tree.nodes());
+    } finally {
+      target.close();
+    }
+    out.printf(
+            "Copied %,d nodes as of zxid 0x%x; left out %,d ephemeral nodes.%n",
+            tree.nodes().size() - 1, tree.zxid(), tree.ephemerals())
+        .flush();
+    return CommandLine.ExitCode.OK;
   }
 
   private ZooKeeper open(String servers, @Nullable Path config, @Nullable Path auth)
@@ -131,6 +181,7 @@ public final class ImportCommand implements Callable<Integer> {
       requireTwoClusters(source, target);
     }
     SourceTree tree = SourceTree.read(source, out);
+    writer.checkSchemes(tree.entries());
     writer.makeRoom(tree.entries(), replace);
     writer.write(tree.entries());
     out.printf(

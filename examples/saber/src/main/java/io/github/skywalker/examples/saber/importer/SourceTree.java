@@ -6,40 +6,28 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
-import org.apache.zookeeper.data.Id;
-import org.apache.zookeeper.data.Stat;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The persistent nodes of a ZooKeeper, in memory. They are read completely before the target is
- * changed.
+ * The persistent nodes of a running ZooKeeper, in memory. They are read completely before the
+ * target is changed.
  */
 final class SourceTree {
 
-  /**
-   * A node of the source. Its fields are set by the event thread of the client, and read after
-   * {@link Requests#await}.
-   */
-  static final class Entry {
-    final String path;
-    byte @Nullable [] data;
-    Stat stat = new Stat();
-    List<ACL> acl = List.of();
+  /** A node that is being read. */
+  private static final class Entry extends SourceNode {
     private List<String> children = List.of();
     private boolean isDeleted;
 
     private Entry(String path) {
-      this.path = path;
+      super(path);
     }
   }
 
   private static final int WINDOW = 500;
-  private static final Set<String> SCHEMES = Set.of("world", "digest", "ip");
 
   /** An estimate of the memory for a node, in addition to its path and data. */
   private static final int ENTRY_BYTES = 250;
@@ -134,11 +122,10 @@ final class SourceTree {
         ephemerals++;
         continue;
       }
-      checkAcl(entry);
+      entry.checkAcl();
       entries.add(entry);
-      String prefix = entry.path.equals("/") ? "/" : entry.path + "/";
       entry.children.stream()
-          .map(prefix::concat)
+          .map(entry::childPath)
           .filter(path -> !path.equals("/zookeeper"))
           .map(Entry::new)
           .forEach(next::add);
@@ -147,30 +134,9 @@ final class SourceTree {
     return next;
   }
 
-  private static void checkAcl(Entry entry) throws IOException {
-    for (ACL acl : entry.acl) {
-      Id id = acl.getId();
-      if (!SCHEMES.contains(id.getScheme())) {
-        throw new IOException(
-            "The ACL of "
-                + entry.path
-                + " has the scheme "
-                + id.getScheme()
-                + ". Change it to world, digest or ip.");
-      }
-      // ZooKeeper returns "x" for a hidden digest. Copying that would lock the user out.
-      if (id.getScheme().equals("digest") && id.getId().endsWith(":x")) {
-        throw new IOException(
-            "The source hides the ACL of "
-                + entry.path
-                + ". Give credentials with the permission ADMIN in --from-auth-file.");
-      }
-    }
-  }
-
   /** Returns the nodes: first the root, and each parent before its children. */
-  List<Entry> entries() {
-    return entries;
+  List<SourceNode> entries() {
+    return List.copyOf(entries);
   }
 
   int ephemerals() {

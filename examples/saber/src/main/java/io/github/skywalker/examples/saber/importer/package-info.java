@@ -1,4 +1,4 @@
-/** The command {@code saber import}, which copies the tree of a running ZooKeeper. */
+/** The command {@code saber import}, which copies the tree of a ZooKeeper. */
 @NullMarked
 package io.github.skywalker.examples.saber.importer;
 

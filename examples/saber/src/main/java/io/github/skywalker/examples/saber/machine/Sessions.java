@@ -54,6 +54,14 @@ public final class Sessions {
     return sessions.size();
   }
 
+  /** Returns for each session the time until it expires if its client sends nothing more. */
+  public Map<Long, Long> remainingMillis() {
+    Map<Long, Long> remaining = new LinkedHashMap<>();
+    sessions.forEach(
+        (id, each) -> remaining.put(id, Math.min(each.timeoutMillis, each.deadline - clock)));
+    return remaining;
+  }
+
   /** The number of server processes with a live lease. */
   public int liveLeases() {
     return (int) leases.values().stream().filter(end -> end > clock).count();

@@ -132,6 +132,10 @@ final class Client implements LocalClients.Receiver {
     return outbox;
   }
 
+  boolean isReadOnly() {
+    return readOnly != null;
+  }
+
   Traffic traffic() {
     return traffic;
   }
@@ -174,7 +178,7 @@ final class Client implements LocalClients.Receiver {
     while (!input.isEmpty() && hasRoom() && taken < TURN_BYTES && outbox.size() < TURN_BYTES) {
       Request request = input.remove();
       silentMillis = 0;
-      traffic.countRequest();
+      traffic.countRequest(request, phase == Phase.NEW);
       if (phase == Phase.NEW) {
         connect(request);
       } else if (!authentication.permits(request.type())) {
@@ -229,6 +233,8 @@ final class Client implements LocalClients.Receiver {
     if (request.getSessionId() == 0) {
       request.setPasswd(new byte[PASSWORD_BYTES]);
       RANDOM.nextBytes(request.getPasswd());
+    } else {
+      server.clients().traffic().countResume();
     }
     if (server.heartbeat().hasLease()) {
       phase = Phase.WAITING;
@@ -455,6 +461,7 @@ final class Client implements LocalClients.Receiver {
   @Override
   public void expel(String reason) {
     if (!isClosed()) {
+      server.clients().traffic().countDrop();
       server.clients().warn(this, reason);
       close(reason);
     }

@@ -75,6 +75,7 @@ final class Clients implements LocalClients {
     byId.put(client.id(), client);
     int others = hosts.add(client.address().getAddress(), 1);
     if (maxPerHost > 0 && others >= maxPerHost) {
+      traffic.countRejection();
       client.expel("its host has " + others + " connections (maxClientCnxns)");
     }
   }

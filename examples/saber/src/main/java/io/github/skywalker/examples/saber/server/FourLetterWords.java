@@ -1,82 +1,83 @@
 package io.github.skywalker.examples.saber.server;
 
-import com.sun.management.UnixOperatingSystemMXBean;
-import io.github.skywalker.examples.saber.config.Settings;
 import io.github.skywalker.examples.saber.machine.Session;
 import io.github.skywalker.examples.saber.tree.Tree;
-import io.github.skywalker.paxos.PaxosNode;
-import java.lang.management.ManagementFactory;
-import java.util.LinkedHashMap;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Answers the monitoring commands, in the formats that tools for ZooKeeper parse. */
 final class FourLetterWords {
 
-  /**
-   * The version in ZooKeeper's format. Tools select features by the version number, and some
-   * require the build date.
-   */
-  private static final String VERSION =
-      "3.9.0-saber-" + PaxosNode.version() + ", built on 01/01/1970 00:00 GMT";
+  private static final String VERSION_LINE = "Zookeeper version: " + Monitor.VERSION + "\n";
 
   private final Shared server;
+  private final Monitor monitor;
 
   FourLetterWords(Shared server) {
     this.server = server;
+    this.monitor = new Monitor(server);
   }
 
   String answer(String word) {
     return switch (word) {
       case "ruok" -> server.roster().obstacle().orElse("imok");
       case "isro" -> server.heartbeat().hasLease() ? "rw" : server.isReadOnly() ? "ro" : "null";
-      case "srvr" -> ifServing(() -> "Zookeeper version: " + VERSION + "\n" + summary());
-      case "stat" ->
-          ifServing(
-              () ->
-                  "Zookeeper version: "
-                      + VERSION
-                      + "\nClients:\n"
-                      + connections(false)
-                      + summary());
-      case "cons" -> ifServing(() -> connections(true));
-      case "mntr" -> ifServing(this::metrics);
-      case "conf" -> ifServing(this::configuration);
-      case "envi" ->
-          "Environment:\nzookeeper.version="
-              + VERSION
-              + "\njava.version="
-              + Runtime.version()
-              + "\n";
+      case "envi" -> "Environment:\n" + lines("", Monitor.environment(), "=");
+      case "srvr" -> locked(() -> VERSION_LINE + summary());
+      case "stat" -> locked(() -> VERSION_LINE + "Clients:\n" + connections(false) + summary());
+      case "cons" -> locked(() -> connections(true));
+      case "mntr" -> locked(() -> lines("zk_", monitor.values(), "\t"));
+      case "conf" -> locked(() -> lines("", monitor.configuration(), "="));
+      case "dump" -> locked(this::dump);
+      case "crst" -> locked(this::resetConnections);
+      case "srst" -> locked(this::resetServer);
+      case "dirs" -> ifServing(() -> lines("", monitor.directorySizes(), ": "));
+      case "wchs" -> ifServing(() -> watchSummary(watches()));
+      case "wchc" ->
+          ifServing(() -> lists(watches().bySession(), id -> hex(id), path -> path) + "\n");
+      case "wchp" -> ifServing(() -> lists(watches().byPath(), path -> path, id -> hex(id)) + "\n");
       default -> word + " is not executed because it is not in the whitelist.\n";
     };
   }
 
   private String ifServing(Supplier<String> report) {
-    if (!server.heartbeat().hasLease() && !server.isReadOnly()) {
-      return "This ZooKeeper instance is not currently serving requests\n";
-    }
+    return monitor.isServing() ? report.get() : Monitor.NOT_SERVING + "\n";
+  }
+
+  private String locked(Supplier<String> report) {
     synchronized (server.machine()) {
-      return report.get();
+      return ifServing(report);
     }
   }
 
-  private String mode() {
-    if (server.isReadOnly()) {
-      return "read-only";
+  private WatchReport watches() {
+    synchronized (server.machine()) {
+      return server.clients().watches().report();
     }
-    if (!server.node().membership(Shared.GROUP).contains(server.node().self().nodeId())) {
-      return "observer";
-    }
-    if (server.node().membership(Shared.GROUP).members().size() == 1) {
-      return "standalone";
-    }
-    return server.node().isMaster(Shared.GROUP) ? "leader" : "follower";
   }
 
-  private int outstanding() {
-    return server.clients().all().stream().mapToInt(Client::openRequests).sum();
+  private static String watchSummary(WatchReport watches) {
+    return watches.sessions()
+        + " connections watching "
+        + watches.byPath().size()
+        + " paths\nTotal watches:"
+        + watches.total()
+        + "\n";
+  }
+
+  private String resetConnections() {
+    monitor.resetConnections();
+    return "Connection stats reset.\n";
+  }
+
+  private String resetServer() {
+    server.clients().traffic().reset();
+    return "Server stats reset.\n";
   }
 
   private String summary() {
@@ -94,15 +95,15 @@ final class FourLetterWords {
         Mode: %s
         Node count: %d
         """,
-        traffic.minMillis(),
-        traffic.averageMillis(),
-        traffic.maxMillis(),
+        traffic.latency().min(),
+        traffic.latency().average(),
+        traffic.latency().max(),
         traffic.received(),
         traffic.sent(),
         server.clients().all().size(),
-        outstanding(),
+        monitor.outstanding(),
         tree.zxid(),
-        mode(),
+        monitor.mode(),
         tree.size());
   }
 
@@ -122,56 +123,48 @@ final class FourLetterWords {
     return text.append("\n").toString();
   }
 
-  private String metrics() {
-    Traffic traffic = server.clients().traffic();
-    Tree tree = server.machine().tree();
-    Map<String, Object> values = new LinkedHashMap<>();
-    values.put("version", VERSION);
-    values.put("server_state", mode());
-    values.put("avg_latency", traffic.averageMillis());
-    values.put("max_latency", traffic.maxMillis());
-    values.put("min_latency", traffic.minMillis());
-    values.put("packets_received", traffic.received());
-    values.put("packets_sent", traffic.sent());
-    values.put("num_alive_connections", server.clients().all().size());
-    values.put("outstanding_requests", outstanding());
-    values.put("znode_count", tree.size());
-    values.put("watch_count", server.clients().watches().count());
-    values.put("ephemerals_count", tree.ephemeralCount());
-    values.put("approximate_data_size", tree.bytes());
-    values.put("global_sessions", server.machine().sessions().size());
-    values.put("uptime", System.currentTimeMillis() - traffic.since());
-    int members = server.node().membership(Shared.GROUP).members().size();
-    values.put("quorum_size", members);
-    if (mode().equals("leader")) {
-      int serving = Math.min(members, server.machine().sessions().liveLeases());
-      values.put("followers", serving - 1);
-      values.put("synced_followers", serving - 1);
+  private String dump() {
+    Map<Long, List<Long>> sessions = monitor.sessionsByExpiry();
+    Map<Long, List<String>> ephemerals = monitor.ephemerals();
+    List<Client> clients = server.clients().all();
+    StringBuilder text = new StringBuilder("SessionTracker dump:\n");
+    text.append(
+        "Session Sets (" + sessions.size() + ")/(" + server.machine().sessions().size() + "):\n");
+    sessions.forEach(
+        (time, ids) -> {
+          text.append(ids.size() + " expire at " + Instant.ofEpochMilli(time) + ":\n");
+          ids.forEach(id -> text.append("\t" + hex(id) + "\n"));
+        });
+    text.append("ephemeral nodes dump:\nSessions with Ephemerals (" + ephemerals.size() + "):\n");
+    text.append(lists(ephemerals, id -> hex(id) + ":", path -> path));
+    text.append("Connections dump:\nConnections Sets (1)/(" + clients.size() + "):\n");
+    for (Client client : clients) {
+      Session session = client.session();
+      text.append("\tip: " + client.address());
+      text.append(" sessionId: " + hex(session == null ? 0 : session.id()) + "\n");
     }
-    if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
-      values.put("open_file_descriptor_count", system.getOpenFileDescriptorCount());
-      values.put("max_file_descriptor_count", system.getMaxFileDescriptorCount());
-    }
-    StringBuilder text = new StringBuilder();
-    values.forEach((name, value) -> text.append("zk_" + name + "\t" + value + "\n"));
     return text.toString();
   }
 
-  private String configuration() {
-    Settings settings = server.settings();
-    return String.format(
-        Locale.ROOT,
-        """
-        clientPort=%d
-        maxClientCnxns=%d
-        minSessionTimeout=%d
-        maxSessionTimeout=%d
-        serverId=%d
-        """,
-        settings.clientAddresses().port(),
-        settings.maxConnectionsPerHost(),
-        settings.minSessionTimeout(),
-        settings.maxSessionTimeout(),
-        settings.self().id());
+  private static String hex(long session) {
+    return "0x" + Long.toHexString(session);
+  }
+
+  private static String lines(String prefix, Map<String, Object> values, String separator) {
+    StringBuilder text = new StringBuilder();
+    values.forEach((name, value) -> text.append(prefix + name + separator + value + "\n"));
+    return text.toString();
+  }
+
+  /** Returns a line for each key, followed by an indented line for each of its values. */
+  private static <K, V> String lists(
+      Map<K, ? extends Collection<V>> lists, Function<K, String> key, Function<V, String> value) {
+    StringBuilder text = new StringBuilder();
+    lists.forEach(
+        (head, values) -> {
+          text.append(key.apply(head)).append('\n');
+          values.forEach(each -> text.append('\t').append(value.apply(each)).append('\n'));
+        });
+    return text.toString();
   }
 }

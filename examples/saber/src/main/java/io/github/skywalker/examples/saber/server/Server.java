@@ -11,6 +11,7 @@ import io.github.skywalker.examples.saber.ensemble.Identity;
 import io.github.skywalker.examples.saber.ensemble.Lobby;
 import io.github.skywalker.examples.saber.ensemble.Roster;
 import io.github.skywalker.examples.saber.machine.SaberMachine;
+import io.github.skywalker.examples.service.net.ClientPort;
 import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.paxos.runtime.DataPaths;
 import java.io.IOException;
@@ -57,8 +58,9 @@ public final class Server implements AutoCloseable {
     try (Lobby lobby = new Lobby(settings, joins, networkOptions(settings, tls).build())) {
       Optional<Identity> identity = lobby.tryToEnter();
       if (identity.isEmpty()) {
-        try (ClientPorts probes =
-            ClientPorts.open(settings, tls, new WaitingRoom(settings, lobby))) {
+        WaitingRoom room = new WaitingRoom(settings, lobby);
+        try (ClientPorts probes = ClientPorts.open(settings, tls, room);
+            ClientPort http = CommandPort.open(settings, room).orElse(null)) {
           while (identity.isEmpty()) {
             identity = lobby.tryToEnter();
           }
@@ -77,15 +79,19 @@ public final class Server implements AutoCloseable {
     try {
       Clients clients = new Clients();
       SaberMachine machine = new SaberMachine(clients);
-      Node node = PaxosNode.start(nodeOptions(settings, identity, tls, machine));
+      NodeEvents events = new NodeEvents();
+      Node node = PaxosNode.start(nodeOptions(settings, identity, tls, machine, events));
       closer.register(node::close);
       Roster roster = new Roster(settings, identity, node, Shared.GROUP);
       Heartbeat heartbeat = new Heartbeat(settings, node, machine, clients);
       closer.register(heartbeat::close);
       Shared shared =
-          new Shared(settings, node, machine, clients, new Proposer(node), heartbeat, roster);
+          new Shared(
+              settings, node, machine, clients, new Proposer(node), heartbeat, roster, events);
       ClientPorts ports = ClientPorts.open(shared, tls);
       closer.register(ports::close);
+      CommandPort.open(settings, new HttpCommands(shared))
+          .ifPresent(port -> closer.register(port::close));
       heartbeat.start();
       Upkeep upkeep = new Upkeep(shared, identity, ports);
       closer.register(upkeep::close);
@@ -103,13 +109,18 @@ public final class Server implements AutoCloseable {
   }
 
   static NodeOptions nodeOptions(
-      Settings settings, Identity identity, @Nullable TlsOptions tls, SaberMachine machine)
+      Settings settings,
+      Identity identity,
+      @Nullable TlsOptions tls,
+      SaberMachine machine,
+      NodeEvents events)
       throws IOException {
     GroupOptions.Builder group =
         GroupOptions.builder(Shared.GROUP)
             .fastFailover(true)
             .followersPropose(settings.isObserver())
             .machine(machine)
+            .onMaster(events)
             .maxElectionDelay(Duration.ofMillis(125))
             .checkpointInstances(settings.checkpointInstances())
             .digestInstances(settings.digestInstances())
@@ -118,6 +129,7 @@ public final class Server implements AutoCloseable {
         networkOptions(settings, tls)
             .lease(Duration.ofMillis(settings.masterLease()))
             .masterPriority(settings.masterPriority())
+            .observer(events)
             .groupLoops(1)
             .applyLoops(1);
     identity.configure(node, group);

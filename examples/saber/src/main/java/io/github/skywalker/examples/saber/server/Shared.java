@@ -13,7 +13,8 @@ record Shared(
     Clients clients,
     Proposer proposer,
     Heartbeat heartbeat,
-    Roster roster) {
+    Roster roster,
+    NodeEvents events) {
 
   /** The id of the only group. */
   static final int GROUP = 0;

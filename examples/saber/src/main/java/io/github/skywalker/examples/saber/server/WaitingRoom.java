@@ -10,13 +10,29 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
  * The protocol of the client port before the server has a node. It answers probes, because an
  * orchestrator may start the next founder only after this one has answered {@code ruok}.
  */
-record WaitingRoom(Settings settings, Lobby lobby) implements ClientPort.Protocol {
+record WaitingRoom(Settings settings, Lobby lobby)
+    implements ClientPort.Protocol, CommandPort.Commands {
+
+  @Override
+  public List<String> names() {
+    return List.of();
+  }
+
+  @Override
+  public Optional<Map<String, @Nullable Object>> run(String name) {
+    String error = lobby.obstacle().orElse(name.equals("ruok") ? null : Monitor.NOT_SERVING);
+    return Optional.of(HttpCommands.answer(name, Map.of(), error));
+  }
 
   @Override
   public int maxConnections() {
@@ -32,7 +48,7 @@ record WaitingRoom(Settings settings, Lobby lobby) implements ClientPort.Protoco
     return switch (word) {
       case "ruok" -> lobby.obstacle().orElse("imok");
       case "isro" -> "null";
-      default -> "This ZooKeeper instance is not currently serving requests\n";
+      default -> Monitor.NOT_SERVING + "\n";
     };
   }
 

@@ -2,13 +2,16 @@ package io.github.skywalker.examples.saber.server;
 
 import static java.util.Objects.requireNonNull;
 
+import io.github.skywalker.examples.saber.machine.Session;
 import io.github.skywalker.examples.saber.tree.Tree;
 import io.github.skywalker.examples.saber.tree.Znode;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.zookeeper.Watcher.Event.EventType;
@@ -68,6 +71,20 @@ final class Watches {
 
   int count() {
     return count;
+  }
+
+  WatchReport report() {
+    Map<String, List<Long>> byPath = new HashMap<>();
+    kindsByPath.forEach(
+        (path, watchers) ->
+            watchers.forEach(
+                (client, kinds) -> {
+                  Session session = client.session();
+                  if (kinds != CHILDREN && session != null) {
+                    byPath.computeIfAbsent(path, first -> new ArrayList<>(1)).add(session.id());
+                  }
+                }));
+    return new WatchReport(byPath);
   }
 
   boolean has(Client client, String path, int kinds) {

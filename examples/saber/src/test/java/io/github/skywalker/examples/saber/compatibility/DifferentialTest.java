@@ -272,7 +272,15 @@ class DifferentialTest {
     }
     Set<String> unknown = shapes(saber.ask(1, "mntr"));
     unknown.removeAll(shapes(apache.ask(1, "mntr")));
-    assertEquals(Set.of("zk_quorum_size\tN"), unknown, "a single ZooKeeper has no quorum");
+    // A single ZooKeeper has no quorum, none has a limit for its tree, and only older ones count
+    // slow syncs.
+    assertEquals(
+        Set.of(
+            "zk_quorum_size\tN",
+            "zk_fsync_threshold_exceed_count\tN",
+            "zk_tree_bytes\tN",
+            "zk_tree_limit_bytes\tN"),
+        unknown);
   }
 
   private static Set<String> shapes(String answer) {

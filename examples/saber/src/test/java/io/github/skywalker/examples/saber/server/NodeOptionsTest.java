@@ -25,7 +25,8 @@ class NodeOptionsTest {
     file.set("dataDir", directory.toString());
     Settings settings = Settings.of(file);
     SaberMachine machine = new SaberMachine(new Clients());
-    return Server.nodeOptions(settings, Identity.createFounder(settings), null, machine)
+    return Server.nodeOptions(
+            settings, Identity.createFounder(settings), null, machine, new NodeEvents())
         .groups()
         .get(0);
   }
@@ -49,7 +50,8 @@ class NodeOptionsTest {
     Settings settings = Settings.of(file);
     assertEquals(
         priority,
-        Server.nodeOptions(settings, Identity.createFounder(settings), null, machine)
+        Server.nodeOptions(
+                settings, Identity.createFounder(settings), null, machine, new NodeEvents())
             .masterPriority());
   }
 }

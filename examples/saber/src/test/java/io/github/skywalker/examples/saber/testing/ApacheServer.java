@@ -4,8 +4,10 @@ import io.github.skywalker.util.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.apache.zookeeper.server.ServerCnxnFactory;
 import org.apache.zookeeper.server.ZooKeeperServer;
+import org.apache.zookeeper.server.admin.Commands;
 
 /** One server of Apache ZooKeeper in this process. It does not sync its log. */
 public final class ApacheServer extends Ensemble {
@@ -25,6 +27,11 @@ public final class ApacheServer extends Ensemble {
     System.setProperty("zookeeper.forceSync", "no");
     System.setProperty("zookeeper.4lw.commands.whitelist", "*");
     return new ApacheServer(Files.createDirectories(directory));
+  }
+
+  /** Runs a command of the AdminServer, and returns its answer. */
+  public Map<String, Object> command(String name) {
+    return Commands.getCommand(name).runGet(server, Map.of()).toMap();
   }
 
   @Override
