@@ -331,7 +331,7 @@ final class ManagedRegistry implements HostedGroups {
 
   /** Appends one batch while the next one is being read. Thread: the loop of checkpoints. */
   private final class Appending implements GroupWriter.Log {
-    private CompletableFuture<Void> lastBatch = CompletableFuture.completedFuture(null);
+    private volatile CompletableFuture<Void> lastBatch = CompletableFuture.completedFuture(null);
 
     @Override
     public void append(List<LogRecord> records) throws IOException {
@@ -358,9 +358,9 @@ final class ManagedRegistry implements HostedGroups {
                     () -> {
                       writing.write(writer);
                       writer.flush();
-                      return log.lastBatch;
+                      return group;
                     }))
-        .thenCompose(lastBatch -> lastBatch);
+        .thenCompose(written -> log.lastBatch);
   }
 
   private static <T> CompletableFuture<T> call(Executor loop, Callable<T> task) {

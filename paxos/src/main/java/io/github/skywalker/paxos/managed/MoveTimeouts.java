@@ -104,7 +104,7 @@ final class MoveTimeouts implements Placement.Setbacks {
 
   boolean isOverdue(CatalogMove move) {
     Attempts attempts = byGroup.get(move.getGroup());
-    return attempts != null && attempts.isOverdue && move.equals(attempts.move);
+    return attempts != null && attempts.isOverdue && Objects.equals(move, attempts.move);
   }
 
   @Override
