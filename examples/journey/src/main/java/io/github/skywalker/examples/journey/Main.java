@@ -47,6 +47,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     subcommands = {
       BackupCommand.class,
+      ImportCommand.class,
       JourneyLayout.FromBackup.class,
       JourneyLayout.FromSurvivors.class,
       ReshardCommand.class

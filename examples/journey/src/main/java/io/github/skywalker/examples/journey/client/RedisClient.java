@@ -38,7 +38,8 @@ public final class RedisClient implements Servers.Connection {
   private final Socket socket;
   private final DataInputStream in;
 
-  private RedisClient(Socket socket) throws IOException {
+  /** Uses a connected socket, which may lead to any server with the protocol of Redis. */
+  public RedisClient(Socket socket) throws IOException {
     this.socket = socket;
     this.in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
   }
@@ -119,9 +120,36 @@ public final class RedisClient implements Servers.Connection {
 
   @Override
   public Answer call(List<byte[]> words, int timeoutMillis) throws IOException {
-    socket.setSoTimeout(timeoutMillis);
-    socket.getOutputStream().write(encode(words));
+    send(List.of(words), timeoutMillis);
     return read(0);
+  }
+
+  @Override
+  public List<Answer> callAll(List<List<byte[]>> commands, int timeoutMillis) throws IOException {
+    send(commands, timeoutMillis);
+    List<Answer> answers = new ArrayList<>();
+    while (answers.size() < commands.size()) {
+      answers.add(read(0));
+    }
+    return answers;
+  }
+
+  /** Sends commands, whose answers the caller reads with {@link #answer} or {@link #input}. */
+  public void send(List<List<byte[]>> commands, int timeoutMillis) throws IOException {
+    socket.setSoTimeout(timeoutMillis);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    commands.forEach(words -> encode(words, out));
+    out.writeTo(socket.getOutputStream());
+  }
+
+  /** Reads the next answer. */
+  public Answer answer() throws IOException {
+    return read(0);
+  }
+
+  /** Returns the bytes from the server, for an answer that is too long for the memory. */
+  public DataInputStream input() {
+    return in;
   }
 
   /** Waits for the next message of a subscription, without a time limit. */
@@ -130,15 +158,13 @@ public final class RedisClient implements Servers.Connection {
     return read(0);
   }
 
-  private static byte[] encode(List<byte[]> words) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
+  private static void encode(List<byte[]> words, ByteArrayOutputStream out) {
     out.writeBytes(header('*', words.size()));
     for (byte[] word : words) {
       out.writeBytes(header('$', word.length));
       out.writeBytes(word);
       out.writeBytes(new byte[] {'\r', '\n'});
     }
-    return out.toByteArray();
   }
 
   private static byte[] header(char type, int count) {
@@ -186,7 +212,8 @@ public final class RedisClient implements Servers.Connection {
     return new Answer.Many(items);
   }
 
-  private String readLine() throws IOException {
+  /** Reads the rest of a line. */
+  public String readLine() throws IOException {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     for (int next = in.read(); next != '\n'; next = in.read()) {
       if (next < 0 || line.size() == MAX_LINE_CHARACTERS) {

@@ -40,6 +40,16 @@ public final class Servers implements AutoCloseable {
      */
     Answer call(List<byte[]> words, int timeoutMillis) throws IOException;
 
+    /** Like {@link #call}, for several commands, which may be sent before the first answer. */
+    default List<Answer> callAll(List<List<byte[]>> commands, int timeoutMillis)
+        throws IOException {
+      List<Answer> answers = new ArrayList<>();
+      for (List<byte[]> words : commands) {
+        answers.add(call(words, timeoutMillis));
+      }
+      return answers;
+    }
+
     @Override
     void close();
   }

@@ -17,7 +17,7 @@ final class CommandFlags {
           """
           append bitfield bitop blmove brpoplpush copy decr decrby getset hincrby hincrbyfloat
           hmset hset hsetnx incr incrby incrbyfloat linsert lmove lpush lpushx lset mset msetnx
-          psetex rpoplpush rpush rpushx sadd sdiffstore set setbit setex setnx setrange
+          psetex restore rpoplpush rpush rpushx sadd sdiffstore set setbit setex setnx setrange
           sinterstore sort sunionstore zadd zdiffstore zincrby zinterstore zrangestore
           zunionstore xadd xsetid
           """);

@@ -23,6 +23,7 @@ public final class DataCommands {
     define("keyspace", KeyCommands::define);
     define("keyspace", DatabaseCommands::define);
     define("keyspace", SortCommand::define);
+    define("keyspace", DumpCommands::define);
     define("string", StringCommands::define);
     define("string", LcsCommand::define);
     define("bitmap", BitCommands::define);

@@ -9,12 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A redis-server on a free port, whose settings give replies in the order of journey. */
-final class RedisProcess implements AutoCloseable {
-  final int port = FreePorts.find();
+public final class RedisProcess implements AutoCloseable {
+  public final int port = FreePorts.find();
   private final Process process;
 
   /** Starts the server with further options, and waits until it accepts connections. */
-  RedisProcess(Path directory, String... options) throws IOException {
+  public RedisProcess(Path directory, String... options) throws IOException {
     List<String> command = new ArrayList<>(List.of("redis-server", "--port", "" + port));
     command.addAll(List.of("--bind", "127.0.0.1", "--save", ""));
     for (String setting : List.of("zset-max-listpack", "hash-max-listpack")) {
