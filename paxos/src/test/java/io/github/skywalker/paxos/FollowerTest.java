@@ -102,6 +102,7 @@ final class FollowerTest {
   void proposalsOfAFollowerAreExecutedOnceAndInOrderWithoutWaitingForHeartbeats() throws Exception {
     followed.put(4, List.of(1));
     try (TestCluster cluster = cluster(3, 4)) {
+      cluster.nodeOptions = TestCluster::withLongLease; // Only heartbeats tell of a new master.
       cluster.groupOptions = group -> group.followersPropose(true).balanceMaster(false);
       AtomicBoolean isDeaf = new AtomicBoolean();
       cluster.world(4).drops = message -> message.hasHeartbeat() && isDeaf.get();

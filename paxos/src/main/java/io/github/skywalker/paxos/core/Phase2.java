@@ -272,8 +272,8 @@ final class Phase2 {
   void announceToFollowers(long now) {
     if (!followers.isEmpty() && window.counted() > followersUpTo) {
       followersUpTo = window.counted();
-      followers.values().removeIf(until -> until - now < 0);
       followers.keySet().forEach(this::sendCount);
+      followers.values().removeIf(until -> until - now < 0); // Last, because a value can be slow.
     }
   }
 
