@@ -70,6 +70,10 @@ final class RequestForms {
       add("no parts", type, RequestForms::end);
       add("unknown part", type, out -> end(out.putInt(999).putBool(false).putInt(-1)));
     }
+    add(
+        "disabled",
+        OpCode.reconfig,
+        out -> out.putString("x").putString(null).putString(null).putLong(-1));
     for (String scheme : Arrays.asList("digest", "ip", "sasl", "x509", "world", "auth", "")) {
       add(
           "scheme " + scheme,

@@ -21,6 +21,7 @@ class ZooCfgOnSaberTest extends ZooCfgScenarios {
   }
 
   @Test
+  @Tag("long")
   void aSessionWithoutEphemeralNodesContinuesInReadOnlyModeAndAfterIt() throws Exception {
     try (ConfiguredServers servers = servers(TWO + "readonlymode.enabled=true").start(0, 1);
         RawClient first = RawClient.open(servers.address(0))) {

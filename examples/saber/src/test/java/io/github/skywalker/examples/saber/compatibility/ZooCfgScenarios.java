@@ -23,6 +23,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Function;
 import javax.net.ssl.SSLSocket;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.CallbackHandler;
@@ -43,6 +44,7 @@ import org.apache.zookeeper.proto.GetACLRequest;
 import org.apache.zookeeper.proto.GetACLResponse;
 import org.apache.zookeeper.proto.GetDataResponse;
 import org.apache.zookeeper.proto.GetSASLRequest;
+import org.apache.zookeeper.proto.ReconfigRequest;
 import org.apache.zookeeper.proto.SetSASLResponse;
 import org.apache.zookeeper.proto.WhoAmIResponse;
 import org.junit.jupiter.api.Test;
@@ -118,6 +120,22 @@ abstract class ZooCfgScenarios {
       assertEquals(2 << 20, client.call(Call.get("/private")).data().getData().length);
       assertEquals(List.of("ip:127.0.0.1"), whoIs(client));
       assertEquals(Code.INVALIDACL, client.call(Call.createFor("/sasl", "sasl", "ann")).code());
+    }
+  }
+
+  @Test
+  void reconfigChecksItsArgumentsBeforeThePermission() throws Exception {
+    try (ConfiguredServers servers = servers(TWO + "reconfigEnabled=true").start(0, 1);
+        RawClient client = RawClient.open(servers.address(1))) {
+      Await.until("the list has a version", () -> !config(client).endsWith("version=0"));
+      assertEquals(
+          servers.fill(TWO).replace("\n", ":participant\n"),
+          config(client).replaceAll("version=.*", ""));
+      Function<String, Call> joining =
+          line -> new Call(OpCode.reconfig, new ReconfigRequest(line, null, null, -1));
+      assertEquals(Code.BADARGUMENTS, client.call(joining.apply("some thing")).code());
+      String valid = servers.fill("server.2=localhost:{a}:{b}:observer;{c}");
+      assertEquals(Code.NOAUTH, client.call(joining.apply(valid)).code());
     }
   }
 

@@ -59,6 +59,9 @@ class KeyStoresTest {
       return accepting.handshakeFuture().isSuccess();
     } catch (DecoderException refused) {
       return false;
+    } finally {
+      one.finishAndReleaseAll();
+      other.finishAndReleaseAll();
     }
   }
 
