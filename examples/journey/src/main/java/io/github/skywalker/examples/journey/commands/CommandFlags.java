@@ -16,6 +16,7 @@ final class CommandFlags {
       names(
           """
           append bitfield bitop blmove brpoplpush copy decr decrby getset hincrby hincrbyfloat
+          geoadd georadius georadiusbymember geosearchstore pfadd pfmerge
           hmset hset hsetnx incr incrby incrbyfloat linsert lmove lpush lpushx lset mset msetnx
           psetex restore rpoplpush rpush rpushx sadd sdiffstore set setbit setex setnx setrange
           sinterstore sort sunionstore zadd zdiffstore zincrby zinterstore zrangestore
@@ -29,7 +30,7 @@ final class CommandFlags {
           append bitfield_ro bzpopmax bzpopmin dbsize decr decrby echo exists expire expireat
           expiretime get getbit getdel getex getset hdel hexists hget hincrby hincrbyfloat hlen
           hmget hmset hset hsetnx hstrlen incr incrby incrbyfloat llen lpop lpush lpushx mget
-          persist pexpire pexpireat pexpiretime ping pttl publish renamenx rpop rpush rpushx
+          persist pexpire pexpireat pexpiretime pfadd ping pttl publish renamenx rpop rpush rpushx
           sadd scard setnx sismember smismember smove spop spublish srem strlen time touch ttl
           type unlink zadd zcard zcount zincrby zlexcount zmscore zpopmax zpopmin zrank zrem
           zrevrank zscore xack xadd xautoclaim xclaim xdel xlen xsetid move swapdb

@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.journey.commands;
 
 import com.google.common.hash.Hashing;
+import io.github.skywalker.examples.journey.keyspace.CommandClient;
 import io.github.skywalker.examples.journey.keyspace.CommandException;
 import io.github.skywalker.examples.journey.keyspace.EventClass;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
@@ -56,6 +57,15 @@ public final class CommandRunner {
   }
 
   void run(Call call, boolean resp3) {
+    CommandClient caller = call.isInScript ? keys.activity().caller() : call.out.caller();
+    if (caller == null) {
+      execute(call, resp3);
+    } else {
+      CommandMeter.execute(call, resp3, caller);
+    }
+  }
+
+  void execute(Call call, boolean resp3) {
     call.out.writtenFor(keys);
     call.out.begin(resp3);
     try {

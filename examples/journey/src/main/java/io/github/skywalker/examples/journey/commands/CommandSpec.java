@@ -74,12 +74,6 @@ public final class CommandSpec {
     return this;
   }
 
-  /** Declares that a missing key causes no event keymiss. */
-  CommandSpec noKeyMiss() {
-    endOfRead = 0;
-    return this;
-  }
-
   CommandSpec keysAt(int first, int last, int step) {
     firstKey = first;
     lastKey = last;
@@ -202,6 +196,9 @@ public final class CommandSpec {
 
   /** Returns the keys whose absence causes the event keymiss. */
   List<byte[]> readKeys(byte[][] words) {
+    if (endOfRead == 0) {
+      return List.of();
+    }
     List<byte[]> keys = keys(words);
     return keys.subList(Math.min(firstRead, keys.size()), Math.min(endOfRead, keys.size()));
   }

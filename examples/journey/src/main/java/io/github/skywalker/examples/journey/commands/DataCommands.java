@@ -35,6 +35,10 @@ public final class DataCommands {
     define("sortedset", SortedSetRanges::define);
     define("sortedset", SortedSetAlgebra::define);
     define("stream", StreamCommands::define);
+    define("geo", GeoCommands::define);
+    define("geo", GeoSearch::define);
+    define("hyperloglog", HyperLogLogCommands::define);
+    define("keyspace", ObjectCommands::define);
     define("scripting", ScriptCommands::define);
     define("pubsub", MessageCommands::definePublishing);
     define("connection", MessageCommands::defineEchoes);

@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.commands;
 
 import io.github.skywalker.examples.journey.keyspace.ByteChunks;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
+import io.github.skywalker.examples.journey.keyspace.CommandClient;
 import io.github.skywalker.examples.journey.keyspace.CommandException;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.Decimals;
@@ -28,6 +29,7 @@ public final class Replies {
   private final ByteChunks bytes = new ByteChunks();
   private final byte[] digits = new byte[24];
   private @Nullable Keyspace keys;
+  private @Nullable CommandClient caller;
   private long limit = DataLimits.REPLY_BYTES;
 
   /** Fixed for a whole reply, so that a command cannot fail after it has checked the limit. */
@@ -55,6 +57,15 @@ public final class Replies {
   /** Sets the keys whose commands write the following replies. */
   void writtenFor(Keyspace source) {
     keys = source;
+  }
+
+  /** Sets the client of this server whose commands write the following replies, if there is one. */
+  public void writtenTo(@Nullable CommandClient client) {
+    caller = client;
+  }
+
+  @Nullable CommandClient caller() {
+    return caller;
   }
 
   /** Shrinks the buffer, because the space of discarded replies counts for no limit. */

@@ -36,6 +36,7 @@ public final class Keyspace {
 
   private final Notifications events = new Notifications(this);
   private final UsedCollections used = new UsedCollections();
+  private final Activity activity = new Activity();
 
   private KeyspaceListener listener = new KeyspaceListener() {};
   private long now;
@@ -116,6 +117,10 @@ public final class Keyspace {
 
   public void configure(Settings settings) {
     databases.settings = settings;
+  }
+
+  public Activity activity() {
+    return activity;
   }
 
   public Notifications events() {
@@ -236,7 +241,7 @@ public final class Keyspace {
 
   private @Nullable KeyEntry live(byte[] key) {
     KeyEntry entry = cache.find(key);
-    return entry != null && isLive(entry) ? entry : null;
+    return activity.count(entry != null && isLive(entry)) ? entry : null;
   }
 
   private @Nullable KeyEntry live(byte[] key, ValueType type) {
@@ -391,7 +396,7 @@ public final class Keyspace {
 
   private void endChange(KeyEntry entry) {
     cache.endChange(entry);
-    listener.changed(entry.key);
+    listener.changed(entry.key, activity.caller);
   }
 
   /** Lets the clients that wait for a key try again. */

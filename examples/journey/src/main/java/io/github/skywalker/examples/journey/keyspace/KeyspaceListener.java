@@ -1,5 +1,7 @@
 package io.github.skywalker.examples.journey.keyspace;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Receives the events that clients wait for. It is called on every node, while the database is
  * locked, so it must not block. Thread: apply loop.
@@ -9,8 +11,13 @@ public interface KeyspaceListener {
   /** A key has changed, in any database, in a way that may end the waiting of a command. */
   default void keyReady(byte[] key) {}
 
-  /** A key of any database was changed or removed. */
-  default void changed(byte[] key) {}
+  /** Returns the client of this server that has a {@link CommandClient#id}, or null. */
+  default @Nullable CommandClient caller(long id) {
+    return null;
+  }
+
+  /** A key of any database was changed or removed, possibly by a client of this server. */
+  default void changed(byte[] key, @Nullable CommandClient writer) {}
 
   /** Databases were emptied or swapped. {@link #changed} is not called for their keys. */
   default void flushed() {}

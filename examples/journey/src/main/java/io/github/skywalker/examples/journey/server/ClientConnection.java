@@ -4,6 +4,7 @@ import io.github.skywalker.examples.journey.server.groups.GroupAccess;
 import io.github.skywalker.examples.journey.server.pubsub.Subscriber;
 import io.github.skywalker.examples.journey.server.session.ClientState;
 import io.github.skywalker.examples.journey.server.session.Clients;
+import io.github.skywalker.examples.journey.server.statistics.Statistics;
 import io.github.skywalker.examples.journey.server.wire.Limits;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.ReplyWriter;
@@ -20,6 +21,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +61,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Sub
   private final RequestParser parser = new RequestParser();
   private final Pipeline pipeline;
   private final Dispatcher dispatcher;
+  private final InvalidationSender invalidations;
+  private final Statistics statistics;
 
   /** The next request, if it waits for earlier ones. */
   private @Nullable Request waiting;
@@ -77,14 +81,18 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Sub
     this.channel = channel;
     this.tls = tls;
     this.clients = services.clients;
-    this.client = clients.add(channel);
+    this.client = clients.add(channel, this::serveSoon);
+    this.statistics = services.statistics;
     this.pipeline = new Pipeline(access, services.largeWrites, client, this::serveSoon);
     this.dispatcher = new Dispatcher(services, access, client, pipeline, this);
+    this.invalidations = new InvalidationSender(client, pipeline, this);
   }
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     ByteBuf input = (ByteBuf) message;
+    statistics.add(Statistics.Counter.TOTAL_READS_PROCESSED, 1);
+    statistics.add(Statistics.Counter.TOTAL_NET_INPUT_BYTES, input.readableBytes());
     try {
       if (client.isOpen()) {
         parser.add(ByteBufUtil.getBytes(input));
@@ -118,6 +126,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Sub
       boolean wasWritable = channel.isWritable();
       if (needsFlush) {
         needsFlush = false;
+        statistics.add(Statistics.Counter.TOTAL_WRITES_PROCESSED, 1);
         channel.flush();
       }
       isTurnDue = hasMore || (!wasWritable && channel.isWritable());
@@ -132,29 +141,44 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Sub
     }
   }
 
-  /** Begins commands and writes replies. Returns true if it stopped at {@link #TURN_NANOS}. */
+  /** Begins commands and writes replies. Returns true if another turn is needed. */
   private boolean takeTurn() {
     long end = System.nanoTime() + TURN_NANOS;
-    int begun = startCommands();
+    if (invalidations.isDue() && channel.isWritable()) {
+      invalidations.send();
+    }
+    startCommands();
     boolean hasMore = false;
     while (!hasMore && pipeline.isNextReady() && channel.isWritable()) {
-      pipeline.writeNext(output());
+      writeNextReply();
       passOutput(TARGET_BYTES);
       if (!pipeline.isNextReady()) {
-        begun += startCommands();
+        startCommands();
       }
       hasMore = System.nanoTime() - end > 0;
     }
     passOutput(0);
     long commandBytes = channel.isOpen() ? pipeline.bytes() : 0;
-    clients.count(begun, commandBytes - countedCommandBytes);
+    clients.countUnanswered(commandBytes - countedCommandBytes);
     countedCommandBytes = commandBytes;
-    return hasMore;
+    return hasMore || (invalidations.isDue() && channel.isWritable());
   }
 
-  private int startCommands() {
+  private void writeNextReply() {
+    ByteBuf to = output();
+    int start = to.writerIndex();
+    pipeline.writeNext(to);
+    if (to.writerIndex() > start && to.getByte(start) == '-') {
+      statistics.error(
+          to.toString(
+              start + 1, Math.min(to.writerIndex() - start - 1, 64), StandardCharsets.ISO_8859_1));
+    }
+  }
+
+  private void startCommands() {
     int maxBytes = clients.maxUnansweredBytes();
     int begun = 0;
+
     while (!dispatcher.hasEnded() && pipeline.hasRoom(maxBytes) && channel.isWritable()) {
       if (waiting == null) {
         waiting = parser.next(client.isAuthenticated());
@@ -165,7 +189,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Sub
       waiting = null;
       begun++;
     }
-    return begun;
+    statistics.add(Statistics.Counter.TOTAL_COMMANDS_PROCESSED, begun);
   }
 
   private ByteBuf output() {
@@ -186,6 +210,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Sub
         full.release();
         full = copy;
       }
+      statistics.add(Statistics.Counter.TOTAL_NET_OUTPUT_BYTES, full.readableBytes());
       channel.write(full, channel.voidPromise());
     }
   }
@@ -223,6 +248,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Sub
             + (waiting instanceof Request.Call call ? call.bytes() : 0)
             + pipeline.heldBytes()
             + dispatcher.heldBytes()
+            + invalidations.heldBytes()
             + client.heldBytes()
             + channel.bytesBeforeWritable();
     held -= held % COUNTED_BYTES;
@@ -277,7 +303,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Sub
     dispatcher.close();
     parser.discard();
     waiting = null;
-    clients.count(0, -countedCommandBytes);
+    clients.countUnanswered(-countedCommandBytes);
     countedCommandBytes = 0;
     if (output != null) {
       output.release();

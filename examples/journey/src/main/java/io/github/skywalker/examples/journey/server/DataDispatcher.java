@@ -123,7 +123,7 @@ final class DataDispatcher {
    */
   private boolean proposeRead(int group, CommandSpec spec, Request.Call call) {
     EncodedReply present =
-        access.readNow(group, new LocalRead(spec, call, client.usesResp3(), false));
+        access.readNow(group, new LocalRead(spec, call.by(null), client.usesResp3(), false));
     if (present == null) {
       return false;
     }
@@ -138,7 +138,7 @@ final class DataDispatcher {
     access
         .proposals(group)
         .add(
-            client.id(),
+            client.globalId(),
             call,
             client.usesResp3(),
             pipeline.write(group, call.bytes(), expectedBytes, outcome -> outcome.reply(0)));

@@ -44,6 +44,8 @@ final class Dispatcher {
   private final Transaction transaction;
   private final DataDispatcher data;
   private final JourneyCommands journeyCommands;
+  private final Subscriber.Output output;
+  private final ClientActivity activity;
   private boolean hasEnded;
 
   Dispatcher(
@@ -56,6 +58,9 @@ final class Dispatcher {
     this.access = access;
     this.client = client;
     this.pipeline = pipeline;
+    this.output = output;
+    this.activity = new ClientActivity(services, client);
+    services.callers.put(activity.id(), activity);
     this.journeyCommands = new JourneyCommands(services.groups.node(), services.groups.store());
     this.subscriber = new Subscriber(services.subscriptions, access.loop(), output);
     ScriptFinder scripts = new ScriptFinder(access, pipeline);
@@ -77,6 +82,8 @@ final class Dispatcher {
   void close() {
     hasEnded = true;
     subscriber.clear();
+    services.monitors.remove(output);
+    services.callers.remove(activity.id());
     pipeline.unblock();
   }
 
@@ -98,6 +105,26 @@ final class Dispatcher {
     if (entry == null) {
       return refuse(ErrorMessages.unknownCommand(call));
     }
+    int refusals = pipeline.refusals();
+    if (!startKnown(entry, call)) {
+      return false;
+    }
+    if (pipeline.refusals() == refusals) {
+      activity.accepted(entry.name(), call);
+    } else {
+      services.statistics.of(entry.name(), call.words()).rejected();
+    }
+    if (client.tracker().hasException()
+        && !entry.name().equals("client")
+        && !transaction.isOpen()) {
+      // CLIENT CACHING applies to this command or transaction, and to no later one.
+      pipeline.answer(to -> client.tracker().endException(), 0);
+      pipeline.holdLater();
+    }
+    return true;
+  }
+
+  private boolean startKnown(CommandTable.Entry entry, Request.Call call) {
     String name = entry.name();
     String refusal = refusal(entry, call);
     if (refusal != null && name.equals("exec")) {
@@ -121,7 +148,16 @@ final class Dispatcher {
       return transaction.queue(entry, call);
     }
     CommandSpec spec = entry.data();
-    return spec == null ? startOwn(name, call) : data.start(spec, call);
+    if (spec != null) {
+      return data.start(spec, call.by(activity));
+    }
+    int refusals = pipeline.refusals();
+    long start = System.nanoTime();
+    boolean hasBegun = startOwn(name, call);
+    if (hasBegun && pipeline.refusals() == refusals) {
+      activity.executed(name, call.words(), System.nanoTime() - start, false);
+    }
+    return hasBegun;
   }
 
   private @Nullable String refusal(CommandTable.Entry entry, Request.Call call) {
@@ -137,6 +173,9 @@ final class Dispatcher {
           + name
           + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this"
           + " context";
+    }
+    if (client.isMonitor() && entry.data() != null) {
+      return "ERR Replica can't interact with the keyspace";
     }
     return null;
   }
@@ -157,7 +196,7 @@ final class Dispatcher {
 
   private boolean startOwn(String name, Request.Call call) {
     return switch (name) {
-      case "exec" -> transaction.exec(this::answer);
+      case "exec" -> transaction.exec(this::answerQueued);
       case "watch" -> pipeline.runAlone(() -> transaction.watch(call));
       case "wait" -> pipeline.runAlone(() -> awaitReplicas(call));
       case "cluster" -> pipeline.runAlone(() -> services.clusterCommands.answer(call, access));
@@ -176,8 +215,23 @@ final class Dispatcher {
   }
 
   private boolean answerNow(String name, Request.Call call) {
-    pipeline.answer(answer(name, call), call.bytes());
+    Reply reply = answer(name, call);
+    if (reply instanceof Reply.Failure) {
+      services.statistics.of(name, call.words()).failed();
+    }
+    pipeline.answer(reply, call.bytes());
     return true;
+  }
+
+  private Reply answerQueued(String name, Request.Call call) {
+    long start = System.nanoTime();
+    Reply reply = answer(name, call);
+    activity.executed(
+        name, call.words(), System.nanoTime() - start, reply instanceof Reply.Failure);
+    if (reply instanceof Reply.Failure failure) {
+      services.statistics.error(failure.text());
+    }
+    return reply;
   }
 
   /** Executes a command that does not wait, alone or as a part of a transaction. */
@@ -195,6 +249,9 @@ final class Dispatcher {
       case "command" -> CommandTable.describe(call);
       case "config" -> services.configCommands.answer(call);
       case "info" -> services.serverCommands.info(call);
+      case "slowlog" -> services.slowLog.answer(call);
+      case "latency" -> services.statistics.latency(call);
+      case "monitor" -> client.isMonitor() ? Reply.NONE : monitor();
       case "time" -> ServerCommands.time();
       case "role" -> ServerCommands.ROLE;
       case "pubsub" -> services.subscriptions.describe(call);
@@ -213,9 +270,20 @@ final class Dispatcher {
         hasEnded = name.equals("quit");
         transaction.clear();
         subscriber.clear();
+        services.monitors.remove(output);
         yield services.connectionCommands.answer(name, call, client);
       }
       default -> services.connectionCommands.answer(name, call, client);
+    };
+  }
+
+  /** Registers the monitor when its reply is written, so that no line comes before that reply. */
+  private Reply monitor() {
+    client.becomeMonitor();
+    pipeline.holdLater();
+    return to -> {
+      services.monitors.add(output, access.loop());
+      Reply.OK.write(to);
     };
   }
 

@@ -143,7 +143,7 @@ final class Pipeline {
           access
               .proposals(group)
               .add(
-                  client.id(),
+                  client.globalId(),
                   command.call(),
                   command.resp3(),
                   outcome -> complete(outcome.reply(0), 0));
@@ -190,6 +190,7 @@ final class Pipeline {
   private long bytes;
   private long heldBytes;
   private int grantedTurns;
+  private int refusals;
   private boolean isAlone;
   private @Nullable Runnable unblock;
 
@@ -259,7 +260,13 @@ final class Pipeline {
     add(command);
   }
 
+  /** A number that changes with each call of {@link #refuse}. */
+  int refusals() {
+    return refusals;
+  }
+
   void refuse(String error) {
+    refusals++;
     answer(Reply.error(error), error.length());
   }
 

@@ -3,6 +3,7 @@ package io.github.skywalker.examples.journey.server;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.github.skywalker.examples.journey.server.groups.GroupAccess;
+import io.github.skywalker.examples.journey.server.statistics.Statistics;
 import io.github.skywalker.examples.service.net.ClientPort;
 import io.github.skywalker.examples.service.net.ClientTls;
 import io.netty.channel.Channel;
@@ -31,6 +32,7 @@ final class RedisProtocol implements ClientPort.Protocol {
 
   @Override
   public void accept(Channel client) {
+    services.statistics.add(Statistics.Counter.TOTAL_CONNECTIONS_RECEIVED, 1);
     GroupAccess access =
         accesses.computeIfAbsent(
             client.eventLoop(), loop -> new GroupAccess(services.groups, loop));
@@ -41,6 +43,7 @@ final class RedisProtocol implements ClientPort.Protocol {
 
   @Override
   public byte[] refusal() {
+    services.statistics.add(Statistics.Counter.REJECTED_CONNECTIONS, 1);
     return "-ERR max number of clients reached\r\n".getBytes(US_ASCII);
   }
 }

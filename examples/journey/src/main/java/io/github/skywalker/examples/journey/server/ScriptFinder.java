@@ -31,7 +31,6 @@ final class ScriptFinder {
   }
 
   /** Returns the command to propose in a group; null if the caller must pass it again later. */
-  @SuppressWarnings("ReferenceEquality") // The same request is passed again.
   Request.@Nullable Call complete(int group, CommandSpec spec, Request.Call call) {
     Groups groups = access.groups();
     if (!spec.name().startsWith("evalsha")
@@ -39,7 +38,7 @@ final class ScriptFinder {
         || groups.database(group).knowsScript(call.keyword(1))) {
       return call;
     }
-    if (call == searched) {
+    if (searched != null && call.words() == searched.words()) {
       return found;
     }
     pipeline.runAlone(

@@ -1,7 +1,9 @@
 package io.github.skywalker.examples.journey.server;
 
 import io.github.skywalker.api.Node;
+import io.github.skywalker.examples.journey.keyspace.CommandClient;
 import io.github.skywalker.examples.journey.keyspace.KeyspaceListener;
+import io.github.skywalker.examples.journey.keyspace.Setting;
 import io.github.skywalker.examples.journey.server.cluster.ClusterCommands;
 import io.github.skywalker.examples.journey.server.cluster.KeyRouter;
 import io.github.skywalker.examples.journey.server.cluster.Topology;
@@ -15,14 +17,20 @@ import io.github.skywalker.examples.journey.server.session.Clients;
 import io.github.skywalker.examples.journey.server.session.ConfigCommands;
 import io.github.skywalker.examples.journey.server.session.ConnectionCommands;
 import io.github.skywalker.examples.journey.server.session.ServerCommands;
+import io.github.skywalker.examples.journey.server.statistics.Monitors;
+import io.github.skywalker.examples.journey.server.statistics.SlowLog;
+import io.github.skywalker.examples.journey.server.statistics.Statistics;
 import io.github.skywalker.examples.journey.store.Database;
 import io.github.skywalker.examples.journey.store.DatabaseDirectory;
 import io.github.skywalker.examples.journey.store.Store;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +47,13 @@ final class Services implements KeyspaceListener, AutoCloseable {
   final KeyRouter router;
   final BlockedClients blocked = new BlockedClients();
   final Subscriptions subscriptions = new Subscriptions();
+  final Statistics statistics = new Statistics();
+  final Monitors monitors = new Monitors();
+  final SlowLog slowLog;
+
+  /** The connected clients, by their ids in proposals. */
+  final Map<Long, ClientActivity> callers = new ConcurrentHashMap<>();
+
   final ClusterCommands clusterCommands;
   final ConnectionCommands connectionCommands;
   final ServerCommands serverCommands;
@@ -61,8 +76,11 @@ final class Services implements KeyspaceListener, AutoCloseable {
     router = new KeyRouter(groups, topology, options.redirect());
     clusterCommands = new ClusterCommands(groups, topology);
     connectionCommands = new ConnectionCommands(groups, clients);
-    serverCommands = new ServerCommands(groups, clients, blocked, port);
-    configCommands = new ConfigCommands(groups, options, port);
+    serverCommands = new ServerCommands(groups, clients, blocked, subscriptions, statistics, port);
+    slowLog =
+        new SlowLog(
+            () -> setting(Setting.SLOWLOG_LOG_SLOWER_THAN), () -> setting(Setting.SLOWLOG_MAX_LEN));
+    configCommands = new ConfigCommands(groups, options, statistics, port);
   }
 
   /** Starts to observe the databases and the other nodes. Close the result before the node. */
@@ -88,9 +106,19 @@ final class Services implements KeyspaceListener, AutoCloseable {
     return services;
   }
 
+  private long setting(Setting setting) {
+    return groups.database(0).settings().number(setting);
+  }
+
   private void observe() {
     try {
       groups.availability().refresh();
+      if (groups.all().stream().anyMatch(group -> groups.availability().refusal(group) != null)) {
+        clients
+            .tracking()
+            .invalidateAll(); // The other servers may execute writes without this one.
+      }
+      statistics.sample();
       topology.announce();
     } catch (RuntimeException | Error failure) {
       if (!monitor.isShutdown()) {
@@ -105,7 +133,23 @@ final class Services implements KeyspaceListener, AutoCloseable {
   }
 
   @Override
+  public @Nullable CommandClient caller(long id) {
+    return callers.get(id);
+  }
+
+  @Override
+  public void changed(byte[] key, @Nullable CommandClient writer) {
+    clients.tracking().changed(key, writer instanceof ClientActivity own ? own.tracker() : null);
+  }
+
+  @Override
+  public void expired() {
+    statistics.add(Statistics.Counter.EXPIRED_KEYS, 1);
+  }
+
+  @Override
   public void flushed() {
+    clients.tracking().invalidateAll();
     blocked.allKeysReady();
   }
 
@@ -116,6 +160,7 @@ final class Services implements KeyspaceListener, AutoCloseable {
 
   @Override
   public void restored() {
+    clients.tracking().invalidateAll();
     blocked.allKeysReady();
     subscriptions.messagesLost();
   }

@@ -7,6 +7,8 @@ import io.github.skywalker.examples.journey.server.groups.GroupAccess;
 import io.github.skywalker.examples.journey.server.groups.Outcome;
 import io.github.skywalker.examples.journey.server.session.ClientState;
 import io.github.skywalker.examples.journey.server.session.CommandTable;
+import io.github.skywalker.examples.journey.server.tracking.Tracker;
+import io.github.skywalker.examples.journey.server.wire.EncodedReply;
 import io.github.skywalker.examples.journey.server.wire.ErrorMessages;
 import io.github.skywalker.examples.journey.server.wire.Limits;
 import io.github.skywalker.examples.journey.server.wire.Reply;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -218,7 +221,7 @@ final class Transaction {
             ? call.bytes() + 3 * Limits.ARRAY_OVERHEAD
             : Proposal.sizeOf(call.words()) + steps.sizeOfIn(database);
     String refusal;
-    if (entry.flags().contains("no_multi")) {
+    if (entry.flags().contains("no_multi") || Tracker.isChangedBy(entry.name(), call)) {
       refusal = "ERR Command not allowed inside a transaction";
     } else if (spec != null && FanOut.concernsAllGroups(spec) && services.groups.count() > 1) {
       refusal =
@@ -286,16 +289,16 @@ final class Transaction {
     if (isWatching) {
       byte[] value =
           new Proposal()
-              .from(client.id())
+              .from(client.globalId())
               .addTransaction(steps, services.groups.store().hasFormat3())
               .encode();
       access.proposals(group).addAlone(value, count, receiver);
     } else {
-      access.proposals(group).addAll(client.id(), steps, receiver);
+      access.proposals(group).addAll(client.globalId(), steps, receiver);
     }
   }
 
-  private static Reply reply(
+  private Reply reply(
       Outcome outcome,
       int count,
       List<Local> locals,
@@ -311,6 +314,10 @@ final class Transaction {
     }
     return to -> {
       to.array(count + locals.size());
+      IntStream.range(0, count)
+          .mapToObj(executed::reply)
+          .filter(EncodedReply::isError)
+          .forEach(error -> services.statistics.error(error.header()));
       int next = 0;
       for (Local each : locals) {
         executed.replies(next, each.position()).write(to);

@@ -134,7 +134,9 @@ final class Interpreter implements Command.Handler<Object> {
     boolean isInTransaction = false;
     for (Proposal.Step step : steps) {
       if (step.kind() == Proposal.CONNECTION) {
-        share = budget.shareOf(origin, Longs.fromByteArray(step.words()[0]));
+        long connection = Longs.fromByteArray(step.words()[0]);
+        share = budget.shareOf(origin, connection);
+        out.writtenTo(keys.listener().caller(connection));
       } else if (step.kind() == Proposal.DATABASE) {
         keys.select(step.words()[0][0]);
       } else if (step.kind() != Proposal.WATCH) {

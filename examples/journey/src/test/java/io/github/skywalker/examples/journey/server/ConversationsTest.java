@@ -22,6 +22,8 @@ class ConversationsTest {
     "subscriptions, '', false",
     "blocking, '', false",
     "groups, '', false",
+    "tracking, '', false",
+    "inspection, '', false",
     "password, secret, false",
     "cluster, '', true"
   })

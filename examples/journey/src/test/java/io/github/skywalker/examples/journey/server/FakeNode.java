@@ -154,6 +154,11 @@ public final class FakeNode implements Node {
     }
   }
 
+  /** Ends the hold for further work. The waiting work still needs {@link #release}. */
+  synchronized void resume() {
+    holding = false;
+  }
+
   /** Executes the first thing that waits. */
   synchronized void releaseOne() {
     held.remove().run();

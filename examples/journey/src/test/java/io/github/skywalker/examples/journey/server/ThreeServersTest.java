@@ -103,6 +103,12 @@ class ThreeServersTest {
       assertEquals("$3 " + i, there.call("GET k"));
     }
     assertEquals(":2", here.call("WAIT 2 0"));
+    RawClient caching = TrackingTest.track(connect(third), "NOLOOP");
+    assertEquals("_", caching.call("GET cached"));
+    assertEquals("+OK", here.call("SET cached 1"));
+    caching.expect(TrackingTest.invalidation("cached"));
+    assertEquals(1, there.info("keyspace_misses"));
+    assertEquals(0, here.info("keyspace_misses"));
 
     assertEquals("+OK", there.call("WATCH k"));
     assertEquals(":300", here.call("INCR k"));
@@ -142,6 +148,7 @@ class ThreeServersTest {
     assertEquals(moved, readOnly.call("SET foo 2"));
     Conditions.await("the value on the replica", () -> readOnly.call("GET foo").equals("$1 1"));
 
+    RawClient caching = TrackingTest.track(connect(replica), "");
     third.close();
     master.close();
     Conditions.await(
@@ -150,6 +157,7 @@ class ThreeServersTest {
       plain.send(command + "\r\n");
       plain.expectStartOfLine("-CLUSTERDOWN The cluster is down: group 0: no majority");
     }
+    caching.expect(TrackingTest.ALL_KEYS);
     assertEquals("$1 1", readOnly.call("GET foo"));
 
     startServer(third.node().self().nodeId(), false);

@@ -52,8 +52,6 @@ final class CommandGenerator {
           "srem,E M",
           "zrem,Z M");
 
-  private static final List<String> TEMPLATES = lines("command-templates.txt");
-
   /** Choices that reach the pages, the long names and the long values of large collections. */
   private static final Map<String, String> LARGE_CHOICES =
       Map.of(
@@ -64,6 +62,7 @@ final class CommandGenerator {
 
   private final Random random;
   private final boolean isLarge;
+  private final List<String> templates;
 
   CommandGenerator(long seed) {
     this(seed, false);
@@ -71,6 +70,11 @@ final class CommandGenerator {
 
   /** If {@code isLarge} is set, collections get thousands of elements, some of which are long. */
   CommandGenerator(long seed, boolean isLarge) {
+    this(seed, isLarge, "command-templates.txt");
+  }
+
+  CommandGenerator(long seed, boolean isLarge, String resource) {
+    this.templates = lines(resource);
     this.random = new Random(seed);
     this.isLarge = isLarge;
   }
@@ -96,7 +100,7 @@ final class CommandGenerator {
       }
       return words.toArray(String[]::new);
     }
-    for (String part : Splitter.on(' ').split(pick(TEMPLATES))) {
+    for (String part : Splitter.on(' ').split(pick(templates))) {
       if (!part.startsWith("?")) {
         expand(part, words);
       } else if (random.nextInt(5) < 2) {

@@ -79,7 +79,9 @@ public final class FanOut {
     }
     List<CompletableFuture<EncodedReply>> parts = new ArrayList<>();
     words.forEach(
-        (group, own) -> parts.add(execute(group, new Request.Call(own.toArray(byte[][]::new)))));
+        (group, own) ->
+            parts.add(
+                execute(group, new Request.Call(own.toArray(byte[][]::new)).by(call.caller()))));
     List<Integer> groups = List.copyOf(words.keySet());
     return merge(
         parts,

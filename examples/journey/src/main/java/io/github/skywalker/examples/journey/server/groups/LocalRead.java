@@ -16,6 +16,7 @@ public record LocalRead(
 
   /** Appends the reply. Returns false if there is none, because the command must be proposed. */
   boolean runOn(Database database, Replies out) throws IOException {
+    out.writtenTo(call.caller());
     return database.read(spec, call.database(), call.words(), resp3, isLinearizable, out);
   }
 }

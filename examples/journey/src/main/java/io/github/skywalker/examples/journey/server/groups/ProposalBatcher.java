@@ -51,7 +51,7 @@ public final class ProposalBatcher {
 
   /** Adds a command whose connection has no other undecided commands in the group. */
   void add(Request.Call call, boolean resp3, Consumer<Outcome> receiver) {
-    add(Proposal.ANONYMOUS, call, resp3, receiver);
+    add(call.caller() == null ? Proposal.ANONYMOUS : call.caller().id(), call, resp3, receiver);
   }
 
   /** Adds a command. While the group uses format 1, it must be a plain SET or a DEL. */

@@ -73,6 +73,16 @@ public final class Subscriptions {
         .forEach(Subscriber::messagesLost);
   }
 
+  /** Returns the lines for the section "Stats" of INFO. */
+  public List<String> describeCounts() {
+    long sharded =
+        channels.keySet().stream().filter(topic -> topic.kind() == SubscriptionKind.SHARD).count();
+    return List.of(
+        "pubsub_channels:" + Math.max(0, channels.size() - sharded),
+        "pubsub_patterns:" + patterns.size(),
+        "pubsubshard_channels:" + sharded);
+  }
+
   /** Answers the command PUBSUB. */
   public Reply describe(Request.Call call) {
     return switch (call.keyword(1)) {

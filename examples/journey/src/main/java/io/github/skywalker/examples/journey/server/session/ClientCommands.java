@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.server.session;
 
+import io.github.skywalker.examples.journey.server.tracking.Tracker;
 import io.github.skywalker.examples.journey.server.wire.ErrorMessages;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.ReplyWriter;
@@ -19,8 +20,13 @@ final class ClientCommands {
   private static final List<String> CLIENT_HELP =
       List.of(
           "CLIENT <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
+          "CACHING (YES|NO)",
+          "    Choose whether the keys of the next command are tracked, in the modes OPTIN and"
+              + " OPTOUT.",
           "GETNAME",
           "    Return the name of the current connection.",
+          "GETREDIR",
+          "    Return the ID of the connection that receives the invalidations.",
           "ID",
           "    Return the ID of the current connection.",
           "INFO",
@@ -35,6 +41,11 @@ final class ClientCommands {
           "    Set the name or the version of the client library.",
           "SETNAME <name>",
           "    Assign the name <name> to the current connection.",
+          "TRACKING (ON|OFF) [REDIRECT <id>] [BCAST] [PREFIX <prefix> ...] [OPTIN] [OPTOUT]"
+              + " [NOLOOP]",
+          "    Control the invalidations for a client-side cache.",
+          "TRACKINGINFO",
+          "    Return the state of the tracking.",
           "HELP",
           "    Print this help.");
 
@@ -48,6 +59,9 @@ final class ClientCommands {
 
   Reply answer(Request.Call call, ClientState client) {
     String subcommand = call.text(1).toLowerCase(Locale.ROOT);
+    if (Tracker.SUBCOMMANDS.contains(subcommand)) {
+      return client.tracker().answer(call);
+    }
     int arguments = call.size() - 2;
     int expected =
         switch (subcommand) {

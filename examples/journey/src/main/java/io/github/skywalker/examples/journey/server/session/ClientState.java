@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.server.session;
 
+import io.github.skywalker.examples.journey.server.tracking.Tracker;
 import io.github.skywalker.examples.journey.server.wire.ReplyWriter;
 import io.github.skywalker.examples.service.net.Addresses;
 import io.netty.channel.Channel;
@@ -24,6 +25,8 @@ public final class ClientState {
   private final Channel channel;
   private final AtomicBoolean isClosing = new AtomicBoolean();
   private final long id;
+  private final long globalId;
+  private final Tracker tracker;
   private final String address;
   private final String localAddress;
   private final long connectedNanos = System.nanoTime();
@@ -35,10 +38,13 @@ public final class ClientState {
   private volatile int protocol = ReplyWriter.RESP2;
   private volatile String subscriptions = NO_SUBSCRIPTIONS;
   private volatile boolean isReadOnly;
+  private volatile boolean isMonitor;
   private volatile int database;
   private boolean isAuthenticated;
 
-  ClientState(long id, Channel channel, boolean isAuthenticated) {
+  ClientState(long id, long globalId, Channel channel, Tracker tracker, boolean isAuthenticated) {
+    this.globalId = globalId;
+    this.tracker = tracker;
     this.channel = channel;
     this.isAuthenticated = isAuthenticated;
     this.id = id;
@@ -117,17 +123,25 @@ public final class ClientState {
     subscriptions = counts;
   }
 
+  public boolean isSubscribed() {
+    return !subscriptions.equals(NO_SUBSCRIPTIONS);
+  }
+
   /** Returns the type by which CLIENT selects connections. Thread: any. */
   String type() {
-    return subscriptions.equals(NO_SUBSCRIPTIONS) ? "normal" : "pubsub";
+    return isSubscribed() ? "pubsub" : "normal";
   }
 
   private String flags() {
-    String flags = (subscriptions.equals(NO_SUBSCRIPTIONS) ? "" : "P") + (isReadOnly ? "r" : "");
+    String flags =
+        (isMonitor ? "O" : "")
+            + (isSubscribed() ? "P" : "")
+            + tracker.flags()
+            + (isReadOnly ? "r" : "");
     return flags.isEmpty() ? "N" : flags;
   }
 
-  String address() {
+  public String address() {
     return address;
   }
 
@@ -144,7 +158,26 @@ public final class ClientState {
     return id;
   }
 
-  String name() {
+  /** The id for proposals, which differs from those of other servers and of earlier starts. */
+  public long globalId() {
+    return globalId;
+  }
+
+  /** Thread: any. */
+  public Tracker tracker() {
+    return tracker;
+  }
+
+  /** Whether the client has sent MONITOR. */
+  public boolean isMonitor() {
+    return isMonitor;
+  }
+
+  public void becomeMonitor() {
+    isMonitor = true;
+  }
+
+  public String name() {
     return name;
   }
 
@@ -182,6 +215,8 @@ public final class ClientState {
   void reset(boolean needsNoPassword) {
     isAuthenticated = needsNoPassword;
     isReadOnly = false;
+    isMonitor = false;
+    tracker.stop();
     database = 0;
     subscriptions = NO_SUBSCRIPTIONS;
     name = "";
@@ -211,7 +246,9 @@ public final class ClientState {
         + subscriptions
         + " cmd="
         + lastCommand
-        + " user=default resp="
+        + " user=default redir="
+        + tracker.redirect()
+        + " resp="
         + protocol
         + " lib-name="
         + library

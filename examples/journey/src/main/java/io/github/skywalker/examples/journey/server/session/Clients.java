@@ -1,14 +1,16 @@
 package io.github.skywalker.examples.journey.server.session;
 
+import io.github.skywalker.examples.journey.server.tracking.Tracker;
+import io.github.skywalker.examples.journey.server.tracking.Tracking;
 import io.github.skywalker.examples.journey.server.wire.Limits;
 import io.netty.channel.Channel;
+import java.security.SecureRandom;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.LongAdder;
 
 /** The clients that are connected, and the memory that they use together. Thread: any. */
 public final class Clients {
@@ -17,7 +19,10 @@ public final class Clients {
   private final AtomicLong lastId = new AtomicLong();
   private final ConcurrentSkipListMap<Long, ClientState> byId = new ConcurrentSkipListMap<>();
   private final AtomicLong unansweredBytes = new AtomicLong();
-  private final LongAdder commands = new LongAdder();
+  private final Tracking tracking;
+
+  /** Makes the ids in proposals unique. It is positive, and leaves room for 2^62 connections. */
+  private final long firstGlobalId = new SecureRandom().nextLong() >>> 2;
 
   /** The size of the buffers of each client that has large ones. Guarded by {@code this}. */
   private final Map<ClientState, Long> buffers = new HashMap<>();
@@ -27,30 +32,41 @@ public final class Clients {
 
   public Clients(ClientOptions options) {
     this.options = options;
+    this.tracking = new Tracking(options.maxMemory() / 8);
   }
 
   public ClientOptions options() {
     return options;
   }
 
-  /** Registers a new connection. It is removed when its channel closes. */
-  public ClientState add(Channel channel) {
+  public Tracking tracking() {
+    return tracking;
+  }
+
+  /**
+   * Registers a new connection. It is removed when its channel closes.
+   *
+   * @param onInvalidation called on the event loop when messages of the tracking wait
+   */
+  public ClientState add(Channel channel, Runnable onInvalidation) {
+    long id = lastId.incrementAndGet();
+    Tracker tracker = tracking.connect(id, () -> channel.eventLoop().execute(onInvalidation));
     ClientState client =
-        new ClientState(lastId.incrementAndGet(), channel, options.password().isEmpty());
+        new ClientState(id, firstGlobalId + id, channel, tracker, options.password().isEmpty());
     byId.put(client.id(), client);
     channel
         .closeFuture()
         .addListener(
             closed -> {
               byId.remove(client.id());
+              tracker.close();
               release(client);
             });
     return client;
   }
 
-  /** Counts commands that have begun, and a change in the size of the unanswered commands. */
-  public void count(int begun, long moreUnansweredBytes) {
-    commands.add(begun);
+  /** Counts a change in the size of the unanswered commands. */
+  public void countUnanswered(long moreUnansweredBytes) {
     unansweredBytes.addAndGet(moreUnansweredBytes);
   }
 
@@ -95,14 +111,6 @@ public final class Clients {
   /** Returns all clients in the order in which they have connected. */
   Collection<ClientState> all() {
     return byId.values();
-  }
-
-  long totalConnections() {
-    return lastId.get();
-  }
-
-  long totalCommands() {
-    return commands.sum();
   }
 
   synchronized long bufferBytes() {

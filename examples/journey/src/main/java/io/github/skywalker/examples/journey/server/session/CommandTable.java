@@ -73,6 +73,9 @@ public final class CommandTable {
     add("echo", 2, "fast");
     add("hello", -1, "noscript", "loading", "stale", "fast", "no_auth", "no_multi");
     add("info", -1, "loading", "stale");
+    add("latency", -2);
+    add("monitor", 1, "admin", "noscript", "loading", "stale", "no_multi");
+    add("slowlog", -2);
     add("ping", -1, "fast");
     add("quit", -1, "noscript", "loading", "stale", "fast", "no_auth");
     add("readonly", 1, "loading", "stale", "fast");

@@ -8,6 +8,7 @@ import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.Setting;
 import io.github.skywalker.examples.journey.server.groups.Groups;
+import io.github.skywalker.examples.journey.server.statistics.Statistics;
 import io.github.skywalker.examples.journey.server.wire.ErrorMessages;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.Request;
@@ -21,9 +22,11 @@ public final class ConfigCommands {
 
   private final Groups groups;
   private final ClientOptions options;
+  private final Statistics statistics;
   private final int port;
 
-  public ConfigCommands(Groups groups, ClientOptions options, int port) {
+  public ConfigCommands(Groups groups, ClientOptions options, Statistics statistics, int port) {
+    this.statistics = statistics;
     this.groups = groups;
     this.options = options;
     this.port = port;
@@ -51,9 +54,16 @@ public final class ConfigCommands {
       case "get" ->
           call.size() < 3 ? Reply.error(ErrorMessages.wrongArity("config|get")) : get(call);
       case "set" -> Reply.error(refusalOfSet(call));
+      case "resetstat" ->
+          call.size() == 2
+              ? statistics.reset()
+              : Reply.error(ErrorMessages.wrongArity("config|resetstat"));
       case "help" ->
           Reply.help(
-              "CONFIG", "GET <pattern> [<pattern> ...]", "SET <name> <value> [<name> <value> ...]");
+              "CONFIG",
+              "GET <pattern> [<pattern> ...]",
+              "RESETSTAT",
+              "SET <name> <value> [<name> <value> ...]");
       default -> Reply.error(ErrorMessages.unknownSubcommand("config", call.text(1)));
     };
   }

@@ -1,22 +1,30 @@
 package io.github.skywalker.examples.journey.server.session;
 
+import com.google.common.hash.Hashing;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.Setting;
 import io.github.skywalker.examples.journey.keyspace.Settings;
 import io.github.skywalker.examples.journey.keyspace.Usage;
 import io.github.skywalker.examples.journey.server.groups.BlockedClients;
 import io.github.skywalker.examples.journey.server.groups.Groups;
+import io.github.skywalker.examples.journey.server.pubsub.Subscriptions;
+import io.github.skywalker.examples.journey.server.statistics.ProcessUsage;
+import io.github.skywalker.examples.journey.server.statistics.Statistics;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.Request;
 import io.github.skywalker.examples.journey.store.Database;
 import io.github.skywalker.paxos.PaxosNode;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
@@ -35,18 +43,31 @@ public final class ServerCommands {
         to.array(0);
       };
 
-  private static final Set<String> ALL_SECTIONS = Set.of("default", "all", "everything");
+  /** The sections that INFO shows only on request. */
+  private static final Set<String> LONG_SECTIONS = Set.of("Commandstats", "Latencystats");
 
   private final Groups groups;
   private final Clients clients;
   private final BlockedClients blocked;
+  private final Subscriptions subscriptions;
+  private final Statistics statistics;
   private final int port;
   private final long startedNanos = System.nanoTime();
+  private final String runId =
+      Hashing.sha256().hashUnencodedChars(UUID.randomUUID().toString()).toString().substring(0, 40);
 
-  public ServerCommands(Groups groups, Clients clients, BlockedClients blocked, int port) {
+  public ServerCommands(
+      Groups groups,
+      Clients clients,
+      BlockedClients blocked,
+      Subscriptions subscriptions,
+      Statistics statistics,
+      int port) {
     this.groups = groups;
     this.clients = clients;
     this.blocked = blocked;
+    this.subscriptions = subscriptions;
+    this.statistics = statistics;
     this.port = port;
   }
 
@@ -65,57 +86,80 @@ public final class ServerCommands {
   /** Answers {@code INFO}, with all sections or those that are named. */
   public Reply info(Request.Call call) {
     List<String> wanted = IntStream.range(1, call.size()).mapToObj(call::keyword).toList();
-    boolean isAll = wanted.isEmpty() || wanted.stream().anyMatch(ALL_SECTIONS::contains);
+    boolean isAll = wanted.contains("all") || wanted.contains("everything");
+    boolean isDefault = wanted.isEmpty() || wanted.contains("default");
     StringBuilder text = new StringBuilder();
     sections()
         .forEach(
             (name, lines) -> {
-              if (isAll || wanted.contains(name.toLowerCase(Locale.ROOT))) {
+              if (isAll
+                  || (isDefault && !LONG_SECTIONS.contains(name))
+                  || wanted.contains(name.toLowerCase(Locale.ROOT))) {
                 text.append(text.isEmpty() ? "" : "\r\n").append("# ").append(name).append("\r\n");
-                lines.forEach(line -> text.append(line).append("\r\n"));
+                lines.get().forEach(line -> text.append(line).append("\r\n"));
               }
             });
     return to -> to.text(text.toString());
   }
 
-  private Map<String, List<String>> sections() {
-    Settings settings = groups.database(0).settings();
-    Map<String, List<String>> sections = new LinkedHashMap<>();
-    sections.put(
-        "Server",
-        List.of(
-            "redis_version:" + REDIS_VERSION,
-            "redis_mode:" + mode(groups),
-            "os:" + System.getProperty("os.name") + " " + System.getProperty("os.arch"),
-            "process_id:" + ProcessHandle.current().pid(),
-            "tcp_port:" + port,
-            "uptime_in_seconds:" + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startedNanos),
-            "journey_version:" + PaxosNode.version()));
-    sections.put(
-        "Clients",
-        List.of(
-            "connected_clients:" + clients.all().size(),
-            "maxclients:" + clients.options().maxClients(),
-            "blocked_clients:" + blocked.count()));
-    sections.put(
-        "Memory",
-        List.of(
-            "used_memory:" + total(Usage::usedBytes),
-            "mem_clients_normal:" + clients.bufferBytes(),
-            "maxmemory:" + settings.text(Setting.MAXMEMORY),
-            "maxmemory_policy:" + settings.text(Setting.MAXMEMORY_POLICY)));
-    sections.put("Persistence", List.of("loading:0"));
-    sections.put(
-        "Stats",
-        List.of(
-            "total_connections_received:" + clients.totalConnections(),
-            "total_commands_processed:" + clients.totalCommands(),
-            "evicted_keys:" + total(Usage::evictedKeys),
-            "evicted_clients:" + clients.evicted()));
-    sections.put("Replication", List.of("role:master", "connected_slaves:0"));
-    sections.put("Cluster", List.of("cluster_enabled:" + (groups.reportsCluster() ? 1 : 0)));
-    sections.put("Keyspace", keyspace());
+  private Map<String, Supplier<List<String>>> sections() {
+    Map<String, Supplier<List<String>>> sections = new LinkedHashMap<>();
+    sections.put("Server", this::server);
+    sections.put("Clients", this::connections);
+    sections.put("Memory", this::memory);
+    sections.put("Persistence", () -> List.of("loading:0"));
+    sections.put("Stats", this::counters);
+    sections.put("Replication", () -> List.of("role:master", "connected_slaves:0"));
+    sections.put("CPU", ProcessUsage::describeProcessor);
+    sections.put("Commandstats", statistics::describeCalls);
+    sections.put("Errorstats", statistics::describeErrors);
+    sections.put("Latencystats", statistics::describeTimes);
+    sections.put("Cluster", () -> List.of("cluster_enabled:" + (groups.reportsCluster() ? 1 : 0)));
+    sections.put("Keyspace", this::keyspace);
     return sections;
+  }
+
+  private List<String> server() {
+    Duration uptime = Duration.ofNanos(System.nanoTime() - startedNanos);
+    return List.of(
+        "redis_version:" + REDIS_VERSION,
+        "redis_mode:" + mode(groups),
+        "os:" + System.getProperty("os.name") + " " + System.getProperty("os.arch"),
+        "process_id:" + ProcessHandle.current().pid(),
+        "run_id:" + runId,
+        "tcp_port:" + port,
+        "uptime_in_seconds:" + uptime.toSeconds(),
+        "uptime_in_days:" + uptime.toDays(),
+        "journey_version:" + PaxosNode.version());
+  }
+
+  private List<String> connections() {
+    return List.of(
+        "connected_clients:" + clients.all().size(),
+        "maxclients:" + clients.options().maxClients(),
+        "blocked_clients:" + blocked.count(),
+        "tracking_clients:" + clients.tracking().clientCount());
+  }
+
+  private List<String> memory() {
+    Settings settings = groups.database(0).settings();
+    List<String> lines = new ArrayList<>();
+    lines.add("used_memory:" + total(Usage::usedBytes));
+    lines.add("used_memory_dataset:" + total(Usage::usedBytes));
+    lines.addAll(ProcessUsage.describeMemory());
+    lines.add("mem_clients_normal:" + clients.bufferBytes());
+    lines.add("maxmemory:" + settings.text(Setting.MAXMEMORY));
+    lines.add("maxmemory_policy:" + settings.text(Setting.MAXMEMORY_POLICY));
+    return lines;
+  }
+
+  private List<String> counters() {
+    List<String> lines = new ArrayList<>(statistics.describeCounters());
+    lines.add("evicted_keys:" + total(Usage::evictedKeys));
+    lines.add("evicted_clients:" + clients.evicted());
+    lines.addAll(subscriptions.describeCounts());
+    lines.addAll(clients.tracking().describe());
+    return lines;
   }
 
   private List<String> keyspace() {

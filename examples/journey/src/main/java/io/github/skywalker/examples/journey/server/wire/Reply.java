@@ -53,6 +53,14 @@ public interface Reply {
 
   /** An error: a prefix in capitals, such as ERR, and then the message. */
   static Reply error(String text) {
-    return to -> to.error(text);
+    return new Failure(text);
+  }
+
+  /** The result of {@link #error}. */
+  record Failure(String text) implements Reply {
+    @Override
+    public void write(ReplyWriter to) {
+      to.error(text);
+    }
   }
 }

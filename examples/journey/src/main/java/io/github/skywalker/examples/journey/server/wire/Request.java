@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Ascii;
 import com.google.common.primitives.Longs;
+import io.github.skywalker.examples.journey.keyspace.CommandClient;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /** A request of a client. */
 public sealed interface Request {
@@ -30,16 +32,27 @@ public sealed interface Request {
    *
    * @param words the name and the arguments; at least one word
    * @param database the database in which a data command runs
+   * @param caller receives the reports about the execution of a data command
    */
-  record Call(byte[][] words, int database) implements Request {
+  record Call(byte[][] words, int database, @Nullable CommandClient caller) implements Request {
 
     public Call(byte[][] words) {
       this(words, 0);
     }
 
+    /** Creates a command whose execution is not reported, such as a repeated attempt. */
+    public Call(byte[][] words, int database) {
+      this(words, database, null);
+    }
+
     /** Returns this command for a database. */
     public Call in(int number) {
-      return number == database ? this : new Call(words, number);
+      return number == database ? this : new Call(words, number, caller);
+    }
+
+    /** Returns this command with another caller; with null, its execution is not reported. */
+    public Call by(@Nullable CommandClient client) {
+      return new Call(words, database, client);
     }
 
     /** The number of words, with the name. */
@@ -79,7 +92,7 @@ public sealed interface Request {
     public Call with(int index, byte[] word) {
       byte[][] copy = words.clone();
       copy[index] = word;
-      return new Call(copy, database);
+      return new Call(copy, database, caller);
     }
   }
 

@@ -1,0 +1,125 @@
+package io.github.skywalker.examples.journey.server.statistics;
+
+import com.google.common.base.Ascii;
+import io.github.skywalker.examples.journey.keyspace.Bytes;
+import io.github.skywalker.examples.journey.server.wire.ErrorMessages;
+import io.github.skywalker.examples.journey.server.wire.Reply;
+import io.github.skywalker.examples.journey.server.wire.ReplyWriter;
+import io.github.skywalker.examples.journey.server.wire.Request;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.function.LongSupplier;
+
+/** The last commands whose executions were slow on this server. Thread: any. */
+public final class SlowLog {
+  /** An entry keeps this many words, and this many bytes of each, as in Redis. */
+  private static final int MAX_WORDS = 32;
+
+  private static final int WORD_BYTES = 128;
+
+  /** The limit for all entries, whatever their configured number. */
+  private static final int MAX_BYTES = 4 << 20;
+
+  private static final int ENTRY_BYTES = 200;
+
+  private record Entry(
+      long id, long seconds, long micros, Request.Call call, String address, String name)
+      implements Reply {
+    int bytes() {
+      return ENTRY_BYTES + call.bytes() + name.length();
+    }
+
+    @Override
+    public void write(ReplyWriter to) {
+      to.array(6);
+      to.number(id);
+      to.number(seconds);
+      to.number(micros);
+      to.array(call.size());
+      call.from(0).forEach(to::bulk);
+      to.bulk(address);
+      to.bulk(name);
+    }
+  }
+
+  private final LongSupplier leastMicros;
+  private final LongSupplier maxEntries;
+
+  /** The newest entry is the first. Guarded by {@code this}. */
+  private final Deque<Entry> entries = new ArrayDeque<>();
+
+  private long nextId;
+  private int bytes;
+
+  /**
+   * Creates an empty log.
+   *
+   * @param leastMicros the setting slowlog-log-slower-than
+   * @param maxEntries the setting slowlog-max-len
+   */
+  public SlowLog(LongSupplier leastMicros, LongSupplier maxEntries) {
+    this.leastMicros = leastMicros;
+    this.maxEntries = maxEntries;
+  }
+
+  public boolean isSlow(long nanos) {
+    long least = leastMicros.getAsLong();
+    return least >= 0 && nanos / 1000 >= least;
+  }
+
+  /** Adds a command, with the address and the name of its client. */
+  public synchronized void add(byte[][] words, long nanos, String address, String name) {
+    byte[][] kept = Passwords.hide(Arrays.copyOf(words, Math.min(words.length, MAX_WORDS)));
+    Arrays.setAll(kept, index -> shorten(kept[index]));
+    if (words.length > MAX_WORDS) {
+      kept[MAX_WORDS - 1] = Bytes.of("... (" + (words.length - MAX_WORDS + 1) + " more arguments)");
+    }
+    Entry entry =
+        new Entry(
+            nextId++,
+            Instant.now().getEpochSecond(),
+            nanos / 1000,
+            new Request.Call(kept),
+            address,
+            Ascii.truncate(name, WORD_BYTES, "..."));
+    entries.addFirst(entry);
+    bytes += entry.bytes();
+    while (entries.size() > maxEntries.getAsLong() || bytes > MAX_BYTES) {
+      bytes -= entries.removeLast().bytes();
+    }
+  }
+
+  /** Returns a copy, because a stored string can share its array with the command that set it. */
+  private static byte[] shorten(byte[] word) {
+    String rest =
+        word.length > WORD_BYTES ? "... (" + (word.length - WORD_BYTES) + " more bytes)" : "";
+    return Bytes.of(Bytes.text(Arrays.copyOf(word, Math.min(word.length, WORD_BYTES))) + rest);
+  }
+
+  /** Answers the command SLOWLOG. */
+  public synchronized Reply answer(Request.Call call) {
+    Reply wrongArity = Reply.error(ErrorMessages.wrongArity("slowlog|" + call.keyword(1)));
+    return switch (call.keyword(1)) {
+      case "get" -> call.size() > 3 ? Reply.error(ErrorMessages.subcommandSyntax(call)) : get(call);
+      case "len" -> call.size() == 2 ? Reply.number(entries.size()) : wrongArity;
+      case "reset" -> call.size() == 2 ? reset() : wrongArity;
+      case "help" -> Reply.help("SLOWLOG", "GET [<count>]", "LEN", "RESET");
+      default -> Reply.error(ErrorMessages.unknownSubcommand("slowlog", call.text(1)));
+    };
+  }
+
+  private Reply get(Request.Call call) {
+    long count = call.size() == 2 ? 10 : call.integer(2).orElse(Long.MIN_VALUE);
+    return count < -1
+        ? Reply.error("ERR count should be greater than or equal to -1")
+        : Reply.array(entries.stream().limit(count == -1 ? entries.size() : count).toList());
+  }
+
+  private Reply reset() {
+    entries.clear();
+    bytes = 0;
+    return Reply.OK;
+  }
+}

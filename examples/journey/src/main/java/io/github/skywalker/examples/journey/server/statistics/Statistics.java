@@ -1,0 +1,186 @@
+package io.github.skywalker.examples.journey.server.statistics;
+
+import com.google.common.base.Ascii;
+import com.google.common.collect.Maps;
+import io.github.skywalker.examples.journey.server.wire.ErrorMessages;
+import io.github.skywalker.examples.journey.server.wire.Reply;
+import io.github.skywalker.examples.journey.server.wire.Request;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The counters of a server for INFO and LATENCY. Thread: any. */
+public final class Statistics {
+  /** Scripts can invent prefixes of errors. Further ones count only in the total. */
+  private static final int MAX_ERROR_PREFIXES = 128;
+
+  /** The commands whose subcommands are counted separately. */
+  private static final Map<String, Set<String>> SUBCOMMANDS =
+      Map.ofEntries(
+          entry(
+              "client",
+              "caching getname getredir id info kill list no-evict reply setinfo setname tracking"
+                  + " trackinginfo"),
+          entry(
+              "cluster",
+              "countkeysinslot getkeysinslot info keyslot myid nodes replicas shards slaves slots"),
+          entry("command", "count docs getkeys info list"),
+          entry("config", "get resetstat set"),
+          entry("latency", "histogram history latest reset"),
+          entry("memory", "usage"),
+          entry("object", "encoding freq idletime refcount"),
+          entry("pubsub", "channels numpat numsub shardchannels shardnumsub"),
+          entry("script", "exists flush kill load"),
+          entry("slowlog", "get len reset"),
+          entry("xgroup", "create createconsumer delconsumer destroy setid"),
+          entry("xinfo", "consumers groups stream"));
+
+  /** A number in the section "Stats" of INFO, with the name of its constant. */
+  public enum Counter {
+    TOTAL_COMMANDS_PROCESSED,
+    TOTAL_CONNECTIONS_RECEIVED,
+    REJECTED_CONNECTIONS,
+    TOTAL_NET_INPUT_BYTES,
+    TOTAL_NET_OUTPUT_BYTES,
+    TOTAL_READS_PROCESSED,
+    TOTAL_WRITES_PROCESSED,
+    KEYSPACE_HITS,
+    KEYSPACE_MISSES,
+    EXPIRED_KEYS,
+    TOTAL_ERROR_REPLIES
+  }
+
+  private final Map<String, CommandStatistics> commands = new ConcurrentHashMap<>();
+  private final Map<String, LongAdder> errors = new ConcurrentHashMap<>();
+  private final LongAdder[] counters =
+      Stream.generate(LongAdder::new).limit(Counter.values().length).toArray(LongAdder[]::new);
+
+  /** The last sample for the rate of commands. Only the thread of {@link #sample} uses them. */
+  private long sampledNanos = System.nanoTime();
+
+  private long sampledCalls;
+  private volatile long callsPerSecond;
+
+  private static Map.Entry<String, Set<String>> entry(String command, String subcommands) {
+    return Map.entry(command, Set.of((subcommands + " help").split(" ", 0)));
+  }
+
+  public void add(Counter counter, long amount) {
+    counters[counter.ordinal()].add(amount);
+  }
+
+  /** Returns the statistics of a known command, or of its subcommand if that is known too. */
+  public CommandStatistics of(String command, byte[][] words) {
+    Set<String> subcommands = words.length > 1 ? SUBCOMMANDS.get(command) : null;
+    String name = command;
+    if (subcommands != null) {
+      String subcommand = new Request.Call(words).keyword(1);
+      name = subcommands.contains(subcommand) ? command + "|" + subcommand : command;
+    }
+    CommandStatistics known = commands.get(name);
+    return known != null ? known : commands.computeIfAbsent(name, each -> new CommandStatistics());
+  }
+
+  /** Counts an error reply, of which the start without the minus sign is given. */
+  public void error(String start) {
+    add(Counter.TOTAL_ERROR_REPLIES, 1);
+    String word = start.split("[ \r]", 2)[0];
+    String prefix = word.matches("[\\w-]{1,32}") ? word : "ERR";
+    if (errors.size() < MAX_ERROR_PREFIXES || errors.containsKey(prefix)) {
+      errors.computeIfAbsent(prefix, each -> new LongAdder()).increment();
+    }
+  }
+
+  /** Executes CONFIG RESETSTAT. */
+  public Reply reset() {
+    commands.clear();
+    errors.clear();
+    Arrays.stream(counters).forEach(LongAdder::reset);
+    return Reply.OK;
+  }
+
+  /** Updates the rate of commands. Call it periodically, from one thread. */
+  public void sample() {
+    long nanos = System.nanoTime();
+    long calls = counters[Counter.TOTAL_COMMANDS_PROCESSED.ordinal()].sum();
+    callsPerSecond =
+        Math.round(Math.max(0, calls - sampledCalls) * 1e9 / Math.max(1, nanos - sampledNanos));
+    sampledNanos = nanos;
+    sampledCalls = calls;
+  }
+
+  /** Returns the lines for the section "Stats" of INFO. */
+  public List<String> describeCounters() {
+    List<String> lines = new ArrayList<>();
+
+    lines.add("instantaneous_ops_per_sec:" + callsPerSecond);
+    for (Counter counter : Counter.values()) {
+      lines.add(Ascii.toLowerCase(counter.name()) + ":" + counters[counter.ordinal()].sum());
+    }
+    return lines;
+  }
+
+  public List<String> describeCalls() {
+    return lines("cmdstat_", commands, CommandStatistics::describeCalls);
+  }
+
+  public List<String> describeErrors() {
+    return lines("errorstat_", errors, count -> "count=" + count.sum());
+  }
+
+  public List<String> describeTimes() {
+    return lines("latency_percentiles_usec_", executed(), CommandStatistics::describeTimes);
+  }
+
+  private SortedMap<String, CommandStatistics> executed() {
+    return new TreeMap<>(Maps.filterValues(commands, each -> each.calls() > 0));
+  }
+
+  private static <T> List<String> lines(
+      String start, Map<String, T> byName, Function<T, String> value) {
+    return byName.entrySet().stream()
+        .map(each -> start + each.getKey() + ":" + value.apply(each.getValue()))
+        .sorted()
+        .toList();
+  }
+
+  /** Answers LATENCY. There are no events, as in Redis with its latency monitor turned off. */
+  public Reply latency(Request.Call call) {
+    Reply wrongArity = Reply.error(ErrorMessages.wrongArity("latency|" + call.keyword(1)));
+    return switch (call.keyword(1)) {
+      case "histogram" -> histograms(call);
+      case "latest" -> call.size() == 2 ? Reply.array(List.of()) : wrongArity;
+      case "history" -> call.size() == 3 ? Reply.array(List.of()) : wrongArity;
+      case "reset" -> Reply.number(0);
+      case "help" ->
+          Reply.help("LATENCY", "HISTOGRAM [<command> ...]", "HISTORY <event>", "LATEST", "RESET");
+      default -> Reply.error(ErrorMessages.unknownSubcommand("latency", call.text(1)));
+    };
+  }
+
+  private Reply histograms(Request.Call call) {
+    SortedMap<String, CommandStatistics> all = executed();
+    SortedMap<String, CommandStatistics> shown = call.size() == 2 ? all : new TreeMap<>();
+    for (int i = 2; i < call.size(); i++) {
+      String name = call.keyword(i);
+      shown.putAll(all.subMap(name, name + " "));
+      shown.putAll(all.subMap(name + "|", name + "}"));
+    }
+    return to -> {
+      to.map(shown.size());
+      shown.forEach(
+          (name, command) -> {
+            to.bulk(name);
+            command.histogram().write(to);
+          });
+    };
+  }
+}
