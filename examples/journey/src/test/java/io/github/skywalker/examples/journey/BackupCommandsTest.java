@@ -36,6 +36,11 @@ class BackupCommandsTest {
   private static final int KEYS = 60;
   private static final int MILLIS = 30_000;
 
+  /** Returns the value of the first pending entry of a group. */
+  private static final String PENDING_VALUE =
+      "return redis.call('XREADGROUP', 'GROUP', ARGV[1], 'consumer', 'STREAMS', KEYS[1], 0)"
+          + "[1][2][1][2][2]";
+
   @TempDir Path directory;
 
   private final List<Server> servers = new ArrayList<>();
@@ -93,6 +98,9 @@ class BackupCommandsTest {
       for (int i = 0; i < KEYS; i++) {
         set(client, "key " + i, value + i);
       }
+      call(client, "XGROUP", "CREATE", "stream", value, "$", "MKSTREAM");
+      call(client, "XADD", "stream", "*", "field", value);
+      call(client, "XREADGROUP", "GROUP", value, "consumer", "STREAMS", "stream", ">");
     }
   }
 
@@ -103,6 +111,8 @@ class BackupCommandsTest {
         Answer.Bulk found = assertInstanceOf(Answer.Bulk.class, call(client, "GET", "key " + i));
         assertEquals(value + i, found.text());
       }
+      Answer pending = call(client, "EVAL", PENDING_VALUE, "1", "stream", value);
+      assertEquals(value, assertInstanceOf(Answer.Bulk.class, pending).text());
     }
   }
 

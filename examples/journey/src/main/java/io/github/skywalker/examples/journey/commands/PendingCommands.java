@@ -9,6 +9,7 @@ import io.github.skywalker.examples.journey.keyspace.ConsumerGroup;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.StreamId;
 import io.github.skywalker.examples.journey.keyspace.StreamValue;
+import io.github.skywalker.examples.journey.keyspace.Watches;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -47,7 +48,7 @@ final class PendingCommands {
   }
 
   static void define(DataCommands table) {
-    table.write("xack", -4, PendingCommands::acknowledge).format3();
+    table.write("xack", -4, PendingCommands::acknowledge).readsFirst().format3();
     table.read("xpending", -3, PendingCommands::list).format3();
     table.write("xclaim", -6, call -> new PendingCommands(call).claim()).format3();
     table.write("xautoclaim", -6, PendingCommands::autoClaim).format3();
@@ -75,7 +76,7 @@ final class PendingCommands {
         removed += group.acknowledge(StreamIds.parse(id)) ? 1 : 0;
       }
       if (removed > 0) {
-        call.keys.updateUnwatched(call.key(), stream);
+        new Watches(call.keys).updateUnnoticed(call.key(), stream);
       }
     }
     call.out.integer(removed);
@@ -218,7 +219,7 @@ final class PendingCommands {
       }
     }
     if (isChanged || !claimed.isEmpty()) {
-      call.keys.updateUnwatched(call.key(), stream);
+      new Watches(call.keys).updateUnnoticed(call.key(), stream);
     }
     call.out.arrayOf(claimed.cardinality());
     claimed.stream().forEach(i -> writeClaimed(ids.get(i), options.isJustId()));
@@ -328,6 +329,6 @@ final class PendingCommands {
         group.assign(old.id(), claimant(), now, old.deliveryCount() + (isJustId ? 0 : 1));
       }
     }
-    call.keys.updateUnwatched(call.key(), stream);
+    new Watches(call.keys).updateUnnoticed(call.key(), stream);
   }
 }

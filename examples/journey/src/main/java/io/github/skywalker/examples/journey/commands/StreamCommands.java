@@ -6,6 +6,7 @@ import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.EventClass;
 import io.github.skywalker.examples.journey.keyspace.StreamId;
 import io.github.skywalker.examples.journey.keyspace.StreamValue;
+import io.github.skywalker.examples.journey.keyspace.Watches;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -217,7 +218,7 @@ final class StreamCommands {
         id,
         maxDeleted.equals(StreamId.ZERO) ? stream.maxDeletedId() : maxDeleted,
         added < 0 ? stream.entriesAdded() : added);
-    call.keys.updateUnwatched(call.key(), stream);
+    new Watches(call.keys).updateUnnoticed(call.key(), stream);
     call.report(EventClass.STREAM, "xsetid", call.key());
     call.out.ok();
   }

@@ -6,6 +6,7 @@ import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.EventClass;
 import io.github.skywalker.examples.journey.keyspace.StreamId;
 import io.github.skywalker.examples.journey.keyspace.StreamValue;
+import io.github.skywalker.examples.journey.keyspace.Watches;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -192,7 +193,7 @@ final class StreamGroupCommand {
   }
 
   private static void changed(Call call, StreamValue stream) {
-    call.keys.updateUnwatched(call.words[2], stream);
+    new Watches(call.keys).updateUnnoticed(call.words[2], stream);
     call.report(EventClass.STREAM, "xgroup-" + call.option(1), call.words[2]);
   }
 }

@@ -6,9 +6,11 @@ import com.google.common.primitives.Ints;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.CommandException;
 import io.github.skywalker.examples.journey.keyspace.ConsumerGroup;
+import io.github.skywalker.examples.journey.keyspace.EventClass;
 import io.github.skywalker.examples.journey.keyspace.StreamId;
 import io.github.skywalker.examples.journey.keyspace.StreamValue;
 import io.github.skywalker.examples.journey.keyspace.ValueType;
+import io.github.skywalker.examples.journey.keyspace.Watches;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -226,6 +228,9 @@ final class StreamRead {
     List<Portion> portions = new ArrayList<>();
     for (int i = 0; i < streams; i++) {
       StreamValue stream = call.keys.stream(key(i));
+      if (stream == null) {
+        call.report(EventClass.KEY_MISS, "keymiss", key(i)); // Redis looks for each key twice.
+      }
       int count = stream == null ? 0 : limited(stream.length() - stream.countUpTo(after.get(i)));
       if (count > 0) {
         portions.add(new Portion(i, after.get(i), count, false));
@@ -327,6 +332,6 @@ final class StreamRead {
       }
       group.setPosition(stream.entry(first + portion.count() - 1).id(), read);
     }
-    call.keys.updateUnwatched(key, stream);
+    new Watches(call.keys).updateUnnoticed(key, stream);
   }
 }

@@ -376,19 +376,7 @@ public final class Keyspace {
     }
   }
 
-  /** Like {@link #update}, but WATCH does not notice the change of an existing stream. */
-  public void updateUnwatched(byte[] key, StreamValue stream) {
-    if (!stream.hasKey) {
-      update(key, stream);
-      return;
-    }
-    KeyEntry entry = cache.findOrAdd(key);
-    long version = entry.version;
-    changed(entry, stream);
-    entry.version = version;
-  }
-
-  private void changed(KeyEntry entry, Container container) {
+  void changed(KeyEntry entry, Container container) {
     entry.container = container; // The entry may have been evicted and loaded again.
     cache.beginChange(entry);
     endChange(entry);

@@ -28,6 +28,18 @@ public final class Watches {
         && (keys.databases.selected.swapVersion <= watched || isMissingSince(key, watched));
   }
 
+  /** Like {@link Keyspace#update}, but the change of an existing stream aborts no transaction. */
+  public void updateUnnoticed(byte[] key, StreamValue stream) {
+    if (!stream.hasKey) {
+      keys.update(key, stream);
+      return;
+    }
+    KeyEntry entry = keys.cache.findOrAdd(key);
+    long version = entry.version;
+    keys.changed(entry, stream);
+    entry.version = version;
+  }
+
   /** Checks all databases that were swapped since a version, because the key was in one of them. */
   private boolean isMissingSince(byte[] key, long watched) {
     int selected = keys.database();

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.common.base.Splitter;
 import com.google.common.io.Closer;
 import io.github.skywalker.examples.journey.server.Conditions;
+import io.github.skywalker.examples.journey.server.FakeNode;
 import io.github.skywalker.examples.journey.server.Server;
 import io.github.skywalker.examples.journey.server.ServerOptions;
-import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.util.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -129,9 +129,9 @@ class BlockingComparisonTest {
     Server server =
         Server.start(
             ServerOptions.of(1, members, directory, 1, FreePorts.find(), Duration.ofSeconds(10)),
-            PaxosNode::start);
+            FakeNode::start);
     closer.register(server::close);
-    server.node().ready().join();
+
     for (int i = 0; i <= CLIENTS; i++) {
       Pair pair =
           new Pair(

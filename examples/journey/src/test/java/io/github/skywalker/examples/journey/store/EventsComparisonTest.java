@@ -152,6 +152,21 @@ class EventsComparisonTest {
   }
 
   @Test
+  void streamCommandsHaveTheSameEvents() throws IOException {
+    compare("config set notify-keyspace-events KAnm");
+    StreamGenerator generator = new StreamGenerator(SEED, false);
+    for (int i = 0; i < COMMANDS / 2 && differences.size() < 10; i++) {
+      String[] words = generator.next();
+      if (i % 100 == 0) {
+        compare("config set maxmemory " + (i % 500 == 400 ? 1 : 0));
+      }
+      if (!List.of(words).contains("block")) {
+        compare(0, true, words);
+      }
+    }
+  }
+
+  @Test
   void theSameCommandsAreRefusedAboveTheLimit() throws IOException {
     CommandGenerator generator = new CommandGenerator(SEED);
     compare("select 9", "set lasting v", "select 0");
@@ -258,7 +273,8 @@ class EventsComparisonTest {
       Collections.sort(actualEvents);
     }
     boolean agrees =
-        words[0].matches(VARYING)
+        Stream.of(words).anyMatch(word -> word.matches("xinfo|xpending"))
+            || words[0].matches(VARYING)
             || expected.head().contains("Error compiling")
             || expected.sorted().equals(actual.sorted());
     if (!agrees || !expectedEvents.equals(actualEvents)) {
