@@ -6,7 +6,6 @@ import com.google.common.primitives.Ints;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.CommandException;
 import io.github.skywalker.examples.journey.keyspace.ConsumerGroup;
-import io.github.skywalker.examples.journey.keyspace.EventClass;
 import io.github.skywalker.examples.journey.keyspace.StreamId;
 import io.github.skywalker.examples.journey.keyspace.StreamValue;
 import io.github.skywalker.examples.journey.keyspace.ValueType;
@@ -228,9 +227,7 @@ final class StreamRead {
     List<Portion> portions = new ArrayList<>();
     for (int i = 0; i < streams; i++) {
       StreamValue stream = call.keys.stream(key(i));
-      if (stream == null) {
-        call.report(EventClass.KEY_MISS, "keymiss", key(i)); // Redis looks for each key twice.
-      }
+      call.keys.events().reportIfMissing(key(i)); // Redis looks for each key twice.
       int count = stream == null ? 0 : limited(stream.length() - stream.countUpTo(after.get(i)));
       if (count > 0) {
         portions.add(new Portion(i, after.get(i), count, false));

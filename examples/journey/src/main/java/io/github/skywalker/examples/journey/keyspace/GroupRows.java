@@ -79,13 +79,13 @@ final class GroupRows {
 
   /** Adds or replaces a row. */
   void put(long owner, StreamId id, long... content) {
-    ByteBuffer row = newRow(owner, id, CONTENT + content.length * Long.BYTES);
-    row.asLongBuffer().put(content);
+    byte[] row = new byte[CONTENT + content.length * Long.BYTES];
+    id.writeTo(ByteBuffer.wrap(row).putLong(owner)).asLongBuffer().put(content);
     int rank = rankOf(owner, id);
     if (has(rank, owner, id)) {
-      rows.set(rank, row.array());
+      rows.set(rank, row);
     } else {
-      insert(rank, row.array());
+      insert(rank, row);
     }
   }
 
@@ -100,13 +100,10 @@ final class GroupRows {
     stream.grow(ROW_OVERHEAD);
   }
 
-  private static ByteBuffer newRow(long owner, StreamId id, int length) {
-    return id.writeTo(ByteBuffer.allocate(length).putLong(owner));
-  }
-
   /** Adds a group or a consumer, and returns its number. */
   long add(long parent, byte[] name, StreamId id, long value) {
-    ByteBuffer row = newRow(NAMED, keyOf(++lastNumber), NAME + name.length).putLong(parent);
+    ByteBuffer row = ByteBuffer.allocate(NAME + name.length).putLong(NAMED);
+    keyOf(++lastNumber).writeTo(row).putLong(parent);
     load(id.writeTo(row).putLong(value).putInt(name.length).put(name).array());
     return lastNumber;
   }

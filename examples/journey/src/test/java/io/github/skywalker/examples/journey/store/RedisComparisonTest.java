@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -234,7 +235,7 @@ class RedisComparisonTest {
     Resp expected = redis.callWithoutWaiting(words);
     Resp actual = journey.call(words);
     boolean agrees =
-        List.of(words).contains("xinfo") || List.of(words).contains("xpending")
+        !Collections.disjoint(List.of(words), List.of("xinfo", "xpending"))
             ? agreeExceptForTimes(expected, actual, "")
             : agree(words[0].toLowerCase(Locale.ROOT), expected, actual);
     if (!agrees) {

@@ -25,8 +25,8 @@ public final class BlockedClients {
   synchronized void add(BlockedCommand command) {
     for (Bytes key : command.keys()) {
       byKey
-          .computeIfAbsent(key, each -> new LinkedHashMap<>())
-          .computeIfAbsent(command.queue(), each -> new LinkedHashSet<>())
+          .computeIfAbsent(key, each -> new LinkedHashMap<>(2))
+          .computeIfAbsent(command.queue(), each -> new LinkedHashSet<>(2))
           .add(command);
     }
   }

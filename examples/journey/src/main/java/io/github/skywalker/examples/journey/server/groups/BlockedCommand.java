@@ -1,6 +1,5 @@
 package io.github.skywalker.examples.journey.server.groups;
 
-import com.google.common.collect.Iterables;
 import io.github.skywalker.examples.journey.commands.Blocking;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.server.wire.Reply;
@@ -23,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * rules of {@link Blocking}. Thread: the event loop of the connection, except {@link #wake}.
  */
 public final class BlockedCommand {
+  /** Each awaited key takes about 400 bytes of the heap. */
+  private static final int MAX_KEYS = 1 << 16;
+
   private record Competition(int database, String name) {}
 
   private final GroupAccess access;
@@ -60,14 +62,19 @@ public final class BlockedCommand {
     this.resp3 = resp3;
     String competition = rules.competition();
     this.queue = competition == null ? new Object() : new Competition(call.database(), competition);
-    List<byte[]> awaited = rules.keys();
-    for (int i = 0; i < awaited.size(); i++) {
-      keys.putIfAbsent(new Bytes(awaited.get(i)), i);
-    }
   }
 
   /** Makes the first attempt, and returns the final reply. */
   public CompletableFuture<Reply> start() {
+    List<byte[]> awaited = rules.keys();
+    if (awaited.size() > MAX_KEYS) {
+      return CompletableFuture.completedFuture(
+          Reply.error(
+              "ERR a blocking command can wait for at most " + MAX_KEYS + " keys; use fewer keys"));
+    }
+    for (int i = 0; i < awaited.size(); i++) {
+      keys.putIfAbsent(new Bytes(awaited.get(i)), i);
+    }
     blocked.add(this); // Before the attempt, so that no change of a key is missed.
     attempt(call);
     return reply.whenComplete(
@@ -100,7 +107,7 @@ public final class BlockedCommand {
 
   private @Nullable Bytes takeChanged() {
     synchronized (changed) {
-      Bytes key = Iterables.getFirst(changed, null);
+      Bytes key = changed.isEmpty() ? null : changed.iterator().next();
       changed.remove(key);
       return key;
     }
