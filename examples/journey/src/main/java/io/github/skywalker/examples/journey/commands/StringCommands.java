@@ -113,6 +113,10 @@ final class StringCommands {
   }
 
   private static void set(Call call) {
+    if (call.size() == 3) {
+      setAll(call);
+      return;
+    }
     Options options = new Options(call, true);
     long expiry =
         options.lifetime.equals("keepttl") ? call.keys.expiry(call.key()) : options.expiry(call);

@@ -82,7 +82,7 @@ final class Databases {
         state.expiringKeys - Arrays.stream(spaces).mapToLong(space -> space.expiringKeys).sum();
     evictedKeys = in.readLong();
     settings = Settings.read(in);
-    select(0);
+    selected = byDatabase[0];
   }
 
   private byte[] encodeSizes() {
@@ -138,8 +138,10 @@ final class Databases {
   }
 
   void select(int number) {
-    database = number;
-    selected = byDatabase[number];
+    if (number != database) {
+      database = number;
+      selected = byDatabase[number];
+    }
   }
 
   Space space(int number) {
@@ -156,7 +158,7 @@ final class Databases {
     byDatabase[second] = other;
     byDatabase[first].swapVersion = state.version;
     byDatabase[second].swapVersion = state.version;
-    select(database);
+    selected = byDatabase[database];
   }
 
   /**

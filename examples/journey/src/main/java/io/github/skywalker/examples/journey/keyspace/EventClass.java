@@ -30,6 +30,11 @@ public enum EventClass {
     this.letter = letter;
   }
 
+  @SuppressWarnings("EnumOrdinal") // The bits are not stored.
+  int bit() {
+    return 1 << ordinal();
+  }
+
   /** Returns the classes that a value of the setting names. */
   static Set<EventClass> parse(String letters) {
     String expanded = letters.contains("A") ? letters.replace("A", "") + ALL : letters;

@@ -18,16 +18,18 @@ public final class Settings {
 
   final long maxBytes;
   final EvictionPolicy policy;
-  private final Set<EventClass> events;
+
+  /** A bit for each class that is published. Every command checks it. */
+  private final int events;
 
   private Settings(EnumMap<Setting, String> changed) {
     this.changed = changed;
     this.maxBytes = number(Setting.MAXMEMORY);
     this.policy = EvictionPolicy.of(text(Setting.MAXMEMORY_POLICY));
-    this.events = EventClass.parse(text(Setting.NOTIFY_KEYSPACE_EVENTS));
-    if (!events.contains(EventClass.KEYSPACE) && !events.contains(EventClass.KEYEVENT)) {
-      events.clear();
-    }
+    Set<EventClass> classes = EventClass.parse(text(Setting.NOTIFY_KEYSPACE_EVENTS));
+    boolean hasChannels =
+        classes.contains(EventClass.KEYSPACE) || classes.contains(EventClass.KEYEVENT);
+    this.events = hasChannels ? classes.stream().mapToInt(EventClass::bit).sum() : 0;
   }
 
   static Settings read(ByteArrayDataInput in) {
@@ -70,7 +72,7 @@ public final class Settings {
 
   /** Returns whether events of a class are published. */
   public boolean reports(EventClass type) {
-    return events.contains(type);
+    return events != 0 && (events & type.bit()) != 0;
   }
 
   /** Returns the CONFIG SET command that gives another group these settings. */
