@@ -4,6 +4,7 @@ import com.google.common.base.Ascii;
 import io.github.skywalker.examples.journey.keyspace.AllKeys;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.EventClass;
+import io.github.skywalker.examples.journey.keyspace.KeyTransfer;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import java.util.Arrays;
 import java.util.function.Consumer;
@@ -99,7 +100,7 @@ public final class DatabaseCommands {
     boolean isFree = replaces || !call.keys.exists(to);
     call.keys.select(selected);
     if (isFree) {
-      call.keys.transfer(call.key(), database, to, keepsSource);
+      KeyTransfer.run(call.keys, call.key(), database, to, keepsSource);
     }
     return isFree;
   }

@@ -3,6 +3,7 @@ package io.github.skywalker.examples.journey.commands;
 import io.github.skywalker.examples.journey.keyspace.AllKeys;
 import io.github.skywalker.examples.journey.keyspace.CommandException;
 import io.github.skywalker.examples.journey.keyspace.EventClass;
+import io.github.skywalker.examples.journey.keyspace.KeyTransfer;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import java.util.Arrays;
 import java.util.function.Predicate;
@@ -82,7 +83,7 @@ final class KeyCommands {
     byte[] target = call.words[2];
     boolean moves = replaces ? !Arrays.equals(call.key(), target) : !call.keys.exists(target);
     if (moves) {
-      call.keys.transfer(call.key(), call.keys.database(), target, false);
+      KeyTransfer.run(call.keys, call.key(), call.keys.database(), target, false);
       call.report(EventClass.GENERIC, "rename_from", call.key());
       call.report(EventClass.GENERIC, "rename_to", target);
     }

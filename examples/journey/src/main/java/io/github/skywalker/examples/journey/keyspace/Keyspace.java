@@ -22,6 +22,8 @@ public final class Keyspace {
   /** The number of databases, if the keys are not sharded. */
   public static final int DATABASES = 16;
 
+  private static final long UNKNOWN = Long.MIN_VALUE;
+
   final Records records;
   final GroupMetadata state;
   final Databases databases;
@@ -170,9 +172,9 @@ public final class Keyspace {
   }
 
   /** Begins a read at the time of the local clock. */
-  public void beginRead(long time) {
+  public void beginRead() {
     begin(true);
-    now = Math.max(state.time, time);
+    now = UNKNOWN;
   }
 
   private void begin(boolean reads) {
@@ -214,6 +216,9 @@ public final class Keyspace {
 
   /** The time of the present command, in milliseconds since 1970. */
   public long now() {
+    if (now == UNKNOWN) { // Most reads need no time, and the clock is slow.
+      now = Math.max(state.time, System.currentTimeMillis());
+    }
     return now;
   }
 
@@ -232,7 +237,7 @@ public final class Keyspace {
   }
 
   boolean isLive(KeyEntry entry) {
-    if (entry.isExpiredAt(now)) {
+    if (entry.expiry != NEVER && entry.isExpiredAt(now())) {
       needsLog |= !entry.isExpiredAt(state.time);
       return false;
     }
@@ -329,7 +334,7 @@ public final class Keyspace {
   }
 
   /** Loads the body of a container. */
-  private Container use(KeyEntry entry) {
+  Container use(KeyEntry entry) {
     Container container = cache.containerOf(entry, parts);
     if (state.limits == DataLimits.FORMAT_2) {
       used.add(entry.key, container);
@@ -417,47 +422,20 @@ public final class Keyspace {
     }
   }
 
-  /** Copies or moves the value and the expiry time of an existing key to a key of any database. */
-  public void transfer(byte[] from, int database, byte[] to, boolean keepsSource) {
-    KeyEntry source = requireNonNull(live(from));
-    long expiry = source.expiry;
-    Container value = source.hasBody ? use(source) : newString(source.payload.clone());
-    boolean isString = source.type == ValueType.STRING;
-    if (keepsSource || !source.hasBody || state.limits == DataLimits.FORMAT_2) {
-      state.limits.checkProcessed(value.bytes());
-      countWork((isString ? value.size() : value.bytes()) / BYTES_PER_STEP);
-    }
-    state.limits.checkElements(to, isString ? 0 : value.size());
-    if (!keepsSource) {
-      removals.add(databases.selected, source);
-      assign(source, null, NEVER);
-    } else if (source.hasBody) {
-      value = value.copy();
-    }
-    int selected = database();
-    select(database);
-    boolean replaces = exists(to);
-    replace(cache.findOrAdd(to), value, expiry);
-    if (replaces) {
-      events.report(EventClass.NEW_KEY, "new", to); // Redis removes the old key first.
-    }
-    select(selected);
-  }
-
   private void drop(KeyEntry entry) {
     removals.add(databases.selected, entry);
     replace(entry, null, NEVER);
   }
 
   /** Deletes the old value of an entry, and assigns another one. */
-  private void replace(KeyEntry entry, @Nullable Container value, long expiry) {
+  void replace(KeyEntry entry, @Nullable Container value, long expiry) {
     if (entry.hasBody) {
       cache.containerOf(entry, parts).discard();
     }
     assign(entry, value, expiry);
   }
 
-  private void assign(KeyEntry entry, @Nullable Container value, long expiry) {
+  void assign(KeyEntry entry, @Nullable Container value, long expiry) {
     byte[] whole = value instanceof StringValue string ? string.whole() : null;
     boolean concernsStream = entry.type == ValueType.STREAM || value instanceof StreamValue;
     boolean hasExpired = entry.isExpiredAt(now);

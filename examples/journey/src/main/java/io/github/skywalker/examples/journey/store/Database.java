@@ -398,7 +398,7 @@ public final class Database implements StateMachine, AutoCloseable {
     lock.lock();
     try {
       records.requireUsable();
-      keys.beginRead(System.currentTimeMillis());
+      keys.beginRead();
       keys.select(database);
       T result = function.get();
       if (records.isIncomplete()) {

@@ -6,7 +6,6 @@ import com.google.common.primitives.Longs;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.examples.journey.commands.CommandRunner;
 import io.github.skywalker.examples.journey.commands.CommandSpec;
-import io.github.skywalker.examples.journey.commands.DataCommands;
 import io.github.skywalker.examples.journey.commands.Replies;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.CommandException;
@@ -113,7 +112,7 @@ final class Interpreter implements Command.Handler<Object> {
           return Replies.aborted();
         }
       } else if (step.isCommand()) {
-        CommandSpec command = DataCommands.find(words[0]);
+        CommandSpec command = step.command();
         if (command == null) {
           throw unknown("the name " + Bytes.text(words[0]));
         }
@@ -160,7 +159,7 @@ final class Interpreter implements Command.Handler<Object> {
   private void run(Proposal.Step step, ReplyBudget.Share share, Replies out) {
     int before = out.countedBytes();
     out.allow(share.room(keys.limits()));
-    CommandSpec command = requireNonNull(DataCommands.find(step.words()[0]));
+    CommandSpec command = requireNonNull(step.command());
     runner.run(command, step.words(), step.kind() == Proposal.RESP3_COMMAND, out);
     share.use(out.countedBytes() - before);
     keys.workspace().use(budget.usedBytes());
@@ -178,7 +177,7 @@ final class Interpreter implements Command.Handler<Object> {
         first = next;
         grows = false;
       } else if (step.isCommand()) {
-        grows |= requireNonNull(DataCommands.find(step.words()[0])).grows();
+        grows |= requireNonNull(step.command()).grows();
         next++;
       }
     }

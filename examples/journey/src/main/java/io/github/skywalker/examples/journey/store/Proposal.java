@@ -3,6 +3,8 @@ package io.github.skywalker.examples.journey.store;
 import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.ImmutableList;
 import com.google.common.primitives.Longs;
+import io.github.skywalker.examples.journey.commands.CommandSpec;
+import io.github.skywalker.examples.journey.commands.DataCommands;
 import io.github.skywalker.examples.journey.keyspace.ByteChunks;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -40,9 +42,18 @@ public final class Proposal {
   public static final int DATABASE_BYTES = 4;
 
   /** A step of one of the kinds above, or a step of {@link Maintenance}. */
-  record Step(byte kind, byte[][] words) {
+  record Step(byte kind, byte[][] words, @Nullable CommandSpec command) {
+
+    /** Looks up the command once. It is null for other steps, and for an unknown name. */
+    Step(byte kind, byte[][] words) {
+      this(kind, words, isCommand(kind) ? DataCommands.find(words[0]) : null);
+    }
 
     boolean isCommand() {
+      return isCommand(kind);
+    }
+
+    private static boolean isCommand(byte kind) {
       return kind == RESP2_COMMAND || kind == RESP3_COMMAND;
     }
   }

@@ -10,6 +10,7 @@ import io.github.skywalker.util.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -80,6 +81,26 @@ class DatabasesAndEventsTest {
         client.call("INFO keyspace").lines().skip(1).toList());
     client.call("RESET");
     assertEquals("$1 0", client.call("GET k"));
+  }
+
+  @Test
+  void aBlockedClientWaitsForTheKeyOfItsOwnDatabase() throws Exception {
+    Server server = start(1, false);
+    RawClient writer = connect(server, "SELECT 3");
+    List<RawClient> blocked = new ArrayList<>();
+    for (int database = 0; database < 3; database++) {
+      blocked.add(connect(server, "SELECT " + database));
+      blocked.get(database).send("BLPOP k 0\r\n");
+      Conditions.await("a blocked client", () -> writer.info("blocked_clients") == blocked.size());
+    }
+
+    writer.call("RPUSH k moved");
+    writer.call("MOVE k 2");
+    assertEquals("*2 $1 k $5 moved", blocked.get(2).read());
+    writer.call("RPUSH k swapped");
+    writer.call("SWAPDB 3 1");
+    assertEquals("*2 $1 k $7 swapped", blocked.get(1).read());
+    Conditions.await("one blocked client", () -> writer.info("blocked_clients") == 1);
   }
 
   @ParameterizedTest
