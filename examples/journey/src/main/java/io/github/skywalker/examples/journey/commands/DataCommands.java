@@ -42,6 +42,7 @@ public final class DataCommands {
     define("scripting", ScriptCommands::define);
     define("pubsub", MessageCommands::definePublishing);
     define("connection", MessageCommands::defineEchoes);
+    define("connection", DatabaseCommands::defineSelect);
     define("admin", ConfigCommand::define);
   }
 

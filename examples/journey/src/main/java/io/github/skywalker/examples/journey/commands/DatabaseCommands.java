@@ -20,9 +20,12 @@ public final class DatabaseCommands {
 
   private DatabaseCommands() {}
 
-  static void define(DataCommands table) {
-    // Only scripts send SELECT here. The server tracks the database of a connection.
+  /** Only scripts send SELECT here. The server tracks the database of a connection. */
+  static void defineSelect(DataCommands table) {
     table.add("select", 2, DatabaseCommands::select).local().noKeys().format3();
+  }
+
+  static void define(DataCommands table) {
     table.write("move", 3, DatabaseCommands::move).format3();
     table.write("copy", -3, DatabaseCommands::copy).keysAt(1, 2, 1).readsFirst();
     table.write("swapdb", 3, DatabaseCommands::swap).noKeys().format3();

@@ -151,19 +151,6 @@ class EventsComparisonTest {
     }
   }
 
-  /** The replies of these commands contain times. {@link RedisComparisonTest} compares them. */
-  @Test
-  void streamsHaveTheSameEvents() throws IOException {
-    compare("config set notify-keyspace-events KEAn", "select 1");
-    StreamGenerator generator = new StreamGenerator(SEED, false);
-    for (int i = 0; i < COMMANDS / 2 && differences.size() < 10; i++) {
-      String[] words = generator.next();
-      redis.clients.get(0).callWithoutWaiting(words);
-      journey.clients.get(0).callWithoutWaiting(words);
-      assertEquals(redis.events(), journey.events(), List.of(words)::toString);
-    }
-  }
-
   @Test
   void streamCommandsHaveTheSameEvents() throws IOException {
     compare("config set notify-keyspace-events KAnm");
