@@ -149,7 +149,11 @@ class MonitoringTest {
       Await.until("both followers count", () -> saber.metric(first, "synced_followers") == 2);
       long changes = saber.metric(saber.after(first), "looking_count");
       saber.stop(first);
-      int second = saber.master();
+      int next = saber.after(first);
+      int last = saber.after(next);
+      Await.until(
+          "a new leader", () -> saber.node(next).isMaster(0) || saber.node(last).isMaster(0));
+      int second = saber.node(next).isMaster(0) ? next : last;
       Await.until("one follower counts", () -> saber.metric(second, "learners") == 1);
       Await.until(
           "the change counts", () -> saber.metric(saber.after(first), "looking_count") > changes);
