@@ -1,12 +1,15 @@
 package io.github.skywalker.examples.journey;
 
+import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.examples.journey.client.RedisClient;
 import io.github.skywalker.examples.journey.client.Shell;
+import io.github.skywalker.examples.journey.protocol.ClusterName;
 import io.github.skywalker.examples.journey.server.Server;
 import io.github.skywalker.examples.journey.server.ServerOptions;
+import io.github.skywalker.examples.journey.server.managed.JoinOptions;
 import io.github.skywalker.examples.journey.server.session.ClientOptions;
 import io.github.skywalker.examples.service.cli.AdminFlags;
 import io.github.skywalker.examples.service.cli.Program;
@@ -33,8 +36,10 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /**
  * The command line program, with the commands {@code journey cluster}, {@code journey server},
@@ -54,6 +59,8 @@ import picocli.CommandLine.Parameters;
     },
     description = "A replicated key-value store that speaks the protocol of Redis.")
 final class Main {
+
+  @Spec private CommandSpec spec = CommandSpec.create();
 
   private Main() {}
 
@@ -117,16 +124,17 @@ final class Main {
       mixinStandardHelpOptions = true,
       footer = {
         "Example:",
-        "  journey server --id 1 --members 1=a:7001,2=b:7001,3=c:7001 --data node-1"
+        "  journey server --id 1 --members 1=a:7001,2=b:7001,3=c:7001 --data node-1",
+        "  journey server --join a:7001,b:7001,c:7001 --data node"
       },
       description = "Runs one node of a cluster.")
   int server(
       @Option(
               names = "--id",
               paramLabel = "N",
-              required = true,
-              description = "id of this node: 1 or higher")
-          int id,
+              description = "id of this node: 1 or higher; required without --join")
+          Optional<Integer> id,
+      @Mixin JoinFlags joining,
       @Option(
               names = "--members",
               paramLabel = "ID=HOST:PORT",
@@ -144,7 +152,8 @@ final class Main {
       @Option(
               names = "--address",
               paramLabel = "HOST:PORT",
-              description = "with --follow: address of this node, which other nodes connect to")
+              description =
+                  "with --follow or --join: address of this node, which other nodes connect to")
           @Nullable String address,
       @Option(
               names = "--listen",
@@ -241,9 +250,32 @@ final class Main {
       throws IOException, InterruptedException {
     Path directory = DataDirectory.of(data).path();
     TlsOptions files = tls.options();
+    JoinOptions join = joining.options();
+    if (join == null && id.isEmpty()) {
+      throw new CommandLine.ParameterException(
+          spec.subcommands().get("server"), "Missing required option: '--id=N', or else --join");
+    }
+    if (join != null && (id.isPresent() || members != null || followed != null)) {
+      throw new IllegalArgumentException("--join replaces --id, --members and --follow");
+    }
+    Address own =
+        join == null
+            ? null
+            : address == null ? JoinFlags.ownAddress(join.join()) : Address.parse(address);
     IntFunction<ServerOptions> withGroups =
         count ->
-            options(id, members, followed, address, directory, count, clientPort, leaseMillis)
+            (own == null
+                    ? options(
+                        id.orElseThrow(),
+                        members,
+                        followed,
+                        address,
+                        directory,
+                        count,
+                        clientPort,
+                        leaseMillis)
+                    : ServerOptions.joining(
+                        own, directory, count, clientPort, Duration.ofMillis(leaseMillis)))
                 .withListen(listen)
                 .withMasterPriority(masterPriority)
                 .withRetention(
@@ -256,10 +288,22 @@ final class Main {
     ClientOptions clientOptions = clients.options(files != null, announcedPort);
     checkProtection(options.clientAddress(), clientOptions, files != null);
     if (groups.isEmpty()) {
-      options = withGroups.apply(GroupCount.of(options, clientOptions));
+      options =
+          withGroups.apply(
+              join == null
+                  ? GroupCount.of(options, clientOptions)
+                  : clientOptions.redirect() ? ClusterName.SHARDS : 1);
     }
-    Server server = Server.start(options, clientOptions, PaxosNode::start);
-    return lifetime.run(server.node(), id, server.clientAddress(), page.get().orElse(null), server);
+    Server server =
+        join == null
+            ? Server.start(options, clientOptions, PaxosNode::start)
+            : Server.join(options, join, clientOptions, PaxosNode::start);
+    return lifetime.run(
+        server.node(),
+        server.node().self().nodeId(),
+        server.clientAddress(),
+        page.get().orElse(null),
+        server);
   }
 
   @Command(

@@ -3,14 +3,18 @@ package io.github.skywalker.examples.journey;
 import io.github.skywalker.examples.journey.client.Answer;
 import io.github.skywalker.examples.journey.client.Servers;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
+import io.github.skywalker.examples.journey.keyspace.SlotPlan;
+import io.github.skywalker.examples.journey.server.managed.Resharder;
 import io.github.skywalker.examples.journey.store.Store;
 import io.github.skywalker.examples.service.net.Addresses;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,12 +28,14 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "reshard",
-    footer = {"Example:", "  journey reshard --servers 127.0.0.1:8001"},
+    footer = {"Example:", "  journey reshard --groups 12 --servers 127.0.0.1:8001"},
     mixinStandardHelpOptions = true,
     description = {
-      "Moves the keys of a cluster from version 0.1.0 to their hash slots, for cluster clients.",
-      "Commands of clients get TRYAGAIN until all keys have moved. The move continues if a server"
-          + " or this command stops."
+      "With --groups, changes the number of groups of a cluster that was started with --join."
+          + " Clients continue meanwhile.",
+      "Without --groups, moves the keys of a cluster from version 0.1.0 to their hash slots, for"
+          + " cluster clients. Commands of clients get TRYAGAIN until all keys have moved.",
+      "The move continues if a server or this command stops."
     })
 final class ReshardCommand implements Callable<Integer> {
 
@@ -37,6 +43,17 @@ final class ReshardCommand implements Callable<Integer> {
   private static final int ANSWER_MILLIS = 30_000;
   private static final int PAUSE_MILLIS = 500;
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+  private static final String CONSEQUENCES =
+      """
+      With several groups, these commands stop working:
+        - MSET, RENAME, SINTER, BLPOP and all other commands with keys in different hash slots
+        - MULTI, WATCH and scripts with keys in different hash slots
+        - KEYS, SCAN, DBSIZE, RANDOMKEY, FLUSHALL and FLUSHDB in a transaction or script
+        - SELECT of databases other than 0, MOVE and SWAPDB
+      DEL, UNLINK, EXISTS, TOUCH and MGET accept any keys, but are atomic only within each slot.
+      Keys with the same hash tag share a slot, as {user1}:name and {user1}:cart do.\
+      """;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -48,12 +65,32 @@ final class ReshardCommand implements Callable<Integer> {
       description = "client addresses of servers; default: ${DEFAULT-VALUE}")
   private List<String> servers = List.of();
 
+  @Option(
+      names = "--groups",
+      paramLabel = "N",
+      description = "new number of groups, from 1 to " + SlotPlan.MAX_GROUPS)
+  private @Nullable Integer groups;
+
+  @Option(names = "--dry-run", description = "with --groups: only say which commands stop working")
+  private boolean isDryRun;
+
   @Mixin private ConnectionFlags access = new ConnectionFlags();
 
   @Override
   public Integer call() throws IOException, InterruptedException {
     Servers.Connector connector = access.connector();
     PrintWriter out = spec.commandLine().getOut();
+    if (groups == null && isDryRun) {
+      throw new IllegalArgumentException("--dry-run needs --groups");
+    }
+    if (groups != null) {
+      SlotPlan.checkGroups(groups);
+      out.println(groups > 1 ? CONSEQUENCES : "With one group, all commands work with any keys.");
+      out.flush();
+    }
+    if (isDryRun) {
+      return 0;
+    }
     long deadline = System.nanoTime();
     String shown = "";
     while (true) {
@@ -72,7 +109,7 @@ final class ReshardCommand implements Callable<Integer> {
         out.println(progress);
         out.flush();
       }
-      if (progress.startsWith(Store.RESHARDED)) {
+      if (progress.startsWith(groups == null ? Store.RESHARDED : Resharder.DONE)) {
         return 0;
       }
       Thread.sleep(PAUSE_MILLIS);
@@ -82,11 +119,16 @@ final class ReshardCommand implements Callable<Integer> {
   /** Starts the move if necessary. Returns its progress; null if no server can report it. */
   private @Nullable String ask(Servers.Connector connector, List<String> failures)
       throws IOException {
+    List<byte[]> words =
+        Stream.of("JOURNEY", "RESHARD", groups)
+            .filter(Objects::nonNull)
+            .map(word -> Bytes.of(word.toString()))
+            .toList();
     for (String server : servers) {
       Answer answer;
       try (Servers.Connection connection =
           connector.connect(Addresses.parse(server), CONNECT_MILLIS)) {
-        answer = connection.call(List.of(Bytes.of("JOURNEY"), Bytes.of("RESHARD")), ANSWER_MILLIS);
+        answer = connection.call(words, ANSWER_MILLIS);
       } catch (IOException unreachable) {
         failures.add(server + ": " + unreachable.getMessage());
         continue;

@@ -28,7 +28,10 @@ public final class AllKeys {
   /** Returns the number of keys, including expired ones that are not removed yet. */
   public long count() {
     requireConverted();
-    return space.keys;
+    SlotState slots = keys.slots();
+    return slots == null || slots.hidden().isEmpty()
+        ? space.keys
+        : space.keys - new HiddenKeys(keys).count(slots);
   }
 
   /**
@@ -37,12 +40,18 @@ public final class AllKeys {
    * @return the next cursor; 0 after the last key of the last group
    */
   public long scan(long cursor, long count, BiConsumer<byte[], ValueType> visitor) {
+    SlotState slots = keys.slots();
+    // In a managed cluster, the cursor passes the slots in their order, whichever groups own them.
+    int end = slots == null ? Slots.COUNT : slots.owned.nextClearBit(ScanCursor.slotOf(cursor));
     long start = ScanCursor.startOf(keys.group);
     var scan =
         new Predicate<Records.Row>() {
           long left = count;
           long last = -1;
-          long next = keys.group + 1 == keys.groups ? 0 : ScanCursor.startOf(keys.group + 1);
+          long next =
+              keys.group + 1 == keys.groups
+                  ? startOf(end % Slots.COUNT)
+                  : ScanCursor.startOf(keys.group + 1);
 
           @Override
           public boolean test(Records.Row row) {
@@ -59,7 +68,7 @@ public final class AllKeys {
             return true;
           }
         };
-    visit(Math.max(0, cursor - start), Long.MAX_VALUE, scan);
+    visit(Math.min(Math.max(0, cursor - start), startOf(end)), startOf(end), scan);
     return scan.next;
   }
 
@@ -138,6 +147,7 @@ public final class AllKeys {
       }
     }
     keys.parts.clear();
+    new SlotChanges(keys).flushed();
     keys.listener().flushed();
   }
 
@@ -192,7 +202,8 @@ public final class AllKeys {
         Layout.numbered(Layout.ENTRY, to, Bytes.EMPTY),
         row -> {
           keys.countWork(32 + (row.key().length + row.value().length) / Keyspace.BYTES_PER_STEP);
-          return visitor.test(row);
+          SlotState slots = keys.slots();
+          return (slots != null && !slots.owns(HiddenKeys.slotOf(row.key()))) || visitor.test(row);
         });
   }
 

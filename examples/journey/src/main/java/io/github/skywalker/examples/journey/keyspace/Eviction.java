@@ -56,7 +56,10 @@ public final class Eviction {
   }
 
   private long limit() {
-    return databases.settings.maxBytes / keys.groups;
+    SlotState slots = keys.slots();
+    return slots == null
+        ? databases.settings.maxBytes / keys.groups
+        : slots.share(databases.settings.maxBytes);
   }
 
   private boolean isOverLimit() {
@@ -93,6 +96,9 @@ public final class Eviction {
   }
 
   private void evict(Candidate candidate) {
+    if (keys.slots() != null && !keys.owns(candidate.key())) {
+      return; // The key is moving.
+    }
     keys.select(candidate.database());
     if (keys.remove(candidate.key())) {
       databases.evictedKeys++;

@@ -7,6 +7,7 @@ import java.io.ByteArrayInputStream;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The replicated state of a group apart from its keys. In format 1 it has no record. */
 final class GroupMetadata {
@@ -34,6 +35,9 @@ final class GroupMetadata {
   /** Named texts that servers share through the log, such as their client ports. Immutable. */
   Map<String, String> notes = Map.of();
 
+  /** The slots of a managed group; null in a static one. */
+  @Nullable SlotState slots;
+
   static GroupMetadata read(Records records) {
     GroupMetadata state = new GroupMetadata();
     byte[] record = records.get(Layout.start(Layout.STATE));
@@ -59,6 +63,9 @@ final class GroupMetadata {
     if (rest.available() > 0) {
       state.limits = DataLimits.valueOf(in.readUTF());
     }
+    if (rest.available() > 0) {
+      state.slots = SlotState.read(in);
+    }
     return state;
   }
 
@@ -83,6 +90,9 @@ final class GroupMetadata {
     }
     if (limits != DataLimits.FORMAT_2) {
       out.writeUTF(limits.name());
+    }
+    if (slots != null) {
+      slots.writeTo(out);
     }
     records.put(Layout.start(Layout.STATE), out.toByteArray());
   }

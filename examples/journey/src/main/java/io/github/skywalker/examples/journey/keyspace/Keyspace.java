@@ -73,7 +73,8 @@ public final class Keyspace {
       long movedKeys,
       Map<String, String> notes,
       Settings settings,
-      Usage usage) {}
+      Usage usage,
+      @Nullable SlotState slots) {}
 
   public Summary summary() {
     return new Summary(
@@ -89,7 +90,8 @@ public final class Keyspace {
             databases.bytes,
             new Eviction(this).isNeeded(),
             databases.evictedKeys,
-            databases.counts()));
+            databases.counts()),
+        state.slots);
   }
 
   public Distribution distribution() {
@@ -131,7 +133,11 @@ public final class Keyspace {
 
   /** Returns whether other groups have a part of the keys. */
   public boolean isSharded() {
-    return groups > 1;
+    return state.slots == null ? groups > 1 : state.slots.isSharded();
+  }
+
+  public @Nullable SlotState slots() {
+    return state.slots;
   }
 
   /** Returns whether commands may use databases other than 0. */
@@ -150,7 +156,9 @@ public final class Keyspace {
 
   /** Returns whether a key belongs to this group. */
   public boolean owns(byte[] key) {
-    return state.distribution.groupOf(key, groups) == group;
+    return state.slots == null
+        ? state.distribution.groupOf(key, groups) == group
+        : state.slots.serves(Slots.of(key));
   }
 
   public void listen(KeyspaceListener events) {
@@ -417,7 +425,7 @@ public final class Keyspace {
   /** Frees the space of a key if it has expired. */
   public void removeIfExpired(byte[] key) {
     KeyEntry entry = cache.find(key);
-    if (entry != null && entry.isExpiredAt(now)) {
+    if (entry != null && entry.isExpiredAt(now) && (state.slots == null || owns(key))) {
       drop(entry);
     }
   }

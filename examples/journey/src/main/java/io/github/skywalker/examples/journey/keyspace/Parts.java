@@ -57,6 +57,15 @@ final class Parts {
     return ++lastId;
   }
 
+  long lastId() {
+    return lastId;
+  }
+
+  /** Gives out no number up to this one from now on. */
+  void skipIds(long last) {
+    lastId = Math.max(lastId, last);
+  }
+
   Page page(byte[] key) {
     Cached cached = cache.get(new Bytes(key));
     if (cached != null) {

@@ -4,6 +4,7 @@ import com.google.common.primitives.Longs;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a group as sorted records that are the same on all replicas: a container appears as
@@ -17,7 +18,15 @@ public final class PortableRecords {
   private final Records records;
   private final Parts parts;
 
+  /** The bodies of slots that a managed group does not own may still lack their parts. */
+  private final @Nullable SlotState slots;
+
   PortableRecords(Records records, Parts parts) {
+    this(records, parts, null);
+  }
+
+  private PortableRecords(Records records, Parts parts, @Nullable SlotState slots) {
+    this.slots = slots;
     this.records = records;
     this.parts = parts;
   }
@@ -28,10 +37,10 @@ public final class PortableRecords {
     Parts parts = new Parts(records, () -> CACHE_BYTES);
     for (int number = 1; number < Keyspace.DATABASES; number++) {
       PrefixedRecords space = Space.prefixed(number, records);
-      new PortableRecords(space, parts)
+      new PortableRecords(space, parts, state.slots)
           .forEach(row -> action.accept(new Records.Row(space.stored(row.key()), row.value())));
     }
-    new PortableRecords(records, parts)
+    new PortableRecords(records, parts, state.slots)
         .forEach(
             row -> {
               if (!Migration.isReleased(row.key(), state, group, groups)) {
@@ -85,6 +94,9 @@ public final class PortableRecords {
             return Arrays.compareUnsigned(row.key(), from) < 0 || visitor.test(row);
           }
           byte[] key = Layout.keyOf(row.key());
+          if (slots != null && !slots.owns(Slots.of(key))) {
+            return visitor.test(new Records.Row(row.key(), Bytes.EMPTY));
+          }
           return Container.decode(parts, row.value())
               .visit(
                   Layout.firstPosition(row.key(), from),

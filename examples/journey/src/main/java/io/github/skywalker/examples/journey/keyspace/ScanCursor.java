@@ -20,4 +20,19 @@ public final class ScanCursor {
   public static long startOf(int group) {
     return (long) group << Layout.POSITION_BITS;
   }
+
+  /** Returns the slot at which a cursor of a managed cluster continues; 0 if it is invalid. */
+  public static int slotOf(byte[] cursor) {
+    Long number = Longs.tryParse(Bytes.text(cursor));
+    return number == null ? 0 : slotOf(number);
+  }
+
+  static int slotOf(long cursor) {
+    return (int) Math.min(cursor >>> Layout.CHECKSUM_BITS, Slots.COUNT - 1);
+  }
+
+  /** Returns the cursor of a managed cluster at the first key of a slot. It names no group. */
+  public static long ofSlot(int slot) {
+    return (long) slot << Layout.CHECKSUM_BITS;
+  }
 }

@@ -57,7 +57,9 @@ public final class Watches {
   private long version(byte[] key) {
     KeyEntry entry = keys.cache.find(key);
     return entry == null || entry.type == ValueType.NONE
-        ? keys.removals.versionOf(keys.databases.selected.number, key)
+        ? Math.max(
+            keys.removals.versionOf(keys.databases.selected.number, key),
+            keys.state.slots == null ? 0 : keys.state.slots.removedAt)
         : entry.version;
   }
 

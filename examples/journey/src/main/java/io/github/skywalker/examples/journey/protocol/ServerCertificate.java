@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 public final class ServerCertificate {
 
   private static final Pattern URI =
-      Pattern.compile("skywalker://journey-\\d+-groups(-[A-Za-z0-9-]+)?/node/\\d+");
+      Pattern.compile("skywalker://journey-(\\d+-groups|managed)(-[A-Za-z0-9-]+)?/node(/\\d+)?");
 
   private ServerCertificate() {}
 

@@ -74,9 +74,7 @@ final class DataDispatcher {
     }
     int group = groups.store().groupOf(keys.get(0));
     String moved =
-        spec.isReadOnly() && client.isReadOnly()
-            ? null
-            : services.router.redirection(group, keys.get(0));
+        spec.isReadOnly() && client.isReadOnly() ? null : services.router.redirection(keys.get(0));
     return moved == null ? startIn(group, spec, call) : refuse(moved);
   }
 
@@ -93,7 +91,8 @@ final class DataDispatcher {
   }
 
   private boolean readsLocally(int group) {
-    return client.isReadOnly() && !groups.node().isMaster(group);
+    // A read of a managed group has its own barrier.
+    return groups.managed() != null || (client.isReadOnly() && !groups.node().isMaster(group));
   }
 
   private boolean startIn(int group, CommandSpec spec, Request.Call sent) {

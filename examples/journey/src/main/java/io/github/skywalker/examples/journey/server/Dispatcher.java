@@ -61,7 +61,7 @@ final class Dispatcher {
     this.output = output;
     this.activity = new ClientActivity(services, client);
     services.callers.put(activity.id(), activity);
-    this.journeyCommands = new JourneyCommands(services.groups.node(), services.groups.store());
+    this.journeyCommands = new JourneyCommands(services.groups);
     this.subscriber = new Subscriber(services.subscriptions, access.loop(), output);
     ScriptFinder scripts = new ScriptFinder(access, pipeline);
     this.transaction = new Transaction(services, access, pipeline, scripts, client);
@@ -173,6 +173,11 @@ final class Dispatcher {
           + name
           + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this"
           + " context";
+    }
+    if (name.equals("client")
+        && services.groups.managed() != null
+        && call.keyword(1).equals("tracking")) {
+      return "ERR CLIENT TRACKING is not available in a cluster that was started with --join";
     }
     if (client.isMonitor() && entry.data() != null) {
       return "ERR Replica can't interact with the keyspace";

@@ -3,9 +3,12 @@ package io.github.skywalker.examples.journey.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Throwables;
+import com.google.common.primitives.Ints;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.examples.journey.protocol.Fields;
 import io.github.skywalker.examples.journey.protocol.OperationWords;
+import io.github.skywalker.examples.journey.server.groups.Groups;
+import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.store.Store;
 import io.github.skywalker.paxos.operations.Operation;
@@ -15,6 +18,7 @@ import io.github.skywalker.paxos.operations.Row;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes the JOURNEY commands of one connection: the operations of the library, and the commands
@@ -25,11 +29,13 @@ final class JourneyCommands {
 
   private final Node node;
   private final Store store;
+  private final @Nullable GroupDirectory managed;
   private final BackupCommands backup;
 
-  JourneyCommands(Node node, Store store) {
-    this.store = store;
-    this.node = node;
+  JourneyCommands(Groups groups) {
+    this.store = groups.store();
+    this.node = groups.node();
+    this.managed = groups.managed();
     this.backup = new BackupCommands(node, store);
   }
 
@@ -41,6 +47,13 @@ final class JourneyCommands {
    * @return the answer; any thread may complete it, and it never completes exceptionally
    */
   CompletableFuture<Reply> answer(String what, List<String> words) {
+    if (managed != null && what.equals("DELETE-GROUP")) {
+      return now(Reply.error("ERR that would delete keys; use \"journey reshard --groups\""));
+    }
+    if (managed != null && (what.equals("BACKUP") || what.equals("READ"))) {
+      return now(
+          Reply.error("ERR journey has no backups of a cluster that was started with --join"));
+    }
     try {
       return switch (what + "/" + words.size()) {
         case "NODE/0" -> now(Reply.lines(List.of(self())));
@@ -49,7 +62,8 @@ final class JourneyCommands {
         case "BACKUP/1" -> backup.checkpoint(words.get(0));
         case "READ/5" -> backup.read(words);
         case "REMOVE-GROUP/1" -> now(Reply.error("ERR a server of journey needs all its groups"));
-        case "RESHARD/0" -> reshard();
+        case "RESHARD/0" -> progress(reshardStatic());
+        case "RESHARD/1" -> progress(reshard(words.get(0)));
         default -> operate(what, words);
       };
     } catch (IllegalArgumentException wrong) {
@@ -67,7 +81,7 @@ final class JourneyCommands {
         OperationWords.find(what)
             .filter(found -> found.accepts(words.size()))
             .orElseThrow(JourneyCommands::unknown);
-    if (operation.needsCatalog()) {
+    if (operation.needsCatalog() && managed == null) {
       return now(
           Reply.error(
               "ERR "
@@ -99,14 +113,32 @@ final class JourneyCommands {
   }
 
   /** Starts to move the keys to the groups of their slots, if needed, and returns the progress. */
-  private CompletableFuture<Reply> reshard() {
-    return store
-        .reshard()
-        .handle(
-            (progress, failure) ->
-                failure == null
-                    ? Reply.bulk(progress.getBytes(UTF_8))
-                    : Reply.error("ERR " + Throwables.getRootCause(failure).getMessage()));
+  private CompletableFuture<String> reshardStatic() {
+    if (managed != null) {
+      throw new IllegalArgumentException(
+          "the cluster uses hash slots already; give a number of groups with --groups");
+    }
+    return store.reshard();
+  }
+
+  /** Starts to change the number of groups, if needed, and returns the progress. */
+  private CompletableFuture<String> reshard(String word) {
+    Integer groups = Ints.tryParse(word);
+    if (managed == null || groups == null) {
+      throw new IllegalArgumentException(
+          managed == null
+              ? "the number of groups is fixed, because the servers were not started with --join"
+              : "the number of groups must be an integer");
+    }
+    return managed.resharder().reshard(groups);
+  }
+
+  private static CompletableFuture<Reply> progress(CompletableFuture<String> answer) {
+    return answer.handle(
+        (progress, failure) ->
+            failure == null
+                ? Reply.bulk(progress.getBytes(UTF_8))
+                : Reply.error("ERR " + Throwables.getRootCause(failure).getMessage()));
   }
 
   private String self() {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.github.skywalker.examples.journey.commands.CommandSpec;
 import io.github.skywalker.examples.journey.server.groups.GroupAccess;
 import io.github.skywalker.examples.journey.server.groups.Groups;
+import io.github.skywalker.examples.journey.server.groups.SlotAccess;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.Request;
 import java.util.Optional;
@@ -33,9 +34,12 @@ final class ScriptFinder {
   /** Returns the command to propose in a group; null if the caller must pass it again later. */
   Request.@Nullable Call complete(int group, CommandSpec spec, Request.Call call) {
     Groups groups = access.groups();
+    SlotAccess slots = access.slots();
     if (!spec.name().startsWith("evalsha")
-        || groups.count() == 1
-        || groups.database(group).knowsScript(call.keyword(1))) {
+        || !groups.isDivided()
+        || (slots == null
+            ? groups.database(group).knowsScript(call.keyword(1))
+            : slots.knowsScript(call.words(), call.keyword(1)))) {
       return call;
     }
     if (searched != null && call.words() == searched.words()) {
@@ -43,7 +47,9 @@ final class ScriptFinder {
     }
     pipeline.runAlone(
         () ->
-            search(call.keyword(1), group, 0)
+            (slots == null
+                    ? search(call.keyword(1), group, 0)
+                    : slots.findScript(call.words(), call.keyword(1)))
                 .thenApply(
                     script -> {
                       byte[] name = spec.name().replace("sha", "").getBytes(UTF_8);

@@ -1,17 +1,23 @@
 package io.github.skywalker.examples.journey.server;
 
 import com.google.common.io.Closer;
+import io.github.skywalker.api.Address;
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.examples.journey.protocol.ClusterName;
+import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
+import io.github.skywalker.examples.journey.server.managed.HostedReplicas;
+import io.github.skywalker.examples.journey.server.managed.JoinOptions;
 import io.github.skywalker.examples.journey.server.session.ClientOptions;
 import io.github.skywalker.examples.journey.server.wire.Limits;
 import io.github.skywalker.examples.journey.store.Database;
 import io.github.skywalker.examples.journey.store.DatabaseDirectory;
 import io.github.skywalker.examples.journey.store.MemoryBudget;
+import io.github.skywalker.examples.journey.store.RoutedProposal;
 import io.github.skywalker.examples.service.files.DataLock;
 import io.github.skywalker.examples.service.net.ClientPort;
 import io.github.skywalker.examples.service.net.ClientTls;
@@ -29,6 +35,13 @@ public final class Server implements AutoCloseable {
 
   /** The smallest queue in which the longest proposal fits beside votes and short proposals. */
   private static final long QUEUE_BYTES = Limits.PROPOSAL_BYTES / 2L * 3;
+
+  private static final String MANAGED_NAME = "journey-managed";
+
+  /**
+   * Half of a frame holds the longest proposal, or the longest reply with the short ones beside it.
+   */
+  private static final int MANAGED_FRAME_BYTES = 2 * (RoutedProposal.REPLY_BYTES + (2 << 20));
 
   /** Closes the opened resources in reverse order. */
   private final Closer closer;
@@ -81,6 +94,47 @@ public final class Server implements AutoCloseable {
     }
   }
 
+  /** Like {@link #start}, for a server that founds or joins a managed cluster. */
+  public static Server join(
+      ServerOptions options, JoinOptions join, ClientOptions clientOptions, NodeStarter starter)
+      throws IOException {
+    Closer closer = Closer.create();
+    try {
+      Path directory = options.data().resolve("journey");
+      DataLock lock = DataLock.take(directory);
+      closer.register(lock::close);
+      DatabaseDirectory files = new DatabaseDirectory(directory, 1);
+      HostedReplicas replicas =
+          new HostedReplicas(
+              files, group -> limit(group, options, Limits.PROPOSAL_BYTES, Limits.PROPOSAL_BYTES));
+      closer.register(replicas::close);
+
+      ManagedOptions managed =
+          ManagedOptions.builder()
+              .address(Address.of(options.self()).toString())
+              .zone(join.zone())
+              .join(join.join().stream().map(Address::toString).toArray(String[]::new))
+              .replaceAfter(join.replaceAfter())
+              .mayFound(join.mayFound())
+              .groupType(HostedReplicas.TYPE, replicas)
+              .build();
+      String name = MANAGED_NAME + (options.name().isEmpty() ? "" : "-" + options.name());
+      Node node =
+          starter.start(
+              commonOptions(options)
+                  .clusterName(name)
+                  .managed(managed)
+                  .maxFrameBytes(MANAGED_FRAME_BYTES)
+                  .build());
+      GroupDirectory cluster = new GroupDirectory(node, replicas, join, options.groups());
+      Services services = Services.start(cluster, files, clientOptions, options.clientPort());
+      return new Server(closer, node, openPort(closer, node, services, options, clientOptions));
+    } catch (IOException | RuntimeException failure) {
+      closer.close();
+      throw failure;
+    }
+  }
+
   /**
    * Opens the client port. The node closes before the port, so that the port can still send the
    * last answers.
@@ -114,14 +168,10 @@ public final class Server implements AutoCloseable {
     return clients;
   }
 
-  private static NodeOptions nodeOptions(ServerOptions options, List<Database> databases)
-      throws IOException {
+  private static NodeOptions.Builder commonOptions(ServerOptions options) {
     NodeOptions.Builder builder =
         NodeOptions.builder()
-            .self(options.self())
             .dataDirectory(options.data().resolve("paxos"))
-            .clusterName(options.clusterName())
-
             // Callbacks only hand a result to another thread, so they need no thread of their own.
             .callbackExecutor(Runnable::run)
             .lease(options.lease())
@@ -138,20 +188,36 @@ public final class Server implements AutoCloseable {
     }
     if (options.tls() != null) {
       builder.tls(options.tls());
+    }
+    return builder;
+  }
+
+  private static void limit(
+      GroupOptions.Builder group, ServerOptions options, int proposalBytes, long unappliedBytes) {
+    group
+        .maxProposalBytes(proposalBytes)
+        .maxUnappliedBytes(unappliedBytes)
+        .checkpointInstances(options.retention().checkpointInstances())
+        .keptInstances(options.retention().keptInstances())
+        .digestInstances(options.retention().digestInstances());
+  }
+
+  private static NodeOptions nodeOptions(ServerOptions options, List<Database> databases)
+      throws IOException {
+    NodeOptions.Builder builder =
+        commonOptions(options).self(options.self()).clusterName(options.clusterName());
+    if (options.tls() != null) {
       ClusterName name = ClusterName.parse(options.clusterName()).orElseThrow();
       builder.tlsClusterName(name.in(TlsFiles.read(options.tls()).certificate()).toString());
     }
     for (int group = 0; group < databases.size(); group++) {
       GroupOptions.Builder each =
-          GroupOptions.builder(group)
-              .fastFailover(true)
-              .machine(databases.get(group))
-              .maxProposalBytes(Limits.PROPOSAL_BYTES)
-              .maxUnappliedBytes(
-                  MemoryBudget.share(8 * databases.size(), Limits.PROPOSAL_BYTES, 64 << 20))
-              .checkpointInstances(options.retention().checkpointInstances())
-              .keptInstances(options.retention().keptInstances())
-              .digestInstances(options.retention().digestInstances());
+          GroupOptions.builder(group).fastFailover(true).machine(databases.get(group));
+      limit(
+          each,
+          options,
+          Limits.PROPOSAL_BYTES,
+          MemoryBudget.share(8 * databases.size(), Limits.PROPOSAL_BYTES, 64 << 20));
       if (options.followed().isEmpty()) {
         each.membership(Membership.founding(options.members()));
       } else {

@@ -1,8 +1,10 @@
 package io.github.skywalker.examples.journey.server;
 
+import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.TlsOptions;
+import io.github.skywalker.examples.journey.keyspace.SlotPlan;
 import io.github.skywalker.examples.journey.protocol.ClusterName;
 import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.examples.service.net.ListenAddress;
@@ -125,6 +127,16 @@ public record ServerOptions(
         null,
         "",
         0);
+  }
+
+  /**
+   * Returns the options of a server in a managed cluster. It ignores the id, and chooses its own.
+   */
+  public static ServerOptions joining(
+      Address address, Path data, int groups, int clientPort, Duration lease) {
+    SlotPlan.checkGroups(groups);
+    return following(
+        new Member(1, address.host(), address.port()), List.of(), data, groups, clientPort, lease);
   }
 
   private static int port(Member self, int clientPort) {

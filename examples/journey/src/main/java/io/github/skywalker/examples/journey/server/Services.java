@@ -11,6 +11,7 @@ import io.github.skywalker.examples.journey.server.groups.Availability;
 import io.github.skywalker.examples.journey.server.groups.BlockedClients;
 import io.github.skywalker.examples.journey.server.groups.DiskReaders;
 import io.github.skywalker.examples.journey.server.groups.Groups;
+import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
 import io.github.skywalker.examples.journey.server.pubsub.Subscriptions;
 import io.github.skywalker.examples.journey.server.session.ClientOptions;
 import io.github.skywalker.examples.journey.server.session.Clients;
@@ -97,22 +98,49 @@ final class Services implements KeyspaceListener, AutoCloseable {
             Store.start(node, files, databases),
             new Availability(node),
             new DiskReaders(databases),
-            options.redirect());
+            options.redirect(),
+            null);
     Services services = new Services(groups, options, port);
     databases.forEach(database -> database.listen(services));
+    return services.beginObserving();
+  }
+
+  /** Like the other {@code start}, for a managed cluster. */
+  static Services start(
+      GroupDirectory cluster, DatabaseDirectory files, ClientOptions options, int port) {
+    Node node = cluster.node();
+    Store store =
+        Store.start(node, files, cluster.replicas().databases(), cluster::leads, cluster.started());
+    Groups groups =
+        new Groups(
+            node,
+            List.of(),
+            store,
+            new Availability(node),
+            new DiskReaders(List.of()),
+            options.redirect(),
+            cluster);
+    Services services = new Services(groups, options, port);
+    cluster.start(new EventClients(services));
+    return services.beginObserving();
+  }
+
+  private Services beginObserving() {
     var unused =
-        services.monitor.scheduleWithFixedDelay(
-            services::observe, MONITOR_MILLIS, MONITOR_MILLIS, TimeUnit.MILLISECONDS);
-    return services;
+        monitor.scheduleWithFixedDelay(
+            this::observe, MONITOR_MILLIS, MONITOR_MILLIS, TimeUnit.MILLISECONDS);
+    return this;
   }
 
   private long setting(Setting setting) {
-    return groups.database(0).settings().number(setting);
+    return groups.settings().number(setting);
   }
 
   private void observe() {
     try {
-      groups.availability().refresh();
+      if (groups.managed() == null) {
+        groups.availability().refresh();
+      }
       if (groups.all().stream().anyMatch(group -> groups.availability().refusal(group) != null)) {
         clients
             .tracking()
@@ -169,5 +197,9 @@ final class Services implements KeyspaceListener, AutoCloseable {
   public void close() {
     monitor.shutdownNow();
     groups.store().close();
+    GroupDirectory managed = groups.managed();
+    if (managed != null) {
+      managed.close();
+    }
   }
 }

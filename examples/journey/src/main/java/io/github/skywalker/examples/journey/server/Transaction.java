@@ -5,6 +5,7 @@ import io.github.skywalker.examples.journey.commands.CommandSpec;
 import io.github.skywalker.examples.journey.server.groups.FanOut;
 import io.github.skywalker.examples.journey.server.groups.GroupAccess;
 import io.github.skywalker.examples.journey.server.groups.Outcome;
+import io.github.skywalker.examples.journey.server.groups.SlotAccess;
 import io.github.skywalker.examples.journey.server.session.ClientState;
 import io.github.skywalker.examples.journey.server.session.CommandTable;
 import io.github.skywalker.examples.journey.server.tracking.Tracker;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -146,7 +148,7 @@ final class Transaction {
     if (!services.router.areTogether(ownKeys)) {
       return services.router.crossSlot();
     }
-    return ownKeys.isEmpty() ? null : services.router.redirection(groupOf(ownKeys), ownKeys.get(0));
+    return ownKeys.isEmpty() ? null : services.router.redirection(ownKeys.get(0));
   }
 
   private String format1Error() {
@@ -177,6 +179,18 @@ final class Transaction {
       return CompletableFuture.completedFuture(Reply.error(refusal));
     }
     int selected = client.database();
+    Function<Proposal, Reply> onWatched =
+        watches -> {
+          steps.addAll(watches);
+          added(call, call.from(1));
+          isWatching = true;
+          hasFailedWatch = hadFailed;
+          return Reply.OK;
+        };
+    SlotAccess slots = access.slots();
+    if (slots != null) {
+      return slots.watch(selected, call.from(1), onWatched);
+    }
     return access.query(
         groupOf(call.from(1)),
         stored -> {
@@ -186,13 +200,7 @@ final class Transaction {
           }
           return watches;
         },
-        watches -> {
-          steps.addAll(watches);
-          added(call, call.from(1));
-          isWatching = true;
-          hasFailedWatch = hadFailed;
-          return Reply.OK;
-        });
+        onWatched);
   }
 
   private void added(Request.Call call, List<byte[]> ownKeys) {
@@ -223,7 +231,7 @@ final class Transaction {
     String refusal;
     if (entry.flags().contains("no_multi") || Tracker.isChangedBy(entry.name(), call)) {
       refusal = "ERR Command not allowed inside a transaction";
-    } else if (spec != null && FanOut.concernsAllGroups(spec) && services.groups.count() > 1) {
+    } else if (spec != null && FanOut.concernsAllGroups(spec) && services.groups.isDivided()) {
       refusal =
           "CROSSSLOT '" + entry.name() + "' concerns all slots; send it outside the transaction";
     } else if (spec != null && services.groups.refusal(spec) != null) {
@@ -287,12 +295,7 @@ final class Transaction {
       pipeline.holdLater();
     }
     if (isWatching) {
-      byte[] value =
-          new Proposal()
-              .from(client.globalId())
-              .addTransaction(steps, services.groups.store().hasFormat3())
-              .encode();
-      access.proposals(group).addAlone(value, count, receiver);
+      access.proposals(group).addWatching(client.globalId(), steps, receiver);
     } else {
       access.proposals(group).addAll(client.globalId(), steps, receiver);
     }

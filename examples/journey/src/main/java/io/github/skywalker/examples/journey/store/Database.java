@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -53,10 +54,10 @@ public final class Database implements StateMachine, AutoCloseable {
   private final DatabaseFiles files;
   private final int group;
   private final int groups;
-  private final long cacheBytes;
+  private long cacheBytes;
 
   /** The size of the unwritten changes above which they are written to RocksDB. */
-  private final long commitBytes;
+  private long commitBytes;
 
   private volatile RocksRecords records;
   private volatile Keyspace keys;
@@ -265,6 +266,27 @@ public final class Database implements StateMachine, AutoCloseable {
   /** Returns true if this group is known to have a script. It takes no lock. */
   public boolean knowsScript(String sha) {
     return keys.scripts().isKnown(sha);
+  }
+
+  /** Runs a function that reads the keys. */
+  <T> T withKeys(Function<Keyspace, T> function) throws IOException {
+    return query(() -> function.apply(keys));
+  }
+
+  /** Sets the receiver of the keys of changed records, until a checkpoint is loaded. */
+  void observe(@Nullable Consumer<byte[]> observer) {
+    records.observer = observer;
+  }
+
+  /** Replaces the cache with one of another size. */
+  void resizeCache(long bytes) throws IOException {
+    change(
+        () -> {
+          commit();
+          cacheBytes = bytes;
+          commitBytes = Math.min(bytes / 3, MAX_COMMIT_BYTES);
+          use(openKeys());
+        });
   }
 
   Keyspace.Summary summary() {

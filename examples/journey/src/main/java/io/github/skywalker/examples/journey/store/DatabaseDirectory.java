@@ -32,6 +32,17 @@ public final class DatabaseDirectory {
     }
   }
 
+  /** Opens the database of a managed group, which records its slots itself. */
+  Database openManaged(int id) throws IOException {
+    var unused = Rocks.shared(directory.resolve("native").resolve("rocksdb"));
+    return Database.open(directory.resolve("group-" + id), 0, 1);
+  }
+
+  /** Deletes the files of a closed database, if there are any. */
+  public void delete(int id) throws IOException {
+    DatabaseFiles.deleteAll(directory.resolve("group-" + id));
+  }
+
   /** Deletes the databases of earlier versions. The upgrade must be finalized. */
   void deleteOldDatabases() throws IOException {
     for (int group = 0; group < groups; group++) {

@@ -54,6 +54,16 @@ final class DatabaseFiles {
     }
   }
 
+  /** Deletes a closed database, and the files beside it. A crash leaves no part under its name. */
+  static void deleteAll(Path directory) throws IOException {
+    for (String suffix : List.of(".damaged", ".new", ".links", ".rebuild")) {
+      delete(directory.resolveSibling(directory.getFileName() + suffix));
+    }
+    if (Files.exists(directory)) {
+      delete(Files.move(directory, directory.resolveSibling(directory.getFileName() + ".damaged")));
+    }
+  }
+
   /** Marks the database for a rebuild at the next start. */
   void markForRebuild() throws IOException {
     Files.write(sibling(".rebuild"), new byte[0]);

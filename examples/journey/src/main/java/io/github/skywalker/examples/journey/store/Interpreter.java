@@ -66,6 +66,11 @@ final class Interpreter implements Command.Handler<Object> {
     ByteBuffer value = execution.value();
     long time = execution.time().toEpochMilli();
     byte format = value.hasRemaining() ? value.get(value.position()) : 0;
+    if (format == RoutedProposal.FORMAT) {
+      return RoutedProposal.execute(execution, keys, this);
+    } else if (format == SlotSteps.FORMAT) {
+      return SlotSteps.execute(execution, keys);
+    }
     if (format != Proposal.FORMAT_2 && format != Proposal.FORMAT_3) {
       if (!isFormat1()) {
         keys.beginProposal(time);

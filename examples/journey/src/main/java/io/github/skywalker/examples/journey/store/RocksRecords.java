@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +54,9 @@ final class RocksRecords implements Records {
   private volatile boolean closed;
   private volatile @Nullable String broken;
 
+  /** Receives the key of each record that is written or deleted, but no deleted range. */
+  volatile @Nullable Consumer<byte[]> observer;
+
   RocksRecords(DatabaseFiles files, RocksFiles db, Workspace workspace, long maxPendingBytes)
       throws IOException {
     this.files = files;
@@ -92,13 +96,20 @@ final class RocksRecords implements Records {
 
   @Override
   public void put(byte[] key, byte[] value) {
-    pending.put(key, value);
-    limitPending();
+    change(key, value);
   }
 
   @Override
   public void delete(byte[] key) {
-    pending.put(key, null);
+    change(key, null);
+  }
+
+  private void change(byte[] key, byte @Nullable [] value) {
+    pending.put(key, value);
+    Consumer<byte[]> present = observer;
+    if (present != null) {
+      present.accept(key);
+    }
     limitPending();
   }
 

@@ -11,12 +11,15 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,6 +58,11 @@ public final class Store implements AutoCloseable {
 
   private final Node node;
   private final List<Database> databases;
+
+  /** The databases on this server by the ids of their groups, which may be managed ones. */
+  private final Map<Integer, Database> hosted;
+
+  private final IntPredicate leads;
   private final DatabaseDirectory directory;
   private final Coordinator coordinator;
 
@@ -70,7 +78,14 @@ public final class Store implements AutoCloseable {
    */
   private int stage = -1;
 
-  private Store(Node node, DatabaseDirectory directory, List<Database> databases) {
+  private Store(
+      Node node,
+      DatabaseDirectory directory,
+      List<Database> databases,
+      Map<Integer, Database> hosted,
+      IntPredicate leads) {
+    this.hosted = hosted;
+    this.leads = leads;
     this.directory = directory;
     this.node = node;
     this.databases = List.copyOf(databases);
@@ -79,22 +94,48 @@ public final class Store implements AutoCloseable {
 
   /** Starts the background work for the groups 0, 1, 2, … of a node. */
   public static Store start(Node node, DatabaseDirectory directory, List<Database> databases) {
-    Store store = new Store(node, directory, databases);
+    Map<Integer, Database> hosted = new TreeMap<>();
+    databases.forEach(database -> hosted.put(hosted.size(), database));
+    Store store = new Store(node, directory, databases, hosted, node::isMaster);
     store.checkStarted();
+    return store.begin();
+  }
 
-    store.thread.setDaemon(true);
-    store.thread.start();
-    return store;
+  /**
+   * Starts the background work for the managed groups that a node holds at each moment. All keys
+   * then count as keys of group 0.
+   *
+   * @param started see {@link #started}
+   */
+  public static Store start(
+      Node node,
+      DatabaseDirectory directory,
+      Map<Integer, Database> hosted,
+      IntPredicate leads,
+      CompletableFuture<Void> started) {
+    Store store = new Store(node, directory, List.of(), hosted, leads);
+    store.started = started;
+    return store.begin();
+  }
+
+  private Store begin() {
+    thread.setDaemon(true);
+    thread.start();
+    return this;
+  }
+
+  private boolean isManaged() {
+    return databases.isEmpty();
   }
 
   /** Returns the distribution of the cluster, as far as this server has executed the log. */
   public Distribution distribution() {
-    return databases.get(0).summary().distribution();
+    return isManaged() ? Distribution.SLOTS : databases.get(0).summary().distribution();
   }
 
   /** Returns the group of a key. */
   public int groupOf(byte[] key) {
-    return distribution().groupOf(key, databases.size());
+    return distribution().groupOf(key, isManaged() ? 1 : databases.size());
   }
 
   /** Returns whether {@link #started} is incomplete. */
@@ -141,7 +182,8 @@ public final class Store implements AutoCloseable {
 
   /** Returns whether all servers understand format 3, so that its limits apply. */
   public boolean hasFormat3() {
-    return databases.get(0).summary().limits() != DataLimits.FORMAT_2
+    return isManaged()
+        || databases.get(0).summary().limits() != DataLimits.FORMAT_2
         || node.formats().enabled() >= 3;
   }
 
@@ -218,7 +260,9 @@ public final class Store implements AutoCloseable {
                 "The background work on the keys fails, and is repeated: {}", failure.toString());
           }
         }
-        checkStarted();
+        if (!isManaged()) {
+          checkStarted();
+        }
         if (!hasMore) {
           LockSupport.parkNanos(
               TimeUnit.MILLISECONDS.toNanos(isStarting() ? START_PAUSE_MILLIS : PAUSE_MILLIS));
@@ -230,7 +274,7 @@ public final class Store implements AutoCloseable {
   }
 
   private void flush() throws IOException {
-    for (Database database : databases) {
+    for (Database database : hosted.values()) {
       if (database.isUsable()) {
         database.flush();
       }
@@ -246,16 +290,17 @@ public final class Store implements AutoCloseable {
       coordinator.move();
       log.info("{}", progress());
     }
-    if (!hasDeletedOldDatabases && node.formats().enabled() >= 3) {
+    if (!hasDeletedOldDatabases && !isManaged() && node.formats().enabled() >= 3) {
       hasDeletedOldDatabases = true;
       directory.deleteOldDatabases();
     }
     boolean hasMore = false;
     List<CompletableFuture<Boolean>> results = new ArrayList<>();
-    for (int group = 0; group < databases.size(); group++) {
-      Database database = databases.get(group);
+    for (Map.Entry<Integer, Database> each : hosted.entrySet()) {
+      int group = each.getKey();
+      Database database = each.getValue();
       Keyspace.Summary summary = database.summary();
-      if (summary.isConverting() && node.isMaster(group)) {
+      if (summary.isConverting() && leads.test(group)) {
         results.add(
             propose(group, Maintenance.of(Maintenance.CONVERT))
                 .thenApply(Keyspace.Summary::isConverting));
@@ -263,17 +308,17 @@ public final class Store implements AutoCloseable {
       if (summary.limits() == DataLimits.FORMAT_2
           && summary.distribution() != Distribution.FORMAT_1
           && hasFormat3()
-          && node.isMaster(group)) {
+          && leads.test(group)) {
         // Any value switches the group to format 3, so that reads and checkpoints use it too.
         results.add(propose(group, Maintenance.of(Maintenance.EXPIRE)).thenApply(after -> false));
       }
       if (summary.expiringKeys() > 0
           && summary.distribution() != Distribution.MOVING
           && database.isUsable()
-          && node.isMaster(group)) {
-        expire(group, summary, results);
+          && leads.test(group)) {
+        expire(group, database, summary, results);
       }
-      if (summary.usage().needsEviction() && node.isMaster(group)) {
+      if (summary.usage().needsEviction() && leads.test(group)) {
         results.add(
             propose(group, Maintenance.of(Maintenance.EVICT))
                 .thenApply(after -> after.usage().needsEviction()));
@@ -286,9 +331,12 @@ public final class Store implements AutoCloseable {
   }
 
   /** Proposes the removal of a batch of expired keys in each database. */
-  private void expire(int group, Keyspace.Summary summary, List<CompletableFuture<Boolean>> results)
+  private void expire(
+      int group,
+      Database database,
+      Keyspace.Summary summary,
+      List<CompletableFuture<Boolean>> results)
       throws IOException {
-    Database database = databases.get(group);
     // If the group is ahead of the clock, only proposals show how its time advances.
     boolean isAhead = database.isAheadOfClock();
     for (Usage.Count used : summary.usage().databases()) {
@@ -336,7 +384,7 @@ public final class Store implements AutoCloseable {
   /** Ends the background work. The databases stay open. */
   @Override
   public void close() {
-    databases.forEach(Database::beginStop);
+    hosted.values().forEach(Database::beginStop);
     closed = true;
     waiting.forEach(answer -> answer.cancel(false));
     LockSupport.unpark(thread);

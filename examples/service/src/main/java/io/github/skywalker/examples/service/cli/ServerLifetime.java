@@ -3,6 +3,7 @@ package io.github.skywalker.examples.service.cli;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.api.NodeException;
 import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.paxos.admin.AdminOptions;
 import io.github.skywalker.paxos.admin.AdminServer;
@@ -83,7 +84,12 @@ public final class ServerLifetime {
    */
   static @Nullable String findFailure(Node node) {
     for (int group : node.groups()) {
-      GroupReport report = node.report(group);
+      GroupReport report;
+      try {
+        report = node.report(group);
+      } catch (NodeException hasLeft) {
+        continue; // A managed group has moved to another node meanwhile.
+      }
       if (report.phase() == GroupReport.Phase.HALTED) {
         return "group " + group + " has halted: " + report.haltReason().orElse("see the log");
       }

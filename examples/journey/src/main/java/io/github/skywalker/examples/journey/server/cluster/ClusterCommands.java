@@ -1,14 +1,18 @@
 package io.github.skywalker.examples.journey.server.cluster;
 
+import com.google.common.primitives.Ints;
 import io.github.skywalker.api.Member;
+import io.github.skywalker.examples.journey.keyspace.SlotPlan;
 import io.github.skywalker.examples.journey.keyspace.Slots;
 import io.github.skywalker.examples.journey.server.groups.GroupAccess;
 import io.github.skywalker.examples.journey.server.groups.Groups;
+import io.github.skywalker.examples.journey.server.groups.SlotAccess;
 import io.github.skywalker.examples.journey.server.wire.ErrorMessages;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.ReplyWriter;
 import io.github.skywalker.examples.journey.server.wire.Request;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
@@ -26,10 +30,12 @@ public final class ClusterCommands {
 
   private final Groups groups;
   private final Topology topology;
+  private final SlotPlacement placement;
 
   public ClusterCommands(Groups groups, Topology topology) {
     this.groups = groups;
     this.topology = topology;
+    this.placement = topology.placement();
   }
 
   /** Answers a command. Thread: the event loop of {@code access}. */
@@ -96,6 +102,11 @@ public final class ClusterCommands {
     if (slot < 0 || slot >= Slots.COUNT || most < 0) {
       return error(isCount ? "ERR Invalid slot" : "ERR Invalid slot or number of keys");
     }
+    SlotAccess slots = access.slots();
+    if (slots != null) {
+      return slots.keysInSlot(
+          (int) slot, isCount ? OptionalInt.empty() : OptionalInt.of(Ints.saturatedCast(most)));
+    }
     return access.query(
         Slots.groupOf((int) slot, groups.count()),
         database ->
@@ -110,22 +121,14 @@ public final class ClusterCommands {
         reply -> reply);
   }
 
-  private int first(int group) {
-    return Slots.first(group, groups.count());
-  }
-
-  private int last(int group) {
-    return Slots.last(group, groups.count());
-  }
-
   private String info() {
     int failed = 0;
     int suspected = 0;
-    for (int group : groups.all()) {
-      int slots = last(group) - first(group) + 1;
-      if (groups.availability().refusal(group) != null) {
+    for (SlotPlan.Range range : placement.ranges()) {
+      int slots = range.last() - range.first() + 1;
+      if (placement.isDown(range.group())) {
         failed += slots;
-      } else if (!groups.availability().isHealthy(group)) {
+      } else if (!placement.isHealthy(range.group())) {
         suspected += slots;
       }
     }
@@ -137,17 +140,17 @@ public final class ClusterCommands {
         "cluster_slots_pfail:" + suspected,
         "cluster_slots_fail:" + failed,
         "cluster_known_nodes:" + topology.servers().size(),
-        "cluster_size:" + topology.groupsByOwner().size(),
-        "cluster_current_epoch:" + topology.epoch(),
-        "cluster_my_epoch:" + topology.epoch(),
+        "cluster_size:" + topology.rangesByOwner().size(),
+        "cluster_current_epoch:" + placement.epoch(),
+        "cluster_my_epoch:" + placement.epoch(),
         "");
   }
 
   private String nodes() {
-    SortedMap<Member, List<Integer>> owned = topology.groupsByOwner();
+    SortedMap<Member, List<SlotPlan.Range>> owned = topology.rangesByOwner();
     StringBuilder text = new StringBuilder();
     for (Member server : topology.servers()) {
-      boolean answers = groups.availability().answers(server);
+      boolean answers = placement.answers(server);
       text.append(
           String.join(
               " ",
@@ -155,10 +158,10 @@ public final class ClusterCommands {
               topology.address(server) + "@" + server.port(),
               (topology.isSelf(server) ? "myself," : "") + (answers ? "master" : "master,fail"),
               "- 0 0", // The id of its master, and the last ping and pong times.
-              Long.toString(topology.epoch()),
+              Long.toString(placement.epoch()),
               answers ? "connected" : "disconnected"));
-      for (int group : owned.getOrDefault(server, List.of())) {
-        text.append(' ').append(first(group)).append('-').append(last(group));
+      for (SlotPlan.Range range : owned.getOrDefault(server, List.of())) {
+        text.append(' ').append(range.first()).append('-').append(range.last());
       }
       text.append('\n');
     }
@@ -166,12 +169,13 @@ public final class ClusterCommands {
   }
 
   private void writeSlots(ReplyWriter to) {
-    to.array(groups.count());
-    for (int group : groups.all()) {
-      List<Member> replicas = topology.replicas(group);
+    List<SlotPlan.Range> ranges = placement.ranges();
+    to.array(ranges.size());
+    for (SlotPlan.Range range : ranges) {
+      List<Member> replicas = topology.replicas(range.group());
       to.array(2 + replicas.size());
-      to.number(first(group));
-      to.number(last(group));
+      to.number(range.first());
+      to.number(range.last());
       for (Member server : replicas) {
         to.array(4);
         to.bulk(server.host());
@@ -183,17 +187,17 @@ public final class ClusterCommands {
   }
 
   private void writeShards(ReplyWriter to) {
-    SortedMap<Member, List<Integer>> owned = topology.groupsByOwner();
+    SortedMap<Member, List<SlotPlan.Range>> owned = topology.rangesByOwner();
     SortedSet<Member> servers = topology.servers();
     to.array(servers.size());
     for (Member server : servers) {
-      List<Integer> own = owned.getOrDefault(server, List.of());
+      List<SlotPlan.Range> own = owned.getOrDefault(server, List.of());
       to.map(2);
       to.bulk("slots");
       to.array(2 * own.size());
-      for (int group : own) {
-        to.number(first(group));
-        to.number(last(group));
+      for (SlotPlan.Range range : own) {
+        to.number(range.first());
+        to.number(range.last());
       }
       to.bulk("nodes");
       to.array(1);
@@ -204,7 +208,7 @@ public final class ClusterCommands {
       to.bulk("replication-offset");
       to.number(0);
       to.bulk("health");
-      to.bulk(groups.availability().answers(server) ? "online" : "fail");
+      to.bulk(placement.answers(server) ? "online" : "fail");
     }
   }
 }

@@ -1,12 +1,13 @@
 package io.github.skywalker.examples.journey.server.cluster;
 
-import io.github.skywalker.api.Master;
 import io.github.skywalker.examples.journey.commands.CommandSpec;
+import io.github.skywalker.examples.journey.keyspace.SlotPlan;
 import io.github.skywalker.examples.journey.keyspace.Slots;
 import io.github.skywalker.examples.journey.server.groups.FanOut;
 import io.github.skywalker.examples.journey.server.groups.Groups;
 import io.github.skywalker.examples.journey.server.wire.ErrorMessages;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,7 @@ public final class KeyRouter {
    * others.
    */
   public boolean areTogether(List<byte[]> keys) {
-    if (keys.size() < 2 || (groups.count() == 1 && !redirects())) {
+    if (keys.size() < 2 || (!groups.isDivided() && !redirects())) {
       return true;
     }
     ToIntFunction<byte[]> place = groups.hasSlots() ? Slots::of : groups.store()::groupOf;
@@ -55,16 +56,16 @@ public final class KeyRouter {
   }
 
   /** Returns the error that sends the client to the master; null if this server answers. */
-  public @Nullable String redirection(int group, byte[] key) {
-    if (!redirects() || groups.node().isMaster(group)) {
+  public @Nullable String redirection(byte[] key) {
+    SlotPlacement placement = topology.placement();
+    OptionalInt group = redirects() ? placement.groupOf(Slots.of(key)) : OptionalInt.empty();
+    if (group.isEmpty() || placement.leads(group.getAsInt())) {
       return null;
     }
     // Without a master, the command waits here for the election.
-    return groups
-        .node()
-        .master(group)
-        .map(Master::member)
-        .filter(master -> !topology.isSelf(master) && groups.availability().answers(master))
+    return placement
+        .master(group.getAsInt())
+        .filter(master -> !topology.isSelf(master) && placement.answers(master))
         .map(master -> "MOVED " + Slots.of(key) + " " + topology.address(master))
         .orElse(null);
   }
@@ -75,7 +76,10 @@ public final class KeyRouter {
    */
   public List<Integer> listedGroups() {
     return redirects()
-        ? topology.groupsByOwner().getOrDefault(groups.node().self(), List.of())
+        ? topology.rangesByOwner().getOrDefault(groups.node().self(), List.of()).stream()
+            .map(SlotPlan.Range::group)
+            .distinct()
+            .toList()
         : groups.all();
   }
 }

@@ -1,13 +1,16 @@
 package io.github.skywalker.examples.journey.server.cluster;
 
-import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
-import io.github.skywalker.examples.journey.server.groups.Availability;
+import io.github.skywalker.examples.journey.keyspace.SlotPlan;
 import io.github.skywalker.examples.journey.server.groups.Groups;
+import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
 import io.github.skywalker.examples.journey.store.Maintenance;
 import io.github.skywalker.examples.service.net.Addresses;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -25,6 +28,7 @@ public final class Topology {
   private static final String PORT_NOTE = "client-port-";
 
   private final Groups groups;
+  private final SlotPlacement placement;
   private final Node node;
   private final int ownPort;
   private final AtomicBoolean isAnnouncing = new AtomicBoolean();
@@ -36,6 +40,8 @@ public final class Topology {
    */
   public Topology(Groups groups, int ownPort) {
     this.groups = groups;
+    GroupDirectory managed = groups.managed();
+    this.placement = managed == null ? new StaticPlacement(groups) : new ManagedPlacement(managed);
     this.node = groups.node();
     this.ownPort = ownPort;
   }
@@ -45,19 +51,25 @@ public final class Topology {
    * periodically.
    */
   public void announce() {
-    if (groups.hasSlots()
+    OptionalInt first = placement.firstGroupId();
+    if (first.isPresent()
+        && groups.hasSlots()
         && announcedPort(node.self()) != ownPort
         && !isAnnouncing.getAndSet(true)) {
       node.propose(
-          0,
+          first.getAsInt(),
           Maintenance.note(PORT_NOTE + node.self().nodeId(), Integer.toString(ownPort)),
           result -> isAnnouncing.set(false));
     }
   }
 
   private int announcedPort(Member server) {
-    String port = groups.database(0).notes().get(PORT_NOTE + server.nodeId());
+    String port = placement.notes().get(PORT_NOTE + server.nodeId());
     return port == null ? server.port() + Addresses.CLIENT_PORT_OFFSET : Integer.parseInt(port);
+  }
+
+  SlotPlacement placement() {
+    return placement;
   }
 
   int port(Member server) {
@@ -80,8 +92,8 @@ public final class Topology {
 
   /** Returns the members and followers of all groups. */
   SortedSet<Member> servers() {
-    SortedSet<Member> servers = new TreeSet<>(node.control().nodes());
-    groups.all().forEach(group -> servers.add(owner(group)));
+    SortedSet<Member> servers = new TreeSet<>(placement.servers());
+    servers.addAll(rangesByOwner().keySet());
     return servers;
   }
 
@@ -90,13 +102,10 @@ public final class Topology {
    * first member that answers, so that all slots stay covered. That member forwards the commands.
    */
   Member owner(int group) {
-    Availability availability = groups.availability();
-    return node.master(group)
-        .map(Master::member)
-        .filter(availability::answers)
-        .or(
-            () ->
-                node.membership(group).members().stream().filter(availability::answers).findFirst())
+    return placement
+        .master(group)
+        .filter(placement::answers)
+        .or(() -> placement.members(group).stream().filter(placement::answers).findFirst())
         .orElse(node.self());
   }
 
@@ -105,23 +114,19 @@ public final class Topology {
     Member owner = owner(group);
     return Stream.concat(
             Stream.of(owner),
-            node.membership(group).members().stream()
-                .filter(
-                    member ->
-                        member.nodeId() != owner.nodeId() && groups.availability().answers(member)))
+            placement.members(group).stream()
+                .filter(member -> member.nodeId() != owner.nodeId() && placement.answers(member)))
         .toList();
   }
 
-  /** Returns the groups of each owner, in ascending order. */
-  SortedMap<Member, List<Integer>> groupsByOwner() {
-    return groups.all().stream()
-        .collect(Collectors.groupingBy(this::owner, TreeMap::new, Collectors.toList()));
-  }
-
-  /** Returns a number that rises with each change of a master. */
-  long epoch() {
-    return groups.all().stream()
-        .mapToLong(group -> node.master(group).map(Master::version).orElse(0L))
-        .sum();
+  /** Returns the slots of each owner, in ascending order. */
+  SortedMap<Member, List<SlotPlan.Range>> rangesByOwner() {
+    Map<Integer, Member> owners = new HashMap<>();
+    return placement.ranges().stream()
+        .collect(
+            Collectors.groupingBy(
+                range -> owners.computeIfAbsent(range.group(), this::owner),
+                TreeMap::new,
+                Collectors.toList()));
   }
 }

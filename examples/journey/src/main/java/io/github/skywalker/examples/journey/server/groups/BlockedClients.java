@@ -76,4 +76,9 @@ public final class BlockedClients {
   public synchronized int count() {
     return waiting;
   }
+
+  /** Whether no command is registered, not even one in its first attempt. */
+  public boolean isEmpty() {
+    return byKey.isEmpty();
+  }
 }

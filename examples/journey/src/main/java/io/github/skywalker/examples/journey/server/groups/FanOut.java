@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.github.skywalker.examples.journey.commands.CommandSpec;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.ScanCursor;
+import io.github.skywalker.examples.journey.keyspace.Slots;
 import io.github.skywalker.examples.journey.server.wire.EncodedReply;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.ReplyWriter;
@@ -73,7 +74,8 @@ public final class FanOut {
     SortedMap<Integer, List<byte[]>> words = new TreeMap<>();
     List<Integer> order = new ArrayList<>();
     for (byte[] key : call.from(1)) {
-      int group = access.groups().store().groupOf(key);
+      // The slots of a managed group can change, so each slot gets a part of its own.
+      int group = access.slots() == null ? access.groups().store().groupOf(key) : Slots.of(key);
       order.add(group);
       words.computeIfAbsent(group, each -> new ArrayList<>(List.of(call.words()[0]))).add(key);
     }
@@ -94,19 +96,38 @@ public final class FanOut {
    * @param listed the groups whose keys this server counts and lists, in ascending order
    */
   public CompletableFuture<Reply> broadcast(List<Integer> listed) {
-    return switch (spec.name()) {
-      case "dbsize" -> merge(executeIn(listed), FanOut::sum);
-      case "keys" -> merge(executeIn(listed), FanOut::concatenate);
-      case "randomkey" -> merge(executeIn(listed), FanOut::anyKey);
-      case "scan" -> scan(listed);
-      default ->
-          merge(
-              executeIn(access.groups().all()),
+    SlotAccess slots = access.slots();
+    if (spec.name().equals("scan")) {
+      return slots == null ? scan(listed) : scanSlots(slots, listed);
+    }
+    if (slots != null) {
+      return slots
+          .broadcast(spec, call, resp3, access.groups().wantsRedirect() ? listed : null)
+          .thenCompose(
               replies ->
-                  call.size() > 1 && call.keyword(1).equals("exists")
-                      ? existing(replies)
-                      : replies.get(0));
+                  merge(
+                      replies.stream()
+                          .map(this::limit)
+                          .map(CompletableFuture::completedFuture)
+                          .toList(),
+                      this::combine));
+    }
+    return merge(executeIn(spec.isReadOnly() ? listed : access.groups().all()), this::combine);
+  }
+
+  private Reply combine(List<EncodedReply> replies) {
+    return switch (spec.name()) {
+      case "dbsize" -> sum(replies);
+      case "keys" -> concatenate(replies);
+      case "randomkey" -> anyKey(replies);
+      default ->
+          call.size() > 1 && call.keyword(1).equals("exists") ? existing(replies) : replies.get(0);
     };
+  }
+
+  private CompletableFuture<Reply> scanSlots(SlotAccess slots, List<Integer> listed) {
+    Request.Call own = access.groups().wantsRedirect() ? slots.skipOtherGroups(call, listed) : call;
+    return own == null ? scan(List.of()) : execute(0, own).thenApply(reply -> reply);
   }
 
   /**

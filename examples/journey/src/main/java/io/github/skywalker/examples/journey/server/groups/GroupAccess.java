@@ -4,6 +4,7 @@ import com.google.common.base.Throwables;
 import io.github.skywalker.examples.journey.commands.CommandSpec;
 import io.github.skywalker.examples.journey.commands.Replies;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
+import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
 import io.github.skywalker.examples.journey.server.wire.EncodedReply;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.Request;
@@ -35,10 +36,13 @@ public final class GroupAccess {
   private final List<ProposalBatcher> proposals = new ArrayList<>();
   private final List<BarrierBatcher> barriers = new ArrayList<>();
   private final Replies buffer = new Replies();
+  private final @Nullable SlotAccess slots;
 
   public GroupAccess(Groups groups, EventExecutor loop) {
     this.groups = groups;
     this.loop = loop;
+    GroupDirectory managed = groups.managed();
+    this.slots = managed == null ? null : new SlotAccess(managed, loop);
     for (int group : groups.all()) {
       proposals.add(new ProposalBatcher(groups, group, loop));
       barriers.add(new BarrierBatcher(groups, group, loop));
@@ -55,6 +59,9 @@ public final class GroupAccess {
   private void flush() {
     proposals.forEach(ProposalBatcher::flush);
     barriers.forEach(BarrierBatcher::flush);
+    if (slots != null) {
+      slots.flush();
+    }
   }
 
   public Groups groups() {
@@ -65,8 +72,13 @@ public final class GroupAccess {
     return loop;
   }
 
-  public ProposalBatcher proposals(int group) {
-    return proposals.get(group);
+  /** Returns the access to the real groups of a managed cluster; null in a static one. */
+  public @Nullable SlotAccess slots() {
+    return slots;
+  }
+
+  public CommandSink proposals(int group) {
+    return slots == null ? proposals.get(group) : slots.router();
   }
 
   public BarrierBatcher barriers(int group) {
@@ -79,6 +91,9 @@ public final class GroupAccess {
    * @return the reply, valid until the next call; null if {@link #readLater} is necessary
    */
   public @Nullable EncodedReply readNow(int group, LocalRead read) {
+    if (slots != null) {
+      return null;
+    }
     buffer.clear();
     try {
       Boolean isDone = groups.readers().askNow(group, database -> read.runOn(database, buffer));
@@ -95,6 +110,9 @@ public final class GroupAccess {
    *     proposed, because only the log can decide whether one of its keys has expired.
    */
   public CompletableFuture<List<EncodedReply>> readLater(int group, List<LocalRead> reads) {
+    if (slots != null) {
+      return slots.reader().read(reads);
+    }
     Database.Query<List<EncodedReply>> query =
         database -> {
           Replies out = new Replies();
@@ -150,6 +168,9 @@ public final class GroupAccess {
 
   /** Waits for a read barrier, and returns its error, if any. */
   public CompletableFuture<Optional<String>> barrier(int group) {
+    if (slots != null) {
+      return slots.cluster().catchUp().thenApplyAsync(instances -> Optional.empty(), loop);
+    }
     CompletableFuture<Optional<String>> passed = new CompletableFuture<>();
     barriers(group).add(error -> passed.complete(Optional.ofNullable(error)));
     return passed;
@@ -166,7 +187,9 @@ public final class GroupAccess {
       return propose(group, call, resp3);
     }
     CompletableFuture<Optional<String>> ready =
-        isLocal ? CompletableFuture.completedFuture(Optional.empty()) : barrier(group);
+        isLocal || slots != null
+            ? CompletableFuture.completedFuture(Optional.empty())
+            : barrier(group);
     return ready.thenCompose(
         error -> {
           if (error.isPresent()) {

@@ -4,6 +4,9 @@ import com.google.common.base.Ascii;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.examples.journey.commands.CommandSpec;
 import io.github.skywalker.examples.journey.keyspace.Distribution;
+import io.github.skywalker.examples.journey.keyspace.Settings;
+import io.github.skywalker.examples.journey.keyspace.Usage;
+import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
 import io.github.skywalker.examples.journey.store.Database;
 import io.github.skywalker.examples.journey.store.Store;
 import java.util.List;
@@ -19,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param availability tracks which nodes answer and which groups have a majority
  * @param readers run the reads that have to wait
  * @param wantsRedirect whether the server was started with {@code --redirect}
+ * @param managed null in a static cluster. A managed one counts as one group without a database;
+ *     see {@link SlotAccess}.
  */
 public record Groups(
     Node node,
@@ -26,10 +31,26 @@ public record Groups(
     Store store,
     Availability availability,
     DiskReaders readers,
-    boolean wantsRedirect) {
+    boolean wantsRedirect,
+    @Nullable GroupDirectory managed) {
 
   public int count() {
-    return databases.size();
+    return managed == null ? databases.size() : 1;
+  }
+
+  /** Whether several groups share the keys. */
+  public boolean isDivided() {
+    return managed == null ? count() > 1 : managed.map().isSharded();
+  }
+
+  /** Returns the replicated settings. */
+  public Settings settings() {
+    return managed == null ? database(0).settings() : managed.facts(0).settings();
+  }
+
+  /** Returns the amount of data in each group. */
+  public List<Usage> usages() {
+    return managed == null ? databases.stream().map(Database::usage).toList() : managed.usages();
   }
 
   public Database database(int group) {
@@ -48,7 +69,7 @@ public record Groups(
 
   /** Whether the server acts as a node of Redis Cluster, and not as a single Redis. */
   public boolean isSharded() {
-    return count() > 1 || wantsRedirect;
+    return isDivided() || wantsRedirect;
   }
 
   /** Returns the error for a command that the cluster cannot execute at present; otherwise null. */

@@ -59,14 +59,18 @@ public sealed interface Outcome {
     return new Single(EncodedReply.of(Reply.error(text)));
   }
 
+  static Outcome of(Replies replies, int first, int count) {
+    String refusal = replies.refusal();
+    return refusal == null ? new Executed(replies, first, count) : error(refusal);
+  }
+
   /** Interprets the result of a proposal for the client whose commands begin at an index. */
   static Outcome of(int group, ProposeResult result, int first, int count) {
     if (result.status() != Status.OK) {
       return error(GroupErrors.ofProposal(group, result));
     }
     if (result.output() instanceof Replies replies) {
-      String refusal = replies.refusal();
-      return refusal == null ? new Executed(replies, first, count) : error(refusal);
+      return of(replies, first, count);
     }
     if (result.output() instanceof Long removed) {
       return new Single(EncodedReply.of(Reply.number(removed)));

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  * the next one collects commands, so batches grow with the load, and a single client never waits
  * for a timer. Receivers are always called in a later task. Thread: the event loop.
  */
-public final class ProposalBatcher {
+public final class ProposalBatcher implements CommandSink {
 
   /** A batch of this size is proposed without waiting for earlier ones. */
   private static final int BATCH_BYTES = 128 << 10;
@@ -49,12 +49,8 @@ public final class ProposalBatcher {
     this.trigger = new BatchTrigger(loop, this::flush);
   }
 
-  /** Adds a command whose connection has no other undecided commands in the group. */
-  void add(Request.Call call, boolean resp3, Consumer<Outcome> receiver) {
-    add(call.caller() == null ? Proposal.ANONYMOUS : call.caller().id(), call, resp3, receiver);
-  }
-
   /** Adds a command. While the group uses format 1, it must be a plain SET or a DEL. */
+  @Override
   public void add(long connection, Request.Call call, boolean resp3, Consumer<Outcome> receiver) {
     if (groups.usesFormat1()) {
       addAlone(Format1Commands.encode(call), 1, receiver);
@@ -65,13 +61,21 @@ public final class ProposalBatcher {
   }
 
   /** Adds the commands of a transaction, which are executed atomically. */
+  @Override
   public void addAll(long connection, Proposal commands, Consumer<Outcome> receiver) {
     begin(connection, commands.count(), commands.size(), receiver);
     open.addTransaction(commands, groups.store().hasFormat3());
   }
 
+  @Override
+  public void addWatching(long connection, Proposal commands, Consumer<Outcome> receiver) {
+    Proposal alone =
+        new Proposal().from(connection).addTransaction(commands, groups.store().hasFormat3());
+    addAlone(alone.encode(), commands.count(), receiver);
+  }
+
   /** Adds a proposal that cannot be combined with other commands. */
-  public void addAlone(byte[] value, int commands, Consumer<Outcome> receiver) {
+  private void addAlone(byte[] value, int commands, Consumer<Outcome> receiver) {
     seal();
     complete.add(new Batch(value, List.of(new Receiver(0, commands, receiver))));
     trigger.added();

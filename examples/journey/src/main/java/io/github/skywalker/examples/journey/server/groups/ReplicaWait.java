@@ -3,6 +3,8 @@ package io.github.skywalker.examples.journey.server.groups;
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
+import io.github.skywalker.examples.journey.server.managed.ReplicaCount;
 import io.github.skywalker.examples.journey.server.wire.ErrorMessages;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.Request;
@@ -14,6 +16,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The command WAIT. A majority has each acknowledged write on disk, so a number of replicas up to
@@ -23,9 +26,11 @@ import java.util.concurrent.TimeUnit;
 public final class ReplicaWait {
 
   private static final long MAX_PAUSE_MILLIS = 500;
+  private static final long HEARTBEAT_CHECK_MILLIS = 50;
 
   private final GroupAccess access;
   private final Node node;
+  private final @Nullable ReplicaCount managed;
 
   /** An instance for each group, at or after the last write of the client. */
   private final Map<Integer, Long> instances = new HashMap<>();
@@ -43,6 +48,12 @@ public final class ReplicaWait {
   public ReplicaWait(GroupAccess access, BitSet written) {
     this.access = access;
     this.node = access.groups().node();
+    GroupDirectory cluster = access.groups().managed();
+    this.managed = cluster == null ? null : new ReplicaCount(cluster);
+    if (managed != null) {
+      guaranteed = managed.guaranteed();
+      return;
+    }
     for (int group : written.isEmpty() ? new int[] {0} : written.stream().toArray()) {
       instances.put(group, access.groups().database(group).executedUpTo());
       guaranteed = Math.min(guaranteed, node.membership(group).majority() - 1);
@@ -63,10 +74,7 @@ public final class ReplicaWait {
       expire();
     } else {
       wanted = replicas.getAsLong();
-      node.control().nodes().stream()
-          .map(Member::nodeId)
-          .filter(id -> id != node.self().nodeId())
-          .forEach(id -> ask(id, 1));
+      askAll();
       if (millis.getAsLong() > 0) {
         var timer = access.loop().schedule(this::expire, millis.getAsLong(), TimeUnit.MILLISECONDS);
         return reply.whenComplete((sent, failure) -> timer.cancel(false));
@@ -77,7 +85,33 @@ public final class ReplicaWait {
 
   /** Ends the wait, and replies with the number of replicas that are confirmed so far. */
   public void expire() {
-    reply.complete(Reply.number(Math.max(guaranteed, confirmed.size())));
+    reply.complete(
+        Reply.number(
+            Math.max(guaranteed, managed == null ? confirmed.size() : managed.confirmed())));
+  }
+
+  private void askAll() {
+    if (managed == null) {
+      node.control().nodes().stream()
+          .map(Member::nodeId)
+          .filter(id -> id != node.self().nodeId())
+          .forEach(id -> ask(id, 1));
+      return;
+    }
+    managed.begin();
+    var check =
+        access
+            .loop()
+            .scheduleWithFixedDelay(
+                () -> {
+                  if (managed.confirmed() >= wanted) {
+                    expire();
+                  }
+                },
+                0,
+                HEARTBEAT_CHECK_MILLIS,
+                TimeUnit.MILLISECONDS);
+    var unused = reply.whenComplete((sent, failure) -> check.cancel(false));
   }
 
   private void ask(int id, long pauseMillis) {

@@ -52,6 +52,23 @@ public final class Subscriptions {
     return receivers;
   }
 
+  public boolean isEmpty() {
+    return channels.isEmpty() && patterns.isEmpty();
+  }
+
+  /** Returns the result that {@link #publish} would have. */
+  public int receivers(byte[] channel, boolean isSharded) {
+    int direct =
+        subscribersOf(
+                Topic.of(isSharded ? SubscriptionKind.SHARD : SubscriptionKind.CHANNEL, channel))
+            .size();
+    return direct
+        + patterns.keySet().stream()
+            .filter(pattern -> !isSharded && Glob.matches(pattern.bytes(), channel))
+            .mapToInt(pattern -> subscribersOf(pattern).size())
+            .sum();
+  }
+
   private int deliver(Topic topic, byte[] channel, byte[] message) {
     int receivers = 0;
     for (Subscriber subscriber : subscribersOf(topic)) {

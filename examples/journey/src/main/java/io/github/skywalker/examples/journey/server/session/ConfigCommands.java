@@ -95,7 +95,7 @@ public final class ConfigCommands {
     settings.put("save", "");
     settings.put("timeout", 0);
     for (Setting setting : Setting.values()) {
-      settings.put(setting.label(), groups.database(0).settings().text(setting));
+      settings.put(setting.label(), groups.settings().text(setting));
     }
     return settings;
   }

@@ -12,7 +12,6 @@ import io.github.skywalker.examples.journey.server.statistics.ProcessUsage;
 import io.github.skywalker.examples.journey.server.statistics.Statistics;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.Request;
-import io.github.skywalker.examples.journey.store.Database;
 import io.github.skywalker.paxos.PaxosNode;
 import java.time.Duration;
 import java.time.Instant;
@@ -142,7 +141,7 @@ public final class ServerCommands {
   }
 
   private List<String> memory() {
-    Settings settings = groups.database(0).settings();
+    Settings settings = groups.settings();
     List<String> lines = new ArrayList<>();
     lines.add("used_memory:" + total(Usage::usedBytes));
     lines.add("used_memory_dataset:" + total(Usage::usedBytes));
@@ -165,8 +164,8 @@ public final class ServerCommands {
   private List<String> keyspace() {
     long[] keys = new long[Keyspace.DATABASES];
     long[] expiring = new long[Keyspace.DATABASES];
-    for (Database group : groups.databases()) {
-      for (Usage.Count used : group.usage().databases()) {
+    for (Usage group : groups.usages()) {
+      for (Usage.Count used : group.databases()) {
         keys[used.database()] += used.keys();
         expiring[used.database()] += used.expiringKeys();
       }
@@ -178,6 +177,6 @@ public final class ServerCommands {
   }
 
   private long total(ToLongFunction<Usage> amount) {
-    return groups.databases().stream().map(Database::usage).mapToLong(amount).sum();
+    return groups.usages().stream().mapToLong(amount).sum();
   }
 }

@@ -1,0 +1,280 @@
+package io.github.skywalker.examples.journey.keyspace;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.primitives.Ints;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the records of moving slots from one replica, while commands continue to change them. It
+ * passes each record once, and again after each change. So a large collection that changes all the
+ * time costs only its changed pages once the slots are frozen.
+ *
+ * <p>The records are opaque, apart from the id of a container, which is replaced with a number from
+ * 1. The progress is only in memory: after a crash, the move begins again. Guarded by the
+ * database's lock.
+ */
+public final class SlotExport {
+
+  /** The limits of the slots that move together. One slot can exceed them. */
+  private static final int RANGE_SLOTS = 1024;
+
+  private static final int RANGE_KEYS = 8192;
+  private static final int RANGE_BYTES = 4 << 20;
+
+  private static final int BATCH_BYTES = 256 << 10;
+  private static final int RECORD_OVERHEAD = 32;
+
+  /** If the changes grow faster than they are sent, the slots are frozen at this size of names. */
+  private static final long MAX_CHANGED_BYTES = 16 << 20;
+
+  /** They are also frozen after this many batches more than the first pass has needed. */
+  private static final int EXTRA_BATCHES = 16;
+
+  /** Takes the records. A null stands for a record that does not exist any more. */
+  public interface Receiver {
+    void key(byte[] key, byte @Nullable [] entry, byte @Nullable [] body);
+
+    void part(byte[] key, byte @Nullable [] value);
+
+    /** No key has the container with this number any more. */
+    void unusedContainer(long number);
+
+    void script(byte[] sha, byte[] text);
+
+    /** The copy is complete. */
+    void seal(byte[] source);
+  }
+
+  private final SlotMove move;
+  private final Records observed;
+  private final Set<String> sentScripts;
+
+  /** The number of each container whose parts are sent, by its id. */
+  private final Map<Long, Long> numbers = new HashMap<>();
+
+  /** The id of the container that was sent last for each key. */
+  private final Map<Bytes, Long> containers = new HashMap<>();
+
+  /** The next part of each container whose first pass is incomplete. */
+  private final Deque<byte[]> partCursors = new ArrayDeque<>();
+
+  private final Set<Bytes> changedKeys = new LinkedHashSet<>();
+  private final Set<Bytes> changedParts = new LinkedHashSet<>();
+  private byte @Nullable [] scriptCursor = Layout.start(Layout.SCRIPT);
+  private byte @Nullable [] keyCursor;
+  private long changedBytes;
+  private long room;
+  private long batchesLeft = EXTRA_BATCHES;
+  private boolean hasCaughtUp;
+  private boolean isSealed;
+
+  /**
+   * Begins an export. The caller must pass each later change of a record to {@link #changed}.
+   *
+   * @param sentScripts the scripts that the target has; the export adds those that it sends
+   */
+  public SlotExport(Keyspace keys, SlotMove move, Set<String> sentScripts) {
+    this.move = move;
+    this.observed = keys.records;
+    this.sentScripts = sentScripts;
+    this.keyCursor = HiddenKeys.startOf(move.first());
+  }
+
+  /** Returns the last of the surplus slots that should move together with the first one. */
+  public static int lastSlot(Keyspace keys, int first) {
+    SlotState slots = requireNonNull(keys.slots());
+    int end =
+        Ints.min(
+            first + RANGE_SLOTS,
+            slots.plan.rangeOf(first).last() + 1,
+            slots.owned.nextClearBit(first));
+    var visitor =
+        new Predicate<Records.Row>() {
+          int last = Math.max(first, end - 1);
+          int count;
+          long bytes;
+
+          @Override
+          public boolean test(Records.Row row) {
+            bytes += row.value().length;
+            boolean fits = ++count <= RANGE_KEYS && bytes <= RANGE_BYTES;
+            last = fits ? last : Math.max(first, HiddenKeys.slotOf(row.key()) - 1);
+            return fits;
+          }
+        };
+    keys.cache.writeBack();
+    recordsOf(keys).visit(HiddenKeys.startOf(first), HiddenKeys.startOf(end), visitor);
+    return visitor.last;
+  }
+
+  private static Records recordsOf(Keyspace keys) {
+    return keys.databases.ofDatabase(0).records;
+  }
+
+  /** Notes that a stored record was written or deleted. */
+  public void changed(byte[] stored) {
+    byte[] record =
+        stored[0] == Layout.SPACE ? Arrays.copyOfRange(stored, 2, stored.length) : stored;
+    if (record[0] == Layout.PART && numbers.containsKey(Layout.numberOf(record))) {
+      note(changedParts, record);
+    } else if (record[0] == Layout.ENTRY && move.contains(HiddenKeys.slotOf(record))) {
+      // A body is always written together with its entry. Keys from the cursor on are sent anyway.
+      if (keyCursor == null || Arrays.compareUnsigned(record, keyCursor) < 0) {
+        note(changedKeys, Layout.keyOf(record));
+      }
+    }
+  }
+
+  private void note(Set<Bytes> changed, byte[] name) {
+    changedBytes += changed.add(new Bytes(name)) ? name.length + 2 * RECORD_OVERHEAD : 0;
+  }
+
+  /** Whether waiting longer would not shorten the time for which the slots are frozen. */
+  public boolean shouldFreeze() {
+    return hasCaughtUp || batchesLeft <= 0 || changedBytes > MAX_CHANGED_BYTES;
+  }
+
+  public boolean isSealed() {
+    return isSealed;
+  }
+
+  /**
+   * Passes the next batch of records. If the slots are frozen and no record is left, it seals.
+   *
+   * @throws IllegalStateException if the attempt has ended, or the replica has loaded a checkpoint
+   */
+  @SuppressWarnings("ReferenceEquality") // Other records have not reported their changes.
+  public void next(Keyspace keys, Receiver to) {
+    SlotMove present = requireNonNull(keys.slots()).outgoing;
+    if (keys.records != observed
+        || present == null
+        || present.attempt() != move.attempt()
+        || present.phase() == SlotMove.Phase.RELEASED) {
+      throw new IllegalStateException("the attempt to move the slots has ended");
+    }
+    keys.cache.writeBack();
+    keys.parts.writeBack();
+    room = BATCH_BYTES;
+    batchesLeft += keyCursor != null || !partCursors.isEmpty() ? 1 : -1;
+    sendScripts(keys, to);
+    sendFirstPass(keys, to);
+    drain(changedKeys, key -> sendKey(keys, key, recordsOf(keys).get(Layout.entry(key)), to));
+    sendFirstPass(keys, to);
+    drain(changedParts, part -> sendPart(part, keys.records.get(part), to));
+    hasCaughtUp = room > 0;
+    if (hasCaughtUp && present.phase() == SlotMove.Phase.FROZEN) {
+      Set<Long> used = new HashSet<>(containers.values());
+      numbers.forEach(
+          (id, number) -> {
+            if (!used.contains(id)) {
+              to.unusedContainer(number);
+            }
+          });
+      to.seal(SlotChanges.sealOf(keys));
+      isSealed = true;
+    }
+  }
+
+  private void sendScripts(Keyspace keys, Receiver to) {
+    scriptCursor =
+        send(
+            keys.records,
+            scriptCursor,
+            Layout.end(Layout.SCRIPT),
+            row -> {
+              byte[] sha = Arrays.copyOfRange(row.key(), 1, row.key().length);
+              if (sentScripts.add(Bytes.text(sha))) {
+                use(sha, row.value());
+                to.script(sha, row.value());
+              }
+            });
+  }
+
+  private void sendFirstPass(Keyspace keys, Receiver to) {
+    keyCursor =
+        send(
+            recordsOf(keys),
+            keyCursor,
+            HiddenKeys.startOf(move.last() + 1),
+            row -> sendKey(keys, Layout.keyOf(row.key()), row.value(), to));
+    while (room > 0 && !partCursors.isEmpty()) {
+      byte[] from = partCursors.remove();
+      byte[] rest =
+          send(
+              keys.records,
+              from,
+              Layout.numbered(Layout.PART, Layout.numberOf(from) + 1, Bytes.EMPTY),
+              row -> sendPart(row.key(), row.value(), to));
+      if (rest != null) {
+        partCursors.addFirst(rest);
+      }
+    }
+  }
+
+  /** Sends records while the batch has room. Returns the next cursor; null at the end. */
+  private byte @Nullable [] send(
+      Records records, byte @Nullable [] cursor, byte[] end, Consumer<Records.Row> sender) {
+    if (cursor == null || room <= 0) {
+      return cursor;
+    }
+    byte[][] next = {cursor};
+    records.visit(
+        cursor,
+        end,
+        row -> {
+          sender.accept(row);
+          next[0] = Layout.after(row.key());
+          return room > 0;
+        });
+    return room > 0 ? null : next[0];
+  }
+
+  private void drain(Set<Bytes> changed, Consumer<byte[]> sender) {
+    for (Iterator<Bytes> names = changed.iterator(); room > 0 && names.hasNext(); ) {
+      byte[] name = names.next().array();
+      names.remove();
+      changedBytes -= name.length + 2 * RECORD_OVERHEAD;
+      sender.accept(name);
+    }
+  }
+
+  private void sendKey(Keyspace keys, byte[] key, byte @Nullable [] entry, Receiver to) {
+    byte[] body =
+        entry != null && KeyEntry.decode(key, entry).hasBody
+            ? recordsOf(keys).get(Layout.body(key))
+            : null;
+    containers.remove(new Bytes(key));
+    if (body != null && HiddenKeys.idOf(body) != 0) {
+      long id = HiddenKeys.idOf(body);
+      containers.put(new Bytes(key), id);
+      if (numbers.putIfAbsent(id, numbers.size() + 1L) == null) {
+        partCursors.add(Layout.numbered(Layout.PART, id, Bytes.EMPTY));
+      }
+      body = HiddenKeys.withId(body, requireNonNull(numbers.get(id)));
+    }
+    use(key, entry);
+    use(Bytes.EMPTY, body);
+    to.key(key, entry, body);
+  }
+
+  private void sendPart(byte[] key, byte @Nullable [] value, Receiver to) {
+    use(key, value);
+    to.part(HiddenKeys.withId(key, requireNonNull(numbers.get(Layout.numberOf(key)))), value);
+  }
+
+  private void use(byte[] key, byte @Nullable [] value) {
+    room -= RECORD_OVERHEAD + key.length + (value == null ? 0 : value.length);
+  }
+}

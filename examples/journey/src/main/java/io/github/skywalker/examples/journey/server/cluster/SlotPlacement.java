@@ -1,0 +1,45 @@
+package io.github.skywalker.examples.journey.server.cluster;
+
+import io.github.skywalker.api.Member;
+import io.github.skywalker.examples.journey.keyspace.SlotPlan;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** The slots of the groups, and the servers that hold them. Groups count from 0. Thread: any. */
+interface SlotPlacement {
+
+  /** Returns all slots with their groups, in ascending order. */
+  List<SlotPlan.Range> ranges();
+
+  /** Returns the group that serves a slot; empty while the slot is moving. */
+  OptionalInt groupOf(int slot);
+
+  /** Returns all servers, with those that hold no group. */
+  Collection<Member> servers();
+
+  Collection<Member> members(int group);
+
+  Optional<Member> master(int group);
+
+  /** Whether this server is master of a group at this moment. */
+  boolean leads(int group);
+
+  boolean answers(Member server);
+
+  /** Whether commands of a group are refused, because it has lost its majority. */
+  boolean isDown(int group);
+
+  boolean isHealthy(int group);
+
+  /** Returns a number that rises with important changes. */
+  long epoch();
+
+  /** Returns the texts in the log of group 0. */
+  Map<String, String> notes();
+
+  /** Returns the id of group 0 in the library; empty while it is unknown. */
+  OptionalInt firstGroupId();
+}

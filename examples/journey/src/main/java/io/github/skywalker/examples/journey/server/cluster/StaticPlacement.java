@@ -1,0 +1,84 @@
+package io.github.skywalker.examples.journey.server.cluster;
+
+import io.github.skywalker.api.Master;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.examples.journey.keyspace.SlotPlan;
+import io.github.skywalker.examples.journey.keyspace.Slots;
+import io.github.skywalker.examples.journey.server.groups.Groups;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** A cluster in which every server holds all groups, and each group has one range of slots. */
+record StaticPlacement(Groups groups) implements SlotPlacement {
+
+  @Override
+  public List<SlotPlan.Range> ranges() {
+    return groups.all().stream()
+        .map(
+            group ->
+                new SlotPlan.Range(
+                    Slots.first(group, groups.count()), Slots.last(group, groups.count()), group))
+        .toList();
+  }
+
+  @Override
+  public OptionalInt groupOf(int slot) {
+    return OptionalInt.of(Slots.groupOf(slot, groups.count()));
+  }
+
+  @Override
+  public Collection<Member> servers() {
+    return groups.node().control().nodes();
+  }
+
+  @Override
+  public Collection<Member> members(int group) {
+    return groups.node().membership(group).members();
+  }
+
+  @Override
+  public Optional<Member> master(int group) {
+    return groups.node().master(group).map(Master::member);
+  }
+
+  @Override
+  public boolean leads(int group) {
+    return groups.node().isMaster(group);
+  }
+
+  @Override
+  public boolean answers(Member server) {
+    return groups.availability().answers(server);
+  }
+
+  @Override
+  public boolean isDown(int group) {
+    return groups.availability().refusal(group) != null;
+  }
+
+  @Override
+  public boolean isHealthy(int group) {
+    return groups.availability().isHealthy(group);
+  }
+
+  /** Rises with each change of a master. */
+  @Override
+  public long epoch() {
+    return groups.all().stream()
+        .mapToLong(group -> groups.node().master(group).map(Master::version).orElse(0L))
+        .sum();
+  }
+
+  @Override
+  public Map<String, String> notes() {
+    return groups.database(0).notes();
+  }
+
+  @Override
+  public OptionalInt firstGroupId() {
+    return OptionalInt.of(0);
+  }
+}

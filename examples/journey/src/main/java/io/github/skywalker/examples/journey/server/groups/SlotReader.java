@@ -1,0 +1,225 @@
+package io.github.skywalker.examples.journey.server.groups;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Lists;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.examples.journey.commands.Replies;
+import io.github.skywalker.examples.journey.keyspace.Views;
+import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
+import io.github.skywalker.examples.journey.server.managed.SlotMap;
+import io.github.skywalker.examples.journey.server.wire.EncodedReply;
+import io.github.skywalker.examples.journey.server.wire.Reply;
+import io.github.skywalker.examples.journey.server.wire.Request;
+import io.github.skywalker.examples.journey.store.RoutedReads;
+import io.github.skywalker.examples.journey.store.SlotScope;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes the reads of one event loop in the managed groups that serve their slots. Reads of many
+ * connections share one linearizable question. Thread: the event loop, which also completes the
+ * futures.
+ */
+final class SlotReader {
+
+  private static final int QUESTION_BYTES = 128 << 10;
+
+  /**
+   * The replies to the first reads of a series.
+   *
+   * @param owned see {@link RoutedReads.Answer}
+   */
+  record Answered(List<EncodedReply> replies, BitSet owned) {}
+
+  private record Series(List<RoutedReads.Read> reads, CompletableFuture<Answered> result) {}
+
+  /** The reads for one group. */
+  private final class Batcher {
+    private final int id;
+    private final BatchTrigger trigger = new BatchTrigger(loop, this::flush);
+    private final Deque<Series> waiting = new ArrayDeque<>();
+    private boolean isRunning;
+
+    Batcher(int id) {
+      this.id = id;
+    }
+
+    void flush() {
+      String refusal = cluster.refusal(id);
+      if (waiting.isEmpty() || (isRunning && refusal == null)) {
+        return;
+      }
+      List<Series> batch = new ArrayList<>();
+      for (int bytes = 0; !waiting.isEmpty() && (bytes < QUESTION_BYTES || refusal != null); ) {
+        bytes += waiting.element().reads().stream().mapToInt(RoutedReads.Read::bytes).sum();
+        batch.add(waiting.remove());
+      }
+      if (refusal != null) {
+        fail(batch, List.of(EncodedReply.of(Reply.error(refusal))));
+        return;
+      }
+      isRunning = true;
+      var unused =
+          cluster
+              .node()
+              .query(
+                  id,
+                  RoutedReads.encode(Lists.transform(batch, Series::reads)),
+                  ReadConsistency.LINEARIZABLE)
+              .whenCompleteAsync((answer, failure) -> ended(batch, answer, failure), loop);
+    }
+
+    private void ended(List<Series> batch, byte @Nullable [] encoded, @Nullable Throwable failure) {
+      isRunning = false;
+      trigger.answered(batch.size());
+      if (failure != null) {
+        boolean isDeleted =
+            GroupErrors.cause(failure) instanceof NodeException known
+                && known.status() == Status.INVALID_NODE;
+        fail(
+            batch,
+            isDeleted
+                ? List.of()
+                : List.of(EncodedReply.of(Reply.error(GroupErrors.ofRead(id, failure)))));
+        return;
+      }
+      RoutedReads.Answer answer = RoutedReads.decode(requireNonNull(encoded));
+      cluster.learn(id, answer.state());
+      Lists.reverse(batch.subList(answer.series().size(), batch.size())).forEach(waiting::addFirst);
+      for (int i = 0; i < answer.series().size(); i++) {
+        Replies all = answer.series().get(i);
+        batch
+            .get(i)
+            .result()
+            .complete(
+                new Answered(
+                    Views.of(all.count(), index -> EncodedReply.of(all, index)), answer.owned()));
+      }
+    }
+
+    private void fail(List<Series> batch, List<EncodedReply> replies) {
+      batch.forEach(series -> series.result().complete(new Answered(replies, new BitSet())));
+    }
+  }
+
+  private final GroupDirectory cluster;
+  private final EventExecutor loop;
+  private final Map<Integer, Batcher> batchers = new HashMap<>();
+
+  SlotReader(GroupDirectory cluster, EventExecutor loop) {
+    this.cluster = cluster;
+    this.loop = loop;
+  }
+
+  static RoutedReads.Read toRead(Request.Call call, boolean resp3, int scope) {
+    return new RoutedReads.Read(
+        resp3 ? RoutedReads.Kind.RESP3 : RoutedReads.Kind.RESP2,
+        scope,
+        call.database(),
+        call.words());
+  }
+
+  /**
+   * Implements {@link GroupAccess#readLater}. A read of a moving slot gets no reply, so it is
+   * proposed, and waits in the {@link SlotRouter}.
+   */
+  CompletableFuture<List<EncodedReply>> read(List<LocalRead> reads) {
+    SlotMap map = cluster.map();
+    List<Integer> order = new ArrayList<>();
+    Map<Integer, List<RoutedReads.Read>> byGroup = new HashMap<>();
+    for (LocalRead read : reads) {
+      int scope = SlotScope.of(read.call().words());
+      int group = map.serverOf(scope);
+      if (group == SlotMap.NO_GROUP) {
+        break;
+      }
+      order.add(group);
+      byGroup
+          .computeIfAbsent(group, first -> new ArrayList<>())
+          .add(toRead(read.call(), read.resp3(), scope));
+    }
+    if (order.isEmpty()) {
+      return CompletableFuture.supplyAsync(List::of, loop);
+    }
+    Map<Integer, Iterator<EncodedReply>> answers = new HashMap<>();
+    List<CompletableFuture<?>> parts = new ArrayList<>();
+    byGroup.forEach(
+        (group, own) ->
+            parts.add(
+                readIn(map.id(group), own)
+                    .thenAccept(answered -> answers.put(group, answered.replies().iterator()))));
+    return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
+        .thenApply(
+            all ->
+                order.stream()
+                    .map(group -> requireNonNull(answers.get(group)))
+                    .takeWhile(Iterator::hasNext)
+                    .map(Iterator::next)
+                    .toList());
+  }
+
+  CompletableFuture<Answered> readIn(int id, List<RoutedReads.Read> reads) {
+    Series series = new Series(reads, new CompletableFuture<>());
+    Batcher batcher = batchers.computeIfAbsent(id, Batcher::new);
+    batcher.waiting.add(series);
+    batcher.trigger.added();
+    return series.result();
+  }
+
+  /** Executes a read that is no command, and waits while its slot moves. */
+  CompletableFuture<EncodedReply> ask(RoutedReads.Read read) {
+    CompletableFuture<EncodedReply> reply = new CompletableFuture<>();
+    ask(read, System.nanoTime() + SlotRouter.PATIENCE_NANOS, reply);
+    return reply;
+  }
+
+  private void ask(RoutedReads.Read read, long deadline, CompletableFuture<EncodedReply> reply) {
+    SlotMap map = cluster.map();
+    int group = map.serverOf(read.scope());
+    Runnable retry =
+        () -> {
+          cluster.hurry(read.scope());
+          var unused =
+              loop.schedule(
+                  () -> ask(read, deadline, reply), SlotRouter.RETRY_MILLIS, TimeUnit.MILLISECONDS);
+        };
+    if (System.nanoTime() - deadline > 0) {
+      reply.complete(EncodedReply.of(Reply.error(SlotRouter.NOT_SERVED)));
+    } else if (group != SlotMap.NO_GROUP) {
+      var unused =
+          readIn(map.id(group), List.of(read))
+              .thenAccept(
+                  answered ->
+                      answered.replies().stream()
+                          .findFirst()
+                          .ifPresentOrElse(reply::complete, retry));
+    } else if (read.scope() == SlotScope.ALL && map.isSharded()) {
+      reply.complete(EncodedReply.of(Reply.error(SlotRouter.JUST_SHARDED)));
+    } else {
+      retry.run();
+    }
+  }
+
+  /** Refuses the reads for groups without a majority, and forgets deleted groups. */
+  void flush() {
+    List.copyOf(batchers.values()).forEach(Batcher::flush);
+    batchers
+        .values()
+        .removeIf(
+            each ->
+                each.waiting.isEmpty() && !each.isRunning && cluster.placement(each.id) == null);
+  }
+}

@@ -1,0 +1,294 @@
+package io.github.skywalker.examples.journey.server.managed;
+
+import static java.util.Objects.requireNonNull;
+
+import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.examples.journey.keyspace.GroupFacts;
+import io.github.skywalker.examples.journey.keyspace.SlotPlan;
+import io.github.skywalker.examples.journey.keyspace.SlotState;
+import io.github.skywalker.examples.journey.keyspace.Usage;
+import io.github.skywalker.examples.journey.store.ReplicaStatus;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What one server knows about the slots, groups and servers of its cluster. Thread: any. */
+public final class GroupDirectory implements AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger(GroupDirectory.class);
+
+  private static final long TICK_MILLIS = 10;
+  private static final long START_SECONDS = 15;
+  private static final long LAYOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** How long a group can be without a majority before its commands are refused. */
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  /** Longer than {@link #catchUp} can take. */
+  private static final long SUBSCRIPTION_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private final Node node;
+  private final HostedReplicas replicas;
+  private final Resharder resharder;
+  private final Map<Integer, GroupWatch> watches = new ConcurrentHashMap<>();
+
+  /** For each group without a majority, the time at which it has lost that. */
+  private final Map<Integer, Long> outages = new ConcurrentHashMap<>();
+
+  private final ScheduledExecutorService monitor =
+      Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("group-monitor", true));
+  private final CompletableFuture<Void> started =
+      new CompletableFuture<Void>().completeOnTimeout(null, START_SECONDS, TimeUnit.SECONDS);
+  private volatile @Nullable Audience audience;
+  private volatile List<Layout.Host> hosts = List.of();
+  private volatile Map<Integer, Layout.Group> placed = Map.of();
+  private volatile long caughtUpNanos = System.nanoTime() - SUBSCRIPTION_NANOS;
+  private volatile SlotMap map = SlotMap.EMPTY;
+  private long layoutNanos = System.nanoTime() - LAYOUT_NANOS;
+
+  /**
+   * Creates the view of a server.
+   *
+   * @param groups the number of groups, if this server founds the cluster
+   */
+  public GroupDirectory(Node node, HostedReplicas replicas, JoinOptions options, int groups) {
+    this.node = node;
+    this.replicas = replicas;
+    this.resharder = new Resharder(this, replicas, groups, options.replicas());
+  }
+
+  /** Begins to follow the groups, and to move slots. */
+  public void start(Audience clients) {
+    audience = clients;
+    replicas.listen(
+        replica -> {
+          GroupWatch watch = watches.get(replica.id());
+          if (watch != null) {
+            watch.executed(replica);
+          }
+        });
+    var unused = monitor.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    resharder.start();
+  }
+
+  private void tick() {
+    try {
+      long now = System.nanoTime();
+      if (now - layoutNanos >= LAYOUT_NANOS) {
+        layoutNanos = now;
+        readLayout(now);
+      }
+      watches.forEach(
+          (id, watch) -> {
+            Layout.Group group = requireNonNull(placed.get(id));
+            boolean isLocal =
+                group.replicas().stream().anyMatch(each -> each.nodeId() == node.self().nodeId());
+            watch.tick(now, isLocal, group.name().equals(SlotPlan.FIRST_NAME) ? 1 : watches.size());
+          });
+    } catch (RuntimeException | Error failure) {
+      if (!monitor.isShutdown()) {
+        log.warn("Cannot determine the state of the groups", failure);
+      }
+    }
+  }
+
+  private void readLayout(long now) {
+    Layout layout = node.control().catalog().layout();
+    hosts = layout.nodes();
+    Map<Integer, Layout.Group> found = new HashMap<>();
+    for (Layout.Group group : layout.groups()) {
+      if (group.type().equals(HostedReplicas.TYPE)) {
+        found.put(group.id(), group);
+        if (2 * group.replicas().stream().filter(Layout.Replica::isVoting).count()
+            > group.replicas().size()) {
+          outages.remove(group.id());
+        } else {
+          outages.putIfAbsent(group.id(), now);
+        }
+      }
+    }
+    placed = found;
+    if (!watches.keySet().equals(found.keySet())) {
+      watches.keySet().retainAll(found.keySet());
+      outages.keySet().retainAll(found.keySet());
+      for (int id : found.keySet()) {
+        watches.computeIfAbsent(
+            id, added -> new GroupWatch(node, id, audience(), this::rebuildMap));
+      }
+      rebuildMap();
+    }
+  }
+
+  private synchronized void rebuildMap() {
+    Map<Integer, SlotState> states = new HashMap<>();
+    watches.forEach((id, watch) -> states.compute(id, (same, none) -> watch.state()));
+    SlotPlan plan =
+        states.values().stream()
+            .map(SlotState::plan)
+            .max(Comparator.comparingInt(SlotPlan::number).thenComparing(SlotPlan::isDone))
+            .orElse(null);
+    Map<String, Integer> ids = new HashMap<>();
+    placed.forEach((id, group) -> ids.put(group.name(), id));
+    List<String> names = plan == null ? List.of() : plan.names();
+    map =
+        new SlotMap(
+            plan,
+            names.stream().map(name -> ids.getOrDefault(name, SlotMap.NO_GROUP)).toList(),
+            states);
+    if (plan != null) {
+      started.complete(null);
+    }
+  }
+
+  public Node node() {
+    return node;
+  }
+
+  public Audience audience() {
+    return requireNonNull(audience);
+  }
+
+  public HostedReplicas replicas() {
+    return replicas;
+  }
+
+  public Resharder resharder() {
+    return resharder;
+  }
+
+  public SlotMap map() {
+    return map;
+  }
+
+  /** Returns the servers, as they were at most a moment ago. */
+  public List<Layout.Host> hosts() {
+    return hosts;
+  }
+
+  /** Returns the members and the master of a group; null if the catalog has no such id. */
+  public Layout.@Nullable Group placement(int id) {
+    return placed.get(id);
+  }
+
+  Collection<Layout.Group> placements() {
+    return placed.values();
+  }
+
+  /** Whether this server is master of a group at this moment. */
+  public boolean leads(int id) {
+    try {
+      return replicas.get(id) != null && node.isMaster(id);
+    } catch (NodeException notOpen) {
+      return false;
+    }
+  }
+
+  /** Returns the error for commands of a group that has lost its majority; otherwise null. */
+  public @Nullable String refusal(int id) {
+    Long since = outages.get(id);
+    return since == null || System.nanoTime() - since < PATIENCE_NANOS
+        ? null
+        : "CLUSTERDOWN The cluster is down: group "
+            + id
+            + ": no majority of the members is available";
+  }
+
+  /** Takes the state that a group has returned with a refusal. */
+  public void learn(int id, @Nullable SlotState state) {
+    GroupWatch watch = watches.get(id);
+    if (watch != null) {
+      watch.learn(state);
+    }
+  }
+
+  /** Asks the groups soon that may serve a {@link SlotScope}, because a command waits for it. */
+  public void hurry(int scope) {
+    SlotPlan plan = map.plan();
+    watches
+        .values()
+        .forEach(
+            watch -> {
+              SlotState state = watch.state();
+              if (plan == null
+                  || state == null
+                  || scope < 0
+                  || state.owns(scope)
+                  || state.group() == plan.rangeOf(scope).group()) {
+                watch.hurry();
+              }
+            });
+  }
+
+  @Nullable SlotState state(int id) {
+    GroupWatch watch = watches.get(id);
+    return watch == null ? null : watch.state();
+  }
+
+  /** Returns the facts that a group of the plan has reported last. */
+  public GroupFacts facts(int group) {
+    GroupWatch watch = watches.get(map.id(group));
+    ReplicaStatus status = watch == null ? null : watch.status();
+    return status == null ? GroupFacts.NONE : status.facts();
+  }
+
+  /** Returns the amounts of data that the groups have reported last. */
+  public List<Usage> usages() {
+    return IntStream.range(0, map.groups()).mapToObj(group -> facts(group).usage()).toList();
+  }
+
+  /** Whether a client may be about to subscribe, so that messages must not be skipped. */
+  public boolean expectsSubscriber() {
+    return System.nanoTime() - caughtUpNanos < SUBSCRIPTION_NANOS;
+  }
+
+  /** Completes when this server knows the plan, or has waited some seconds for it. */
+  public CompletableFuture<Void> started() {
+    return started;
+  }
+
+  /**
+   * Asks each group that has a majority for its present status, and delivers its events up to it.
+   *
+   * @return the last instance of each group that has answered, by its id; never fails
+   */
+  public CompletableFuture<Map<Integer, Long>> catchUp() {
+    caughtUpNanos = System.nanoTime();
+    Map<Integer, Long> instances = new ConcurrentHashMap<>();
+    List<CompletableFuture<?>> answers = new ArrayList<>();
+    watches.forEach(
+        (id, watch) -> {
+          if (refusal(id) == null) {
+            answers.add(
+                watch
+                    .ask(ReadConsistency.LINEARIZABLE)
+                    .thenAccept(status -> instances.put(id, status.instance())));
+          }
+        });
+    return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+        .handle((all, failure) -> instances);
+  }
+
+  /** Ends the background work. Call it before the node is closed. */
+  @Override
+  public void close() {
+    monitor.shutdownNow();
+    started.complete(null);
+    resharder.close();
+  }
+}

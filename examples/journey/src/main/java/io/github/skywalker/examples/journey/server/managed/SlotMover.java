@@ -1,0 +1,145 @@
+package io.github.skywalker.examples.journey.server.managed;
+
+import static java.util.Objects.requireNonNull;
+
+import io.github.skywalker.api.Layout;
+import io.github.skywalker.examples.journey.keyspace.SlotMove;
+import io.github.skywalker.examples.journey.keyspace.SlotPlan;
+import io.github.skywalker.examples.journey.keyspace.SlotState;
+import io.github.skywalker.examples.journey.store.ManagedReplica;
+import io.github.skywalker.examples.journey.store.SlotSteps;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Gives the surplus slots of one group to their new groups, one range after another. It runs on the
+ * master of the group, whose replica it reads.
+ *
+ * <ol>
+ *   <li>The source begins an attempt, and the target opens it.
+ *   <li>The records are copied while the source serves the slots, and again when they change.
+ *   <li>The source freezes the slots. The last changes are copied, and the target seals the copy.
+ *   <li>The source releases the slots. This step in its log decides the move.
+ *   <li>The target adopts the slots, and the source deletes their keys.
+ * </ol>
+ *
+ * <p>The next master begins a new attempt after a crash before step 4, and otherwise repeats step
+ * 5. Both groups ignore the steps of an earlier attempt. Thread: one of the {@link Resharder}.
+ */
+final class SlotMover {
+
+  /** The time for all servers to learn that commands must now be divided by their slots. */
+  private static final long ANNOUNCEMENT_MILLIS = 1_000;
+
+  /** Frozen slots are served again if the target does not answer for this time. */
+  private static final long FROZEN_MILLIS = 600;
+
+  /** That time doubles after each such failure, so that a slow cluster also makes progress. */
+  private static final long MAX_FROZEN_MILLIS = 20_000;
+
+  private final GroupDirectory cluster;
+  private final SlotProposer proposer;
+  private final ManagedReplica source;
+
+  /** For each target, the scripts that it has received. */
+  private final Map<Integer, Set<String>> sentScripts = new HashMap<>();
+
+  private long frozenMillis = FROZEN_MILLIS;
+  private boolean isAnnounced;
+
+  SlotMover(GroupDirectory cluster, SlotProposer proposer, ManagedReplica source) {
+    this.cluster = cluster;
+    this.proposer = proposer;
+    this.source = source;
+  }
+
+  static boolean isNeeded(GroupDirectory cluster, ManagedReplica replica) {
+    SlotState state = replica.slots();
+    return state != null
+        && (state.outgoing() != null || !state.surplus().isEmpty())
+        && replica.isUsable()
+        && cluster.leads(replica.id());
+  }
+
+  /** Moves slots until none is left, or the next target is not ready. */
+  void moveAll() throws IOException, InterruptedException, ExecutionException, TimeoutException {
+    while (!proposer.isClosed() && isNeeded(cluster, source)) {
+      SlotState state = requireNonNull(source.slots());
+      SlotMove move = state.outgoing();
+      if (move != null && move.phase() != SlotMove.Phase.RELEASED) {
+        proposer.change(source.id(), new SlotSteps(state, move).abort());
+        continue;
+      }
+      int group =
+          move != null ? move.peer() : state.plan().rangeOf(state.surplus().nextSetBit(0)).group();
+      int target = idOf(state.plan(), group);
+      if (target == SlotMap.NO_GROUP) {
+        return;
+      }
+      if (state.servesAll() && !isAnnounced) {
+        proposer.pause(ANNOUNCEMENT_MILLIS);
+        isAnnounced = true;
+      }
+      SlotSteps steps = move != null ? new SlotSteps(state, move) : copyAndRelease(group, target);
+      proposer.change(target, steps.adopt());
+      SlotState after;
+      do {
+        after = proposer.change(source.id(), steps.purge());
+      } while (after.outgoing() != null);
+    }
+  }
+
+  /** Returns the id of a group that has the plan and a majority, or {@link SlotMap#NO_GROUP}. */
+  private int idOf(SlotPlan plan, int group) {
+    String name = plan.names().get(group);
+    for (Layout.Group placed : cluster.placements()) {
+      SlotState state = cluster.state(placed.id());
+      if (placed.name().equals(name)
+          && state != null
+          && state.plan().number() == plan.number()
+          && cluster.refusal(placed.id()) == null) {
+        return placed.id();
+      }
+    }
+    return SlotMap.NO_GROUP;
+  }
+
+  private SlotSteps copyAndRelease(int group, int target)
+      throws IOException, InterruptedException, ExecutionException, TimeoutException {
+    SlotState state = proposer.change(source.id(), source.beginMove(group));
+    SlotSteps steps = new SlotSteps(state, requireNonNull(state.outgoing()));
+    SlotMove opened;
+    do {
+      opened = requireNonNull(proposer.change(target, steps.open()).incoming(state.group()));
+    } while (opened.phase() == SlotMove.Phase.DISCARDED);
+    Set<String> scripts = new HashSet<>(sentScripts.getOrDefault(target, Set.of()));
+    try (ManagedReplica.Export export = source.export(steps, scripts)) {
+      while (!export.shouldFreeze()) {
+        proposer.change(target, export.next());
+      }
+      sentScripts.put(target, scripts);
+      proposer.change(source.id(), steps.freeze());
+      copyRest(target, export);
+    }
+    proposer.change(source.id(), steps.release());
+    return steps;
+  }
+
+  private void copyRest(int target, ManagedReplica.Export export)
+      throws IOException, InterruptedException, ExecutionException, TimeoutException {
+    try {
+      while (!export.isSealed()) {
+        proposer.change(target, export.next(), frozenMillis);
+      }
+      frozenMillis = FROZEN_MILLIS;
+    } catch (TimeoutException late) {
+      frozenMillis = Math.min(2 * frozenMillis, MAX_FROZEN_MILLIS);
+      throw late;
+    }
+  }
+}

@@ -1,0 +1,98 @@
+package io.github.skywalker.examples.journey.server.managed;
+
+import static java.util.Objects.requireNonNull;
+
+import io.github.skywalker.examples.journey.keyspace.SlotState;
+import io.github.skywalker.examples.journey.store.SlotSteps;
+import io.github.skywalker.examples.journey.store.Store;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Proposes {@link SlotSteps}, and lets the threads of the resharding wait. Closing ends each wait,
+ * without an interrupt that could reach a database. Thread: any.
+ */
+final class SlotProposer {
+
+  private static final long PATIENCE_MILLIS = 30_000;
+  private static final long CHECK_MILLIS = 100;
+
+  private final GroupDirectory cluster;
+  private final CountDownLatch closed = new CountDownLatch(1);
+
+  SlotProposer(GroupDirectory cluster) {
+    this.cluster = cluster;
+  }
+
+  CompletableFuture<SlotSteps.Result> propose(int id, byte[] value) {
+    return cluster
+        .node()
+        .propose(id, value)
+        .thenApply(
+            result -> {
+              if (!(result.output() instanceof byte[] output)) {
+                throw new IllegalStateException(
+                    "group "
+                        + id
+                        + " "
+                        + Store.UNAVAILABLE
+                        + ": "
+                        + result.status()
+                        + " "
+                        + result.detail());
+              }
+              SlotSteps.Result decoded = SlotSteps.decode(output);
+              cluster.learn(id, decoded.state());
+              return decoded;
+            });
+  }
+
+  /** Executes a step, and returns the next state. Fails if the group ignores the step. */
+  SlotState change(int id, byte[] value)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    return change(id, value, PATIENCE_MILLIS);
+  }
+
+  SlotState change(int id, byte[] value, long millis)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    SlotSteps.Result result = await(propose(id, value), millis);
+    if (!result.refusal().isEmpty()) {
+      throw new IllegalStateException("group " + id + ": " + result.refusal());
+    }
+    return requireNonNull(result.state());
+  }
+
+  <T extends @Nullable Object> T await(CompletableFuture<T> result)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    return await(result, PATIENCE_MILLIS);
+  }
+
+  private <T extends @Nullable Object> T await(CompletableFuture<T> result, long millis)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    for (long left = millis; ; left -= CHECK_MILLIS) {
+      try {
+        return result.get(CHECK_MILLIS, TimeUnit.MILLISECONDS);
+      } catch (TimeoutException late) {
+        if (left <= CHECK_MILLIS || isClosed()) {
+          throw new TimeoutException("a group has not answered within " + millis + " ms");
+        }
+      }
+    }
+  }
+
+  void pause(long millis) throws InterruptedException {
+    var unused = closed.await(millis, TimeUnit.MILLISECONDS);
+  }
+
+  boolean isClosed() {
+    return closed.getCount() == 0;
+  }
+
+  void close() {
+    closed.countDown();
+  }
+}

@@ -1,0 +1,227 @@
+package io.github.skywalker.examples.journey.store;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.base.Preconditions;
+import com.google.common.io.ByteArrayDataInput;
+import com.google.common.io.ByteStreams;
+import com.google.common.math.IntMath;
+import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.QueryMachine;
+import io.github.skywalker.api.StateDigest;
+import io.github.skywalker.examples.journey.keyspace.SlotChanges;
+import io.github.skywalker.examples.journey.keyspace.SlotExport;
+import io.github.skywalker.examples.journey.keyspace.SlotState;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state machine of a managed group on one server: a {@link Database} that also answers the
+ * questions of other servers, and keeps its recent events for them. Thread: any.
+ */
+public final class ManagedReplica implements QueryMachine {
+
+  /** The objects that all replicas of a server use together. */
+  public static final class Shared {
+    private final EventLog.Totals totals = new EventLog.Totals();
+    private volatile Consumer<ManagedReplica> listener = replica -> {};
+
+    /** Sets the receiver that is called after each instance. Thread of the call: apply loop. */
+    public void listen(Consumer<ManagedReplica> executed) {
+      listener = executed;
+    }
+  }
+
+  /** Reads the records of moving slots as values for their target. Not thread-safe. */
+  public final class Export implements AutoCloseable {
+    private final SlotSteps steps;
+    private final SlotExport records;
+
+    private Export(SlotSteps steps, SlotExport records) {
+      this.steps = steps;
+      this.records = records;
+    }
+
+    public byte[] next() throws IOException {
+      return database.withKeys(
+          keys -> {
+            SlotSteps.Batch batch = steps.new Batch();
+            records.next(keys, batch);
+            return batch.toValue();
+          });
+    }
+
+    public boolean shouldFreeze() throws IOException {
+      return database.withKeys(keys -> records.shouldFreeze());
+    }
+
+    public boolean isSealed() {
+      return records.isSealed();
+    }
+
+    @Override
+    public void close() {
+      database.observe(null);
+    }
+  }
+
+  private final int id;
+  private final Database database;
+  private final Shared shared;
+  private final EventLog events;
+
+  /** The number of replicas for which the cache is sized; a power of two. */
+  private int shares = 1;
+
+  private ManagedReplica(int id, Database database, Shared shared) throws IOException {
+    this.id = id;
+    this.database = database;
+    this.shared = shared;
+    this.events = new EventLog(shared.totals);
+    events.reset(position());
+    database.listen(events);
+  }
+
+  /** Opens the database of a group, as one of some replicas on this server. */
+  public static ManagedReplica open(DatabaseDirectory files, int id, int replicas, Shared shared)
+      throws IOException {
+    ManagedReplica replica = new ManagedReplica(id, files.openManaged(id), shared);
+    replica.tidy(replicas);
+    return replica;
+  }
+
+  /** The id of the group in the catalog. */
+  public int id() {
+    return id;
+  }
+
+  public Database database() {
+    return database;
+  }
+
+  public boolean isUsable() {
+    return database.isUsable();
+  }
+
+  /** The slots of the group, as far as this replica has executed the log. */
+  public @Nullable SlotState slots() {
+    return database.summary().slots();
+  }
+
+  private long position() throws IOException {
+    return database.withKeys(keys -> new SlotChanges(keys).proposals());
+  }
+
+  public GroupEvents eventsSince(long position, Set<GroupEvents.Kind> kinds) {
+    return events.since(position, kinds);
+  }
+
+  public void forgetEvents() {
+    events.reset(0);
+  }
+
+  /** Frees old events, and adapts the cache to the number of replicas. Thread: one at a time. */
+  public void tidy(int replicas) throws IOException {
+    events.trim();
+    // The cache grows later than it shrinks, because each change empties it.
+    if ((replicas > shares || replicas <= shares / 4) && database.isUsable()) {
+      shares = IntMath.ceilingPowerOfTwo(replicas);
+      database.resizeCache(MemoryBudget.CACHE_BYTES / shares);
+    }
+  }
+
+  /** Returns the value that begins to move the next surplus slots, which must go to a group. */
+  public byte[] beginMove(int target) throws IOException {
+    return database.withKeys(
+        keys -> {
+          SlotState state = requireNonNull(keys.slots());
+          int first = state.surplus().nextSetBit(0);
+          Preconditions.checkState(first >= 0, "the slots have changed");
+          return SlotSteps.begin(
+              state.plan().number(), first, SlotExport.lastSlot(keys, first), target);
+        });
+  }
+
+  /** Begins an export; see {@link SlotExport}. Only one may be open at a time. */
+  public Export export(SlotSteps steps, Set<String> sentScripts) throws IOException {
+    return database.withKeys(
+        keys -> {
+          SlotExport records = new SlotExport(keys, steps.move(), sentScripts);
+          database.observe(records::changed);
+          return new Export(steps, records);
+        });
+  }
+
+  @Override
+  public @Nullable Object execute(Execution execution) throws IOException {
+    return executeAll(List.of(execution))[0];
+  }
+
+  @Override
+  @SuppressWarnings("NullAway") // does not see the annotation of the elements in another module
+  public @Nullable Object[] executeAll(List<Execution> executions) throws IOException {
+    if (executions.isEmpty()) {
+      return new Object[0];
+    }
+
+    @Nullable Object[] outputs = database.executeAll(executions);
+    events.end(position());
+    shared.listener.accept(this);
+    return outputs;
+  }
+
+  @Override
+  public byte[] query(byte[] question) throws IOException {
+    ByteArrayDataInput in = ByteStreams.newDataInput(question);
+    byte format = in.readByte();
+    return switch (format) {
+      case ReplicaStatus.FORMAT -> ReplicaStatus.answer(in, database, events);
+      case RoutedReads.FORMAT -> RoutedReads.answer(in, database);
+      default -> throw Interpreter.unknown("the format " + format);
+    };
+  }
+
+  @Override
+  public boolean usesTime() {
+    return true;
+  }
+
+  @Override
+  public long executedUpTo() {
+    return database.executedUpTo();
+  }
+
+  @Override
+  public Optional<Checkpoint> checkpoint() {
+    Checkpoint own = database.checkpoint().orElseThrow();
+    return Optional.of(
+        new Checkpoint() {
+          @Override
+          public Snapshot capture() throws IOException {
+            return own.capture();
+          }
+
+          @Override
+          public void restore(long instance, Path directory) throws IOException {
+            own.restore(instance, directory);
+            events.reset(position());
+          }
+        });
+  }
+
+  @Override
+  public Optional<StateDigest> stateDigest() throws IOException {
+    return database.stateDigest();
+  }
+
+  @Override
+  public String toString() {
+    return database.toString();
+  }
+}

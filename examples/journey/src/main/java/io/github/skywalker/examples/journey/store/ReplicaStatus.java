@@ -1,0 +1,67 @@
+package io.github.skywalker.examples.journey.store;
+
+import com.google.common.io.ByteArrayDataInput;
+import com.google.common.io.ByteArrayDataOutput;
+import com.google.common.io.ByteStreams;
+import io.github.skywalker.examples.journey.keyspace.GroupFacts;
+import io.github.skywalker.examples.journey.keyspace.SlotState;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The answer of a managed group to the question that each server asks periodically.
+ *
+ * @param instance the last instance that the replica has executed
+ * @param slots null if the server knows this state, or the group has no plan yet
+ */
+public record ReplicaStatus(
+    long instance, GroupFacts facts, @Nullable SlotState slots, GroupEvents events) {
+
+  static final byte FORMAT = 'S';
+
+  /**
+   * Encodes the question.
+   *
+   * @param knownVersion the version of the {@link SlotState} that the server has; -1 for none
+   * @param delivered the position after which the server needs the events of some kinds
+   */
+  public static byte[] question(long knownVersion, long delivered, Set<GroupEvents.Kind> kinds) {
+    ByteArrayDataOutput out = ByteStreams.newDataOutput();
+    out.writeByte(FORMAT);
+    out.writeLong(knownVersion);
+    out.writeLong(delivered);
+    out.writeByte(kinds.size());
+    kinds.forEach(kind -> out.writeUTF(kind.name()));
+    return out.toByteArray();
+  }
+
+  /** Answers a question after its first byte. No execution may run meanwhile. */
+  static byte[] answer(ByteArrayDataInput in, Database database, EventLog events) {
+    long knownVersion = in.readLong();
+    long delivered = in.readLong();
+    Set<GroupEvents.Kind> kinds = EnumSet.noneOf(GroupEvents.Kind.class);
+    for (int left = in.readByte(); left > 0; left--) {
+      kinds.add(GroupEvents.Kind.valueOf(in.readUTF()));
+    }
+    SlotState slots = database.summary().slots();
+    ByteArrayDataOutput out = ByteStreams.newDataOutput();
+    out.writeLong(database.executedUpTo());
+    GroupFacts.of(database.summary()).writeTo(out);
+    Encoding.writeState(out, slots != null && slots.version() > knownVersion ? slots : null);
+    events.since(delivered, kinds).writeTo(out);
+    return out.toByteArray();
+  }
+
+  public static ReplicaStatus decode(byte[] answer) {
+    ByteArrayDataInput in = ByteStreams.newDataInput(answer);
+    return new ReplicaStatus(
+        in.readLong(), GroupFacts.read(in), Encoding.readState(in), GroupEvents.read(in));
+  }
+
+  /** Returns this status without the memory of its events. */
+  public ReplicaStatus withoutEvents() {
+    return new ReplicaStatus(instance, facts, null, new GroupEvents(List.of(), 0, 0, 0));
+  }
+}
