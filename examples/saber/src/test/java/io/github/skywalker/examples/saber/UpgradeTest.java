@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import io.github.skywalker.examples.saber.testing.Await;
 import io.github.skywalker.examples.saber.testing.ProcessCluster;
 import io.github.skywalker.examples.saber.testing.TreeDump;
@@ -77,6 +79,29 @@ class UpgradeTest {
       cluster.launch(3, released.classPath());
       assertNotEquals(0, cluster.process(3).waitFor());
       assertTrue(cluster.log(3).contains("has format 3"), cluster.log(3));
+    }
+  }
+
+  @Test
+  void anEmptiedServerRejoinsWhileAnotherOneRunsTheRelease() throws Exception {
+    Program released = new Program(Releases.jar("--saber"), "0.2.0");
+    try (ProcessCluster cluster =
+            ProcessCluster.saberFrom(
+                released.classPath(), directory, JAVA_OPTIONS, "snapCount=200\n");
+        Load load = new Load(cluster.connect())) {
+      load.awaitRounds();
+      stop(cluster, 3);
+      MoreFiles.deleteRecursively(
+          cluster.home(3).resolve("saber"), RecursiveDeleteOption.ALLOW_INSECURE);
+      cluster.launch(3, PRESENT.classPath());
+      Await.until("it waits", () -> cluster.log(3).contains("Upgrade a server that has data"));
+
+      restart(cluster, load, 1, PRESENT);
+      restart(cluster, load, 2, released);
+      Files.writeString(cluster.home(2).resolve("zoo.cfg"), "finalizeUpgrade=true\n", APPEND);
+      restart(cluster, load, 2, PRESENT);
+      Await.until("the upgrade is finalized", () -> cluster.log(2).contains(FINALIZED));
+      restart(cluster, load, 1, PRESENT);
     }
   }
 
