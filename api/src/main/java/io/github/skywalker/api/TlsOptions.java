@@ -39,7 +39,7 @@ public record TlsOptions(
     Optional<KeyPassword> keyPassword,
     IntUnaryOperator certifiedId) {
 
-  private static final IntUnaryOperator NODE_ID = nodeId -> nodeId;
+  private static final IntUnaryOperator NODE_ID = IntUnaryOperator.identity();
 
   /** The source of a password; for a file, use {@link PasswordFile}. */
   @FunctionalInterface

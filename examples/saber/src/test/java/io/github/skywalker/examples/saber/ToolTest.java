@@ -77,6 +77,8 @@ class ToolTest {
                 + server(id)
                 + " --client-port "
                 + clientPorts.get(id - 1)
+                // With these two, clients see the replicated list of servers.
+                + " --set reconfigEnabled=true --set standaloneEnabled=false"
                 + " --set clientPortAddress=127.0.0.1 --admin-token-file token --admin-port "
                 + adminPorts.get(id - 1);
         servers.add(launch(Main.class, line, name + "-" + id + ".log"));

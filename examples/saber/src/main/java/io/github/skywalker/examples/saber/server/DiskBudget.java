@@ -46,7 +46,7 @@ final class DiskBudget {
     }
     int proposal = maxRequestBytes + BATCH_OVERHEAD;
     // The library needs room for two proposals in a segment.
-    int mebibytes = (2 * proposal >> 20) + 2;
+    int mebibytes = ((2 * proposal) >> 20) + 2;
     group.maxProposalBytes(proposal).checkpointBytes(Math.max(space / 8, SMALL_SEGMENT));
     node.segmentBytes(Math.max(SMALL_SEGMENT, mebibytes << 20))
         .diskReserveBytes(Math.max(LEAST_RESERVE, space / 5));

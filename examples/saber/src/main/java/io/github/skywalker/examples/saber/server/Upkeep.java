@@ -189,6 +189,8 @@ final class Upkeep implements AutoCloseable {
   @Override
   public void close() {
     timer.shutdownNow();
-    Uninterruptibles.awaitTerminationUninterruptibly(timer, CLOSE_MILLIS, MILLISECONDS);
+    if (!Uninterruptibles.awaitTerminationUninterruptibly(timer, CLOSE_MILLIS, MILLISECONDS)) {
+      LOG.warn("The thread \"upkeep\" has not ended within {} ms", CLOSE_MILLIS);
+    }
   }
 }

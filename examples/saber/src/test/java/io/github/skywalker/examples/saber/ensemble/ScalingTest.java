@@ -13,6 +13,7 @@ import io.github.skywalker.examples.saber.tree.Acl;
 import io.github.skywalker.examples.saber.tree.Tree;
 import io.github.skywalker.examples.saber.wire.Probe;
 import io.github.skywalker.util.FreePorts;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -115,7 +116,8 @@ class ScalingTest {
     try (ChangingCluster cluster = reconfigurable(3)) {
       cluster.launch(3, 1, 2, 3);
       Await.until("all are listed", () -> config(cluster.address(1)).contains("server.3="));
-      InetSocketAddress moved = new InetSocketAddress("127.0.0.1", FreePorts.find());
+      InetSocketAddress moved =
+          new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.find());
       String line = cluster.line(3) + ":participant;127.0.0.1:" + moved.getPort();
 
       assertTrue(reconfigure(cluster.address(3), line, null).contains(line + "\n"));
