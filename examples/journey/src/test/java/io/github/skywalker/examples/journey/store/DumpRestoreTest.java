@@ -97,6 +97,15 @@ class DumpRestoreTest {
     assertEquals("" + (replica.time + 500), replica.run("pexpiretime k"));
   }
 
+  @Test
+  void aScriptInFormat2KnowsNeitherCommand() {
+    replica.usesFormat3 = false;
+    for (String call : List.of("'dump', 'k'", "'restore', 'k', 0, 'x'")) {
+      String reply = replica.call("eval", "return redis.call(" + call + ")", "0");
+      assertTrue(reply.contains("Unknown Redis command"), reply);
+    }
+  }
+
   private String restore(String value) {
     return replica.call("restore", "k", "0", Payloads.withChecksum(value + Payloads.bytes("0a00")));
   }

@@ -3,6 +3,7 @@ package io.github.skywalker.examples.journey.store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.common.io.Closer;
+import io.github.skywalker.examples.journey.rdb.Payloads;
 import io.github.skywalker.examples.journey.server.FakeNode;
 import io.github.skywalker.examples.journey.server.Server;
 import io.github.skywalker.examples.journey.server.ServerOptions;
@@ -163,6 +164,15 @@ class EventsComparisonTest {
       if (!List.of(words).contains("block")) {
         compare(0, true, words);
       }
+    }
+  }
+
+  @Test
+  void dumpAndRestoreHaveTheSameEvents() throws IOException {
+    compare("config set notify-keyspace-events KEAnm", "select 3", "dump k");
+    String payload = Payloads.of("01 01 01'a");
+    for (String time : List.of("0", "4102444800000", "1", "1")) {
+      compare(0, true, "restore", "k", time, payload, "replace", "absttl");
     }
   }
 
