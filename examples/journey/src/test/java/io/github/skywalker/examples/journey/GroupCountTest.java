@@ -18,6 +18,7 @@ import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.util.FreePorts;
 import io.netty.handler.ssl.ClientAuth;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -100,7 +101,8 @@ class GroupCountTest {
     try (ProgramRun server =
         ProgramRun.start(directory, "server --id 1 --data 1 --members " + first)) {
       server.awaitOutput("listens for clients");
-      try (RawClient client = new RawClient(new InetSocketAddress("127.0.0.1", port + OFFSET))) {
+      try (RawClient client =
+          new RawClient(new InetSocketAddress(InetAddress.getLoopbackAddress(), port + OFFSET))) {
         Conditions.await("a write", () -> client.call("SET a 1").equals("+OK"));
         assertEquals("+OK", client.call("MSET a 1 b 2"));
         assertEquals(0, client.info("cluster_enabled"));
@@ -121,9 +123,12 @@ class GroupCountTest {
       one.awaitOutput("listens for clients");
       try (ProgramRun two = ProgramRun.start(directory, "server --id 2 --data 2" + join)) {
         two.awaitOutput("listens for clients");
-        try (RawClient founder = new RawClient(new InetSocketAddress("127.0.0.1", port + OFFSET));
+        try (RawClient founder =
+                new RawClient(
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), port + OFFSET));
             RawClient joined =
-                new RawClient(new InetSocketAddress("127.0.0.1", port + 1 + OFFSET))) {
+                new RawClient(
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), port + 1 + OFFSET))) {
           Conditions.await("a write", () -> founder.call("SET a 1").equals("+OK"));
           assertTrue(founder.call("MSET a 1 b 2").startsWith("-CROSSSLOT"));
           Conditions.await(

@@ -18,6 +18,9 @@ public final class Eviction {
   /** The most rounds before one command. The master proposes further ones. */
   private static final int ROUNDS = 16;
 
+  /** No further round begins after the samples have read this much, as with long strings. */
+  private static final int READ_BYTES = 16 << 20;
+
   /** The size of a sample. The databases share it, but each contributes at least a few keys. */
   private static final int SAMPLE_KEYS = 48;
 
@@ -32,6 +35,7 @@ public final class Eviction {
 
   private final Keyspace keys;
   private final Databases databases;
+  private long readBytes;
 
   public Eviction(Keyspace keys) {
     this.keys = keys;
@@ -48,7 +52,8 @@ public final class Eviction {
       return true;
     }
     int selected = keys.database();
-    for (int round = 0; round < ROUNDS && isNeeded(); round++) {
+    readBytes = 0;
+    for (int round = 0; round < ROUNDS && readBytes < READ_BYTES && isNeeded(); round++) {
       evictSome();
     }
     keys.select(selected);
@@ -132,6 +137,7 @@ public final class Eviction {
             space.evictionCursor = Layout.numberOf(row.key()) + 1;
             count++;
             bytes += row.key().length + row.value().length;
+            readBytes += row.key().length + row.value().length;
             return wantsMore();
           }
         };

@@ -60,15 +60,8 @@ class DatabasesAndEventsTest {
     RawClient client = connect(start(1, false));
 
     client.send(
-        "SET k 0\r\n"
-            + "SELECT 1\r\n"
-            + "SET k 1 EX 900\r\n"
-            + "GET k\r\n"
-            + "MULTI\r\n"
-            + "SELECT 2\r\n"
-            + "INCR k\r\n"
-            + "EXEC\r\n"
-            + "INCR k\r\n");
+        "SET k 0;SELECT 1;SET k 1 EX 900;GET k;MULTI;SELECT 2;INCR k;EXEC;INCR k;"
+            .replace(";", "\r\n"));
     client.expect(
         "+OK\r\n+OK\r\n+OK\r\n$1\r\n1\r\n+OK\r\n+QUEUED\r\n+QUEUED\r\n*2\r\n+OK\r\n:1\r\n:2\r\n");
 

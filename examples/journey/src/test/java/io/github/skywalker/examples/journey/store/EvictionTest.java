@@ -188,6 +188,18 @@ class EvictionTest {
   }
 
   @Test
+  void aCommandReadsFewLongStringsForItsSamples() {
+    for (int i = 0; i < 20; i++) {
+      replica.run("setrange k" + i + " 1000000 v");
+    }
+    limit(1000, "allkeys-lru");
+
+    replica.run("ping");
+
+    assertEquals(4, usage().evictedKeys()); // Each sample has 5 MB.
+  }
+
+  @Test
   void theEvictionOfAWatchedKeyAbortsTheTransaction() throws IOException {
     fill("k", 1, "");
     limit(1, "allkeys-lru");
