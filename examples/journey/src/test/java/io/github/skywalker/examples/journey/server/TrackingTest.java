@@ -100,6 +100,14 @@ class TrackingTest {
   }
 
   @Test
+  void evictionInvalidatesAKeyEvenIfTheReaderCausesIt() throws IOException {
+    RawClient reader = track(server.connect(), "NOLOOP");
+    reader.send(
+        "SET a 1\r\nEXISTS a\r\nCONFIG SET maxmemory 1 maxmemory-policy allkeys-random\r\n");
+    reader.expect("+OK\r\n:1\r\n+OK\r\n" + invalidation("a"));
+  }
+
+  @Test
   void aLoadedCheckpointInvalidatesAllKeys() throws Exception {
     RawClient reader = track(server.connect(), "");
     assertEquals("_", reader.call("GET a"));

@@ -153,6 +153,19 @@ class EventsComparisonTest {
   }
 
   @Test
+  void positionsAndHyperLogLogsHaveTheSameEvents() throws IOException {
+    compare("config set notify-keyspace-events KAn");
+    CommandGenerator generator =
+        new CommandGenerator(SEED, false, "geo-and-hyperloglog-templates.txt");
+    for (int i = 0; i < COMMANDS / 8 && differences.size() < 10; i++) {
+      String[] words = generator.next();
+      if (!words[0].equalsIgnoreCase("object")) {
+        compare(0, true, words);
+      }
+    }
+  }
+
+  @Test
   void streamCommandsHaveTheSameEvents() throws IOException {
     compare("config set notify-keyspace-events KAnm");
     StreamGenerator generator = new StreamGenerator(SEED, false);
