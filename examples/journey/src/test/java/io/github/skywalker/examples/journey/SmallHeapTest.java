@@ -150,7 +150,7 @@ class SmallHeapTest {
     return client;
   }
 
-  /** Stores 2.7 GB. */
+  /** Stores more than 3 GB. */
   private static void fill(RawClient client) throws IOException {
     client.repeat(ELEMENTS, 100, i -> List.of("HSET", "hash", element(i), "1"));
     client.repeat(ELEMENTS, 100, i -> List.of("RPUSH", "list", element(i)));
