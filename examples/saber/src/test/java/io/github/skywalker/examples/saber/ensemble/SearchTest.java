@@ -68,6 +68,23 @@ class SearchTest {
     assertEquals(THREE, rounds(third, empty(1, THREE), empty(2, THREE)).orElseThrow().founders());
   }
 
+  /** Between two visits of one round, the first server may found, and the second lose its votes. */
+  @Test
+  void aFoundingNeedsTheSameProcessesInTwoRounds() {
+    Search third = search(3, THREE, false);
+    Map<Address, Answer> round = new HashMap<>();
+    round.put(Address.of(node(1)), empty(1, THREE));
+    round.put(Address.of(node(2)), empty(2, THREE));
+    assertFalse(third.decide(round, true).isPresent());
+
+    Card restarted = new Card(Card.Phase.MAY_FOUND, 2, 99, THREE, List.of(), Set.of(), Set.of());
+    round.put(Address.of(node(2)), Answer.of(restarted));
+    assertFalse(third.decide(round, true).isPresent());
+    assertEquals(
+        Set.of(1L, 99L, third.card().token()),
+        third.decide(round, true).orElseThrow().founderTokens());
+  }
+
   @Test
   void aServerThatHasSeenDataNeverFounds() {
     for (Answer data : List.of(running(2, Card.Phase.STARTED), OLD)) {
