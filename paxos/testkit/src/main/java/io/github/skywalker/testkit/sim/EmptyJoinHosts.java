@@ -27,11 +27,19 @@ final class EmptyJoinHosts {
 
   void play() {
     script.fabric.figures().count("last task: empty join addresses");
-    empty.forEach(managed::emptyDisk);
-    startAndJoin();
+    theLivingNodesCallLate();
     oneMayNotFound();
     oneHasAnotherJoinAddress();
     oneCannotStoreTheCluster();
+  }
+
+  private void theLivingNodesCallLate() {
+    empty.forEach(managed::emptyDisk);
+    living.forEach(host -> host.pause(false));
+    empty.forEach(Host::start);
+    script.pass(managed.foundingNanos() / 3);
+    living.forEach(Host::resume);
+    startAndJoin();
   }
 
   private void oneMayNotFound() {
