@@ -33,6 +33,9 @@ class ReshardClientsTest {
   private static final int MEMBERS = Integer.getInteger("members", 200_000);
   private static final int COUNTERS = 64;
 
+  /** After a timeout, a client repeats its command, which is then executed twice. */
+  private static final int TIMEOUT_MILLIS = 60_000;
+
   /** A key in the last slots, which move. */
   private static final String LARGE = "{a}large";
 
@@ -56,6 +59,10 @@ class ReshardClientsTest {
       var jedis =
           redis.clients.jedis.RedisClusterClient.builder()
               .nodes(Set.of(new HostAndPort("127.0.0.1", port)))
+              .clientConfig(
+                  redis.clients.jedis.DefaultJedisClientConfig.builder()
+                      .timeoutMillis(TIMEOUT_MILLIS)
+                      .build())
               .build();
       closer.register(jedis::close);
       try (var pipeline = jedis.pipelined()) {
@@ -72,10 +79,17 @@ class ReshardClientsTest {
       closer.register(lettuceClient::shutdown);
       var lettuce = lettuceClient.connect().sync();
       Config config = new Config();
-      config.useClusterServers().addNodeAddress("redis://127.0.0.1:" + port).setScanInterval(1000);
+      config
+          .useClusterServers()
+          .addNodeAddress("redis://127.0.0.1:" + port)
+          .setScanInterval(1000)
+          .setTimeout(TIMEOUT_MILLIS);
       RedissonClient redisson = Redisson.create(config);
       closer.register(redisson::shutdown);
 
+      for (int added = 0; added < 3; added++) {
+        servers.connect(servers.add()).close();
+      }
       List<Counting> clients =
           List.of(
               new Counting("Jedis", inTurn("jedis", jedis::incr)),
@@ -85,9 +99,6 @@ class ReshardClientsTest {
                   inTurn("redisson", key -> redisson.getAtomicLong(key).incrementAndGet())),
               new Counting("large set", () -> (long) jedis.zincrby(LARGE, 1, "member0")));
       clients.forEach(client -> closer.register(client::close));
-      for (int added = 0; added < 3; added++) {
-        servers.connect(servers.add()).close();
-      }
       long began = System.nanoTime();
       servers.reshard(12);
       System.out.printf(Locale.ROOT, "resharded in %.1f s%n", (System.nanoTime() - began) / 1e9);

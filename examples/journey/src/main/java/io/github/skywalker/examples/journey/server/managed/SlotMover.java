@@ -14,7 +14,10 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Gives the surplus slots of one group to their new groups, one range after another. It runs on the
@@ -32,6 +35,8 @@ import java.util.concurrent.TimeoutException;
  * 5. Both groups ignore the steps of an earlier attempt. Thread: one of the {@link Resharder}.
  */
 final class SlotMover {
+
+  private static final Logger log = LoggerFactory.getLogger(SlotMover.class);
 
   /** The time for all servers to learn that commands must now be divided by their slots. */
   private static final long ANNOUNCEMENT_MILLIS = 1_000;
@@ -51,6 +56,7 @@ final class SlotMover {
 
   private long frozenMillis = FROZEN_MILLIS;
   private boolean isAnnounced;
+  private long frozenNanos;
 
   SlotMover(GroupDirectory cluster, SlotProposer proposer, ManagedReplica source) {
     this.cluster = cluster;
@@ -87,6 +93,12 @@ final class SlotMover {
       }
       SlotSteps steps = move != null ? new SlotSteps(state, move) : copyAndRelease(group, target);
       proposer.change(target, steps.adopt());
+      if (move == null) {
+        log.debug(
+            "Slots of group {} were frozen for {} ms",
+            source.id(),
+            TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - frozenNanos));
+      }
       SlotState after;
       do {
         after = proposer.change(source.id(), steps.purge());
@@ -123,6 +135,7 @@ final class SlotMover {
         proposer.change(target, export.next());
       }
       sentScripts.put(target, scripts);
+      frozenNanos = System.nanoTime();
       proposer.change(source.id(), steps.freeze());
       copyRest(target, export);
     }
