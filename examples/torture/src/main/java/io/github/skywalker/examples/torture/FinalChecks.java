@@ -7,7 +7,6 @@ import io.github.skywalker.examples.torture.cluster.MembershipClient;
 import io.github.skywalker.examples.torture.cluster.Resources;
 import io.github.skywalker.examples.torture.cluster.Results;
 import io.github.skywalker.examples.torture.cluster.RunSettings;
-import io.github.skywalker.examples.torture.cluster.ServiceSettings;
 import io.github.skywalker.examples.torture.fault.NodeRecovery;
 import io.github.skywalker.examples.torture.history.OperationKind;
 import io.github.skywalker.examples.torture.history.Step;
@@ -237,7 +236,7 @@ final class FinalChecks {
             }
           };
       try {
-        if (settings.service().kind() == ServiceSettings.Kind.MANAGED) {
+        if (settings.service().kind().isManaged()) {
           // On a busy machine, one of the many processes may stall for longer than a query waits.
           Retry.untilDone("read the keys", reads);
         } else {

@@ -9,13 +9,13 @@ import io.github.skywalker.examples.torture.cluster.Resources;
 import io.github.skywalker.examples.torture.cluster.Results;
 import io.github.skywalker.examples.torture.cluster.RunSettings;
 import io.github.skywalker.examples.torture.cluster.Service;
-import io.github.skywalker.examples.torture.cluster.ServiceSettings;
 import io.github.skywalker.examples.torture.fault.FaultInjector;
 import io.github.skywalker.examples.torture.fault.NodeRecovery;
 import io.github.skywalker.examples.torture.history.History;
 import io.github.skywalker.examples.torture.history.HistoryCheck;
 import io.github.skywalker.examples.torture.history.Linearizability;
 import io.github.skywalker.examples.torture.service.LibraryService;
+import io.github.skywalker.examples.torture.service.journey.GrowthService;
 import io.github.skywalker.examples.torture.service.journey.JourneyService;
 import io.github.skywalker.examples.torture.service.managed.ManagedService;
 import io.github.skywalker.examples.torture.service.saber.SaberService;
@@ -102,6 +102,7 @@ final class Torture {
       case LIBRARY -> new LibraryService(settings, addresses);
       case MANAGED -> new ManagedService(settings, addresses);
       case JOURNEY -> new JourneyService(settings, addresses, results);
+      case GROWTH -> new GrowthService(settings, addresses);
       case SABER -> new SaberService(settings, addresses);
     };
   }
@@ -186,6 +187,11 @@ final class Torture {
     long faultsBegan = System.nanoTime();
     Thread progressThread = startProgress(workload, injector, faultsBegan);
     try {
+      if (cluster.service instanceof GrowthService) {
+        for (int added = 0; added < settings.nodes(); added++) {
+          recovery.start(cluster.make());
+        }
+      }
       injector.run(faultsBegan + TimeUnit.SECONDS.toNanos(settings.seconds()));
       heal(recovery, checks);
       workload.stop();
@@ -214,7 +220,7 @@ final class Torture {
       throws IOException, InterruptedException {
     recovery.heal();
     long healed = System.nanoTime();
-    if (settings.service().kind() != ServiceSettings.Kind.MANAGED) {
+    if (!settings.service().kind().isManaged()) {
       checks.correctMembership();
     }
     double back = checks.awaitCommandsOnAllNodes(healed);

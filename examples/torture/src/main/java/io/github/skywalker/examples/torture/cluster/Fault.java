@@ -91,7 +91,8 @@ public enum Fault {
     return switch (this) {
       case KILL_ZONE, LOSE_ZONE, EMPTY_DISK, EMPTY_ZONE, EMPTY_JOIN_NODES, DRAIN -> isManaged;
       case FLIPPED_BIT, CUT_FILE, DELETED_FILE, SWAPPED_FILE, LEAVE_AND_RETURN, REPLACE ->
-          !isManaged;
+          !service.isManaged();
+      case RETIRE -> service != ServiceSettings.Kind.GROWTH;
       default -> true;
     };
   }

@@ -24,6 +24,8 @@ public record ServiceSettings(Kind kind, Optional<Path> jar, int heapMebibytes, 
     /** The same machine in the groups of a managed cluster. */
     MANAGED(96, 7, 4, 100, 100),
     JOURNEY(96, 3, 3, 1000, 1000),
+    /** A managed cluster of journey that gets more servers and groups. */
+    GROWTH(128, 3, 12, 300, 300),
     SABER(192, 3, 1, 1000, 100);
 
     public final int heapMebibytes;
@@ -38,6 +40,16 @@ public record ServiceSettings(Kind kind, Optional<Path> jar, int heapMebibytes, 
       this.groups = groups;
       this.checkpointInstances = checkpointInstances;
       this.keptInstances = keptInstances;
+    }
+
+    /** Whether the library places the groups, and changes their members. */
+    public boolean isManaged() {
+      return this == MANAGED || this == GROWTH;
+    }
+
+    /** The name of the program that the nodes run. */
+    public String program() {
+      return (this == GROWTH ? JOURNEY : this).toString();
     }
 
     @Override

@@ -79,7 +79,7 @@ public final class FaultInjector {
    */
   public void run(long untilNanos) throws IOException, InterruptedException {
     Queue<Fault> first = new ArrayDeque<>();
-    if (cluster.service instanceof ManagedService) {
+    if (settings.service().kind().isManaged()) {
       settings.faults().stream().filter(cluster::canHave).forEach(first::add);
     }
     while (!first.isEmpty() || System.nanoTime() < untilNanos) {

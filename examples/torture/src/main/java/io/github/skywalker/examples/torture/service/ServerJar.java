@@ -48,8 +48,8 @@ public final class ServerJar {
               + " --jar.");
     }
     String mainClass = mainClass(jar);
-    if (!mainClass.contains("." + kind + ".")) {
-      throw new IOException("--jar: " + jar + " is not a jar of " + kind);
+    if (!mainClass.contains("." + kind.program() + ".")) {
+      throw new IOException("--jar: " + jar + " is not a jar of " + kind.program());
     }
     Path copy = Files.copy(jar, settings.directory().resolve(kind + ".jar"));
     this.program = List.of("-cp", settings.classPath(copy.toString()), mainClass);
@@ -59,7 +59,9 @@ public final class ServerJar {
   public static Path builtJar(ServiceSettings.Kind kind) throws IOException {
     try {
       URI own = ServerJar.class.getProtectionDomain().getCodeSource().getLocation().toURI();
-      return Path.of(own).resolve("../../../" + kind + "/target/" + kind + ".jar").normalize();
+      return Path.of(own)
+          .resolve("../../../" + kind.program() + "/target/" + kind.program() + ".jar")
+          .normalize();
     } catch (URISyntaxException unknown) {
       throw new IOException("The checkout cannot be found; give --jar", unknown);
     }

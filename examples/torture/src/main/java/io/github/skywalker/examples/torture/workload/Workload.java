@@ -5,7 +5,6 @@ import io.github.skywalker.examples.torture.cluster.Cluster;
 import io.github.skywalker.examples.torture.cluster.Connection;
 import io.github.skywalker.examples.torture.cluster.Results;
 import io.github.skywalker.examples.torture.cluster.RunSettings;
-import io.github.skywalker.examples.torture.cluster.ServiceSettings;
 import io.github.skywalker.examples.torture.history.History;
 import io.github.skywalker.examples.torture.history.OperationKind;
 import io.github.skywalker.examples.torture.history.Step;
@@ -124,7 +123,7 @@ public final class Workload {
     }
 
     private void sendCommands(Connection connection) throws IOException, InterruptedException {
-      boolean isManaged = settings.service().kind() == ServiceSettings.Kind.MANAGED;
+      boolean isManaged = settings.service().kind().isManaged();
       int rounds = 1 + random.nextInt(OPERATIONS_PER_NODE);
       for (int i = 0; i < rounds; i++) {
         asked++;

@@ -8,7 +8,7 @@ import java.util.List;
 /** A hash tag for each group. A key that begins with a tag belongs to that group. */
 final class HashTags {
 
-  private static final int SLOTS = 16_384;
+  static final int SLOTS = 16_384;
 
   private final List<String> tags = new ArrayList<>();
 

@@ -24,12 +24,19 @@ final class RedisClient implements Closeable {
   private final Socket socket;
   private final DataInputStream in;
   private final OutputStream out;
+  private boolean isInClusterMode;
 
   RedisClient(Addresses addresses, int node, int answerMillis) throws IOException {
     this.node = node;
     this.socket = Sockets.connect(addresses.clients(node), answerMillis);
     this.in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES));
     this.out = new BufferedOutputStream(socket.getOutputStream(), BUFFER_BYTES);
+  }
+
+  /** Makes the client throw {@link Moved} for a redirection. */
+  RedisClient inClusterMode() {
+    isInClusterMode = true;
+    return this;
   }
 
   int node() {
@@ -49,6 +56,11 @@ final class RedisClient implements Closeable {
     List<Reply> replies = new ArrayList<>();
     while (replies.size() < commands.size()) {
       replies.add(read());
+    }
+    if (isInClusterMode) {
+      for (Reply reply : replies) {
+        Moved.check(reply);
+      }
     }
     return replies;
   }
