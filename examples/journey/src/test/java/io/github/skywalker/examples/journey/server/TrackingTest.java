@@ -144,9 +144,8 @@ class TrackingTest {
     writer.call("SET first 1");
     writer.repeat(40, 1, i -> List.of("SET", i + "k".repeat(60_000), "1"));
     server.node().release();
-    reader.send("PING\r\n");
     reader.expect(":0\r\n" + invalidation("first") + ALL_KEYS);
-    reader.expect("+PONG\r\n");
+    assertEquals("+PONG", reader.call("PING"));
   }
 
   @Test

@@ -6,16 +6,17 @@ import io.github.skywalker.examples.journey.server.wire.ErrorMessages;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.Request;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** The counters of a server for INFO and LATENCY. Thread: any. */
 public final class Statistics {
@@ -60,8 +61,8 @@ public final class Statistics {
 
   private final Map<String, CommandStatistics> commands = new ConcurrentHashMap<>();
   private final Map<String, LongAdder> errors = new ConcurrentHashMap<>();
-  private final LongAdder[] counters =
-      Stream.generate(LongAdder::new).limit(Counter.values().length).toArray(LongAdder[]::new);
+  private final Map<Counter, LongAdder> counters =
+      new EnumMap<>(Maps.asMap(EnumSet.allOf(Counter.class), counter -> new LongAdder()));
 
   /** The last sample for the rate of commands. Only the thread of {@link #sample} uses them. */
   private long sampledNanos = System.nanoTime();
@@ -73,8 +74,12 @@ public final class Statistics {
     return Map.entry(command, Set.of((subcommands + " help").split(" ", 0)));
   }
 
+  private LongAdder counter(Counter name) {
+    return Objects.requireNonNull(counters.get(name));
+  }
+
   public void add(Counter counter, long amount) {
-    counters[counter.ordinal()].add(amount);
+    counter(counter).add(amount);
   }
 
   /** Returns the statistics of a known command, or of its subcommand if that is known too. */
@@ -103,14 +108,14 @@ public final class Statistics {
   public Reply reset() {
     commands.clear();
     errors.clear();
-    Arrays.stream(counters).forEach(LongAdder::reset);
+    counters.values().forEach(LongAdder::reset);
     return Reply.OK;
   }
 
   /** Updates the rate of commands. Call it periodically, from one thread. */
   public void sample() {
     long nanos = System.nanoTime();
-    long calls = counters[Counter.TOTAL_COMMANDS_PROCESSED.ordinal()].sum();
+    long calls = counter(Counter.TOTAL_COMMANDS_PROCESSED).sum();
     callsPerSecond =
         Math.round(Math.max(0, calls - sampledCalls) * 1e9 / Math.max(1, nanos - sampledNanos));
     sampledNanos = nanos;
@@ -123,7 +128,7 @@ public final class Statistics {
 
     lines.add("instantaneous_ops_per_sec:" + callsPerSecond);
     for (Counter counter : Counter.values()) {
-      lines.add(Ascii.toLowerCase(counter.name()) + ":" + counters[counter.ordinal()].sum());
+      lines.add(Ascii.toLowerCase(counter.name()) + ":" + counter(counter).sum());
     }
     return lines;
   }
