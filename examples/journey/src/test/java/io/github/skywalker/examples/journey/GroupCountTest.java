@@ -113,6 +113,18 @@ class GroupCountTest {
 
   @Tag("extended")
   @Test
+  void aConvertedDirectoryWithOneGroupKeepsReportingClusterMode() throws Exception {
+    ServerOptions options = founder(1, 1, first);
+    Server.start(options, PaxosNode::start).close();
+    Files.createFile(options.data().resolve("journey").resolve("converted"));
+    try (Server server = Server.start(options, PaxosNode::start);
+        RawClient client = new RawClient(server.clientAddress())) {
+      Conditions.await("cluster mode", () -> client.info("cluster_enabled") == 1);
+    }
+  }
+
+  @Tag("extended")
+  @Test
   void oldCommandLinesStartAndJoinAClusterWithThreeGroups() throws Exception {
     try (Server founded = Server.start(founder(1, 3, first), PaxosNode::start)) {
       founded.node().ready().get(60, TimeUnit.SECONDS);

@@ -50,6 +50,7 @@ class ReleasedStoreTest {
     Releases.unpack(release, directory);
 
     assertEveryKeyIsThere(directory, "");
+    assertTrue(new DatabaseDirectory(directory.resolve("journey"), 2).wasConverted());
   }
 
   /**

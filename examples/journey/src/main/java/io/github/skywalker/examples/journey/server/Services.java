@@ -99,6 +99,7 @@ final class Services implements KeyspaceListener, AutoCloseable {
             new Availability(node),
             new DiskReaders(databases),
             options.redirect(),
+            files.wasConverted(),
             null);
     Services services = new Services(groups, options, port);
     databases.forEach(database -> database.listen(services));
@@ -119,6 +120,7 @@ final class Services implements KeyspaceListener, AutoCloseable {
             new Availability(node),
             new DiskReaders(List.of()),
             options.redirect(),
+            files.wasConverted(),
             cluster);
     Services services = new Services(groups, options, port);
     cluster.start(new EventClients(services));

@@ -5,10 +5,12 @@ import java.nio.file.Path;
 
 /**
  * The directory with the databases of a server. It has {@code group-N} for each group, {@code N}
- * for the database of an earlier version, and {@code native} for the native libraries.
+ * for the database of an earlier version, {@code native} for the native libraries, and the empty file {@code converted} if an earlier version has used it.
  */
 public final class DatabaseDirectory {
-  private final Path directory;
+  private static final String CONVERTED = "converted";
+
+private final Path directory;
   private final int groups;
 
   public DatabaseDirectory(Path directory, int groups) {
@@ -23,13 +25,19 @@ public final class DatabaseDirectory {
     Database database = Database.open(directory.resolve("group-" + group), group, groups);
     try {
       if (conversion(group).isNeeded()) {
-        conversion(group).run(LevelDbReader.bestEngine(libraries), database);
+        Files.write(directory.resolve(CONVERTED), new byte[0]);
+conversion(group).run(LevelDbReader.bestEngine(libraries), database);
       }
       return database;
     } catch (IOException | RuntimeException failure) {
       database.close();
       throw failure;
     }
+  }
+
+  /** Whether an earlier version has used this directory. */
+  public boolean wasConverted() {
+    return Files.exists(directory.resolve(CONVERTED));
   }
 
   /** Opens the database of a managed group, which records its slots itself. */

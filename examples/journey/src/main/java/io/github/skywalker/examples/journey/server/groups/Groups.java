@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param availability tracks which nodes answer and which groups have a majority
  * @param readers run the reads that have to wait
  * @param wantsRedirect whether the server was started with {@code --redirect}
+ * @param wasConverted whether the data directory is from a version that always reported cluster mode
  * @param managed null in a static cluster. A managed one counts as one group without a database;
  *     see {@link SlotAccess}.
  */
@@ -32,6 +33,7 @@ public record Groups(
     Availability availability,
     DiskReaders readers,
     boolean wantsRedirect,
+    boolean wasConverted,
     @Nullable GroupDirectory managed) {
 
   public int count() {
@@ -101,7 +103,7 @@ public record Groups(
 
   /** Whether the server tells clients that it is in cluster mode. */
   public boolean reportsCluster() {
-    return isSharded() && hasSlots();
+    return (isSharded() || wasConverted) && hasSlots();
   }
 
   /** Whether the logs must stay readable for version 0.1.0. */
