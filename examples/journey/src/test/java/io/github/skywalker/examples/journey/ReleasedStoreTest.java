@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey;
 
+import io.github.skywalker.examples.journey.store.DatabaseDirectory;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.store;
 
+import java.nio.file.Files;
 import java.io.IOException;
 import java.nio.file.Path;
 
