@@ -141,8 +141,9 @@ public final class AllKeys {
           }
         });
     for (int number = 0; number < Keyspace.DATABASES; number++) {
-      // A space without keys can still have the records of removed ones.
-      if (number == 0 || keys.hasDatabases()) {
+      // A space without keys can still have the records of removed ones. A managed group may have
+      // used and swapped its databases before it became a shard.
+      if (number == 0 || keys.hasDatabases() || keys.slots() != null) {
         deleteKeys(keys.databases.space(number), entry -> {});
       }
     }

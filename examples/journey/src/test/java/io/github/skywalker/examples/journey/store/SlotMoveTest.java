@@ -424,4 +424,30 @@ class SlotMoveTest {
         first.replicas[0].database().usage().usedBytes()
             + second.replicas[0].database().usage().usedBytes());
   }
+
+  @Test
+  void flushallEmptiesADatabaseThatWasSwappedBeforeTheResharding() throws IOException {
+    first.run("SWAPDB 0 1");
+    first.run("RPUSH " + STAYING + (" " + "x".repeat(100)).repeat(2000));
+    grow().finish();
+
+    first.run(SlotScope.EACH, "FLUSHALL");
+    assertEquals("[]", first.run(SlotScope.EACH_READ, "KEYS *"));
+    assertEquals("1", first.run("RPUSH " + STAYING + " x"));
+    first.assertEqualReplicas();
+  }
+
+  @Test
+  void flushallRestoresNoKeyOfADatabaseThatWasEmptiedForTheResharding() throws IOException {
+    first.run("SET key 1");
+    first.run("MOVE key 1");
+    first.restart(0);
+    first.restart(1);
+    first.route(SlotScope.ALL, 0, new Proposal().in(1).add(Replica.words("DEL", "key"), false));
+    first.restart(1);
+    request(2);
+
+    first.run(SlotScope.EACH, "FLUSHALL");
+    first.assertEqualReplicas();
+  }
 }
