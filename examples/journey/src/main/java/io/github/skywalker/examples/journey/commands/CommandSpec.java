@@ -164,8 +164,8 @@ public final class CommandSpec {
   }
 
   /** Returns whether the command lists, counts or removes the keys of a whole database. */
-  boolean concernsAllKeys() {
-    return category.equals("keyspace") && firstKey == 0;
+  public boolean concernsAllKeys() {
+    return category.equals("keyspace") && firstKey == 0 && movableKeys == null;
   }
 
   public boolean isBlocking() {

@@ -37,17 +37,9 @@ public final class SlotScope {
     if (keys.isEmpty()) {
       return switch (spec.name()) {
         case "scan" -> ScanCursor.slotOf(words[1]);
-        case "publish",
-            "eval",
-            "evalsha",
-            "eval_ro",
-            "evalsha_ro",
-            "ping",
-            "echo",
-            "time",
-            "select" ->
-            NONE;
-        default -> ALL;
+        case "script", "config" -> ALL;
+        // Also a command such as OBJECT HELP, or one whose keys cannot be located, needs no slot.
+        default -> spec.concernsAllKeys() ? ALL : NONE;
       };
     }
     return of(keys);

@@ -32,6 +32,16 @@ class ScriptRefusalsTest {
   }
 
   @Test
+  void withSeveralGroupsAScriptCanInspectItsKeys() throws IOException {
+    try (Replica sharded = new Replica(directory.resolve("a"), 0, 3, Replica.TINY_CACHE)) {
+      sharded.execute(Maintenance.found());
+      sharded.run("set b 1");
+      assertEquals("int", callInScript(sharded, "object encoding b"));
+      assertEquals(sharded.run("memory usage b"), callInScript(sharded, "memory usage b"));
+    }
+  }
+
+  @Test
   void anUnknownCommandIsNamed() throws IOException {
     try (Replica replica = new Replica(directory.resolve("a"), Replica.TINY_CACHE)) {
       assertEquals(

@@ -450,4 +450,22 @@ class SlotMoveTest {
     first.run(SlotScope.EACH, "FLUSHALL");
     first.assertEqualReplicas();
   }
+
+  @Test
+  void aCommandThatNamesNoKeyGetsItsOwnReplyFromSeveralGroups() throws IOException {
+    List<String> lines =
+        List.of("OBJECT HELP", "MEMORY STATS", "XINFO HELP", "XREAD STREAMS a", "LMPOP 0 a LEFT");
+    List<String> replies = new ArrayList<>();
+    for (String line : lines) {
+      replies.add(first.run(line));
+    }
+    grow().finish();
+
+    for (int i = 0; i < lines.size(); i++) {
+      assertEquals(replies.get(i), first.run(lines.get(i)), lines.get(i));
+    }
+    for (String line : List.of("KEYS *", "DBSIZE", "FLUSHDB", "SCRIPT FLUSH", "SWAPDB 0 1")) {
+      assertNull(first.run(line), line);
+    }
+  }
 }
