@@ -7,6 +7,8 @@ import io.github.skywalker.network.Network.Lane;
 import io.github.skywalker.network.Network.Receiver;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Hello;
+import io.github.skywalker.proto.NodeCard;
+import io.github.skywalker.proto.RefusalKind;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -95,6 +97,14 @@ final class IncomingConnection extends Connection {
     if (flaw == null && hello.getClient()) {
       flaw = clients.refusal();
     }
+    if (flaw == null && visitors == null && asksForNote(hello)) {
+      // A program provides its note just after its node has started, and the visitor asks again.
+      Hello later = Handshake.refusal(Verdict.refused(RefusalKind.OTHER_REASON, "it is starting"));
+      channel()
+          .writeAndFlush(Frames.of(channel().alloc(), later))
+          .addListener(ChannelFutureListener.CLOSE);
+      return;
+    }
     if (flaw != null || visitors == null || (hello.getClient() && !visitors.servesClients())) {
       refused(flaw != null ? flaw : "this node is starting, or lacks NodeOptions.managed");
       return;
@@ -113,6 +123,11 @@ final class IncomingConnection extends Connection {
       written.addListener(ChannelFutureListener.CLOSE);
       visitors.visited(hello.getCard());
     }
+  }
+
+  /** Whether the visitor is a program with static groups. A managed node shows its own card. */
+  private static boolean asksForNote(Hello hello) {
+    return !hello.getClient() && hello.getCard().equals(NodeCard.getDefaultInstance());
   }
 
   @Override

@@ -1,18 +1,25 @@
 package io.github.skywalker.network;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.github.skywalker.api.Address;
 import io.github.skywalker.network.Admission.Verdict;
+import io.github.skywalker.proto.NodeCard;
 import io.github.skywalker.proto.RefusalKind;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
@@ -66,5 +73,31 @@ class RefusalLogTest {
       strict.awaitRefused("node 3: " + REASON);
       assertEquals(List.of(level), levels.stream().distinct().toList());
     }
+  }
+
+  @Test
+  void aVisitThatComesBeforeTheNoteOfItsHostIsNoRefusal() {
+    try (TestNode starting = TestNode.start(1);
+        TestNode visitor = TestNode.start(2)) {
+      String reason = failureOfVisit(visitor, starting, NodeCard.getDefaultInstance());
+      assertTrue(reason.endsWith("it is starting"), reason);
+      assertEquals(Map.of(), starting.refused);
+    }
+  }
+
+  @Test
+  void aVisitOfAManagedNodeToAStaticOneNamesTheMissingOption() {
+    try (TestNode unmanaged = TestNode.start(1);
+        TestNode visitor = TestNode.start(2)) {
+      NodeCard card = NodeCard.newBuilder().setClusterId("managed").build();
+      String reason = failureOfVisit(visitor, unmanaged, card);
+      assertTrue(reason.contains("NodeOptions.managed"), reason);
+      unmanaged.awaitRefused("NodeOptions.managed");
+    }
+  }
+
+  private static String failureOfVisit(TestNode visitor, TestNode host, NodeCard card) {
+    CompletableFuture<NodeCard> answer = visitor.network.visit(Address.of(host.self), card);
+    return assertThrows(ExecutionException.class, answer::get).getCause().getMessage();
   }
 }
