@@ -141,7 +141,7 @@ final class ServerCommand implements Callable<Integer> {
     Server server = Server.start(settings, joins, files);
     return lifetime.run(
         server.node(),
-        server.node().self().nodeId(),
+        settings.self().id(),
         server.clientAddress(),
         page.get().orElse(null),
         server);

@@ -36,6 +36,7 @@ class ServerCommandTest {
 
   private final InetSocketAddress clients =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.find());
+  private int id = 1;
   private Process server;
 
   @AfterEach
@@ -49,8 +50,8 @@ class ServerCommandTest {
     List<String> arguments =
         List.of(
             "server",
-            "--id=1",
-            "--members=1=127.0.0.1:" + FreePorts.find(),
+            "--id=" + id,
+            "--members=" + id + "=127.0.0.1:" + FreePorts.find(),
             "--data=" + data,
             "--client-port=" + clients.getPort(),
             "--set=clientPortAddress=127.0.0.1");
@@ -155,6 +156,14 @@ class ServerCommandTest {
       kill();
       mount.close();
     }
+  }
+
+  @Test
+  void aServerWithAnotherNodeIdPrintsItsOwnId() throws Exception {
+    id = 0;
+    start("data");
+    Await.until("it prints its address", () -> output().contains("listens for clients"));
+    assertTrue(output().contains("node 0 listens for clients"), output());
   }
 
   @Test
