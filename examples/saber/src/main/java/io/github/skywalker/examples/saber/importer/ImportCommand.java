@@ -140,6 +140,7 @@ public final class ImportCommand implements Callable<Integer> {
 
   private int copyStored(Path directory, PrintWriter out)
       throws IOException, InterruptedException, KeeperException {
+    Connector.silenceZooKeeper();
     StoredTree tree = StoredTree.read(directory, fromLogs, out);
     ZooKeeper target = open(to, toConfig, toAuth);
     try {

@@ -41,11 +41,7 @@ public final class Connector {
       throw new IllegalArgumentException("--wait must be at least 1; got " + waitSeconds);
     }
     this.waitSeconds = waitSeconds;
-    // Silences ZooKeeper's client, which logs its environment and a stack trace for each attempt.
-    if (System.getenv("LOG_LEVEL") == null
-        && LoggerFactory.getLogger("org.apache.zookeeper") instanceof Logger logger) {
-      logger.setLevel(Level.OFF);
-    }
+    silenceZooKeeper();
     config = new ZKClientConfig();
     config.setProperty(ZKClientConfig.JUTE_MAXBUFFER, Integer.toString(MAX_REPLY_BYTES));
     if (file != null) {
@@ -53,6 +49,17 @@ public final class Connector {
       properties.load(new StringReader(read(file)));
       properties.forEach(
           (key, value) -> config.setProperty(key.toString(), value.toString().strip()));
+    }
+  }
+
+  /**
+   * Silences ZooKeeper's classes, unless {@code LOG_LEVEL} is set. They log their environment, and
+   * a stack trace for each attempt to connect.
+   */
+  public static void silenceZooKeeper() {
+    if (System.getenv("LOG_LEVEL") == null
+        && LoggerFactory.getLogger("org.apache.zookeeper") instanceof Logger logger) {
+      logger.setLevel(Level.OFF);
     }
   }
 

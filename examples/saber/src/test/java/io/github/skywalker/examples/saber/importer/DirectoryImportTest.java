@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.github.skywalker.examples.saber.testing.ApacheServer;
 import io.github.skywalker.examples.saber.testing.Await;
 import io.github.skywalker.examples.saber.testing.LocalCluster;
@@ -30,7 +34,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
 /** Tests imports from the files that Apache ZooKeeper has written. */
@@ -117,6 +123,26 @@ class DirectoryImportTest {
     Await.until("the TTL node is deleted", () -> target.exists("/short", false) == null);
     assertEquals(
         List.of("day", "own"), target.getChildren("/grün", false).stream().sorted().toList());
+  }
+
+  @Test
+  @DisabledIfEnvironmentVariable(named = "LOG_LEVEL", matches = ".*")
+  void theClassesThatReadTheFilesLogNothing() throws Exception {
+    runToCreate("/a");
+    Logger apache = (Logger) LoggerFactory.getLogger("org.apache.zookeeper");
+    Logger readers = (Logger) LoggerFactory.getLogger("org.apache.zookeeper.server.persistence");
+    Level configured = apache.getLevel();
+    ListAppender<ILoggingEvent> recorder = new ListAppender<>();
+    recorder.start();
+    readers.addAppender(recorder);
+    apache.setLevel(Level.INFO); // As in the program.
+    try {
+      expect(0, "Copied 1 nodes");
+    } finally {
+      apache.setLevel(configured);
+      readers.detachAppender(recorder);
+    }
+    assertEquals(List.of(), recorder.list);
   }
 
   @Test
