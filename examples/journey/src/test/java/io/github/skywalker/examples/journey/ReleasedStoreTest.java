@@ -1,6 +1,5 @@
 package io.github.skywalker.examples.journey;
 
-import io.github.skywalker.examples.journey.store.DatabaseDirectory;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,6 +11,7 @@ import io.github.skywalker.examples.journey.client.Answer;
 import io.github.skywalker.examples.journey.client.RedisClient;
 import io.github.skywalker.examples.journey.server.Server;
 import io.github.skywalker.examples.journey.server.ServerOptions;
+import io.github.skywalker.examples.journey.store.DatabaseDirectory;
 import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.util.FreePorts;
 import io.github.skywalker.util.Releases;

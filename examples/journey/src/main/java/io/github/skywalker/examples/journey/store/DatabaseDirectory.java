@@ -1,17 +1,18 @@
 package io.github.skywalker.examples.journey.store;
 
-import java.nio.file.Files;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
  * The directory with the databases of a server. It has {@code group-N} for each group, {@code N}
- * for the database of an earlier version, {@code native} for the native libraries, and the empty file {@code converted} if an earlier version has used it.
+ * for the database of an earlier version, {@code native} for the native libraries, and the empty
+ * file {@code converted} if an earlier version has used it.
  */
 public final class DatabaseDirectory {
   private static final String CONVERTED = "converted";
 
-private final Path directory;
+  private final Path directory;
   private final int groups;
 
   public DatabaseDirectory(Path directory, int groups) {
@@ -27,7 +28,7 @@ private final Path directory;
     try {
       if (conversion(group).isNeeded()) {
         Files.write(directory.resolve(CONVERTED), new byte[0]);
-conversion(group).run(LevelDbReader.bestEngine(libraries), database);
+        conversion(group).run(LevelDbReader.bestEngine(libraries), database);
       }
       return database;
     } catch (IOException | RuntimeException failure) {

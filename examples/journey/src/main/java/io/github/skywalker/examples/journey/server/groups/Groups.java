@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param availability tracks which nodes answer and which groups have a majority
  * @param readers run the reads that have to wait
  * @param wantsRedirect whether the server was started with {@code --redirect}
- * @param wasConverted whether the data directory is from a version that always reported cluster mode
+ * @param wasConverted whether the data directory is from a version that always reported cluster
+ *     mode
  * @param managed null in a static cluster. A managed one counts as one group without a database;
  *     see {@link SlotAccess}.
  */
