@@ -48,7 +48,7 @@ class FaultTest {
   static void start(@TempDir Path directory) throws Exception {
     // With so short a log, a server that returns often needs a checkpoint of another one.
     cluster = ProcessCluster.withRelays(directory, "snapCount=300");
-    assertTrue(cluster.log(1).contains("no effect in saber: 4lw.commands.whitelist, admin"));
+    assertTrue(cluster.log(1).contains("no effect in saber: initLimit, syncLimit"));
   }
 
   @AfterAll
