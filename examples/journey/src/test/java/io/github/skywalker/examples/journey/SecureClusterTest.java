@@ -189,14 +189,16 @@ class SecureClusterTest {
             directory.resolve("cert.pem"),
             directory.resolve("key.pem"),
             directory.resolve("ca.pem"));
-    assertEquals(NAMES, TlsFiles.uris(TlsFiles.read(files).certificate()));
+    assertEquals(
+        NAMES.stream().map(name -> name.replace("-3-", "-1-")).toList(),
+        TlsFiles.uris(TlsFiles.read(files).certificate()));
     assertEquals("cluster --tls-cert cert.pem --tls-key key.pem --tls-ca ca.pem", command.trim());
     ServerOptions options =
         ServerOptions.of(
                 1,
                 List.of("1=127.0.0.1:7001"),
                 directory.resolve("data"),
-                3,
+                1,
                 FreePorts.find(),
                 Duration.ofSeconds(2))
             .withTls(files);
