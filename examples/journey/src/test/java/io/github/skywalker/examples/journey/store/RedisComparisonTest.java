@@ -237,7 +237,7 @@ class RedisComparisonTest {
     boolean agrees =
         !Collections.disjoint(List.of(words), List.of("xinfo", "xpending"))
             ? agreeExceptForTimes(expected, actual, "")
-            : agree(words[0].toLowerCase(Locale.ROOT), expected, actual);
+            : agree(words, expected, actual);
     if (!agrees) {
       differences.add(
           (shown(List.of(words).toString())
@@ -254,14 +254,16 @@ class RedisComparisonTest {
     return Ascii.truncate(text.replaceAll("n{20,}", "n~"), 500, "...");
   }
 
-  private static boolean agree(String name, Resp expected, Resp actual) {
+  private static boolean agree(String[] words, Resp expected, Resp actual) {
+    String name = words[0].toLowerCase(Locale.ROOT);
     if (expected.head().startsWith(SYNTAX_ERROR)) {
       return actual.head().startsWith(SYNTAX_ERROR); // The rest is the text of another compiler.
     }
     if (expected.head().startsWith(UNKNOWN_COMMAND)) {
+      String called = words[1].contains("unpack(ARGV)") ? words[3] : "nothing";
       return actual
           .head()
-          .equals(expected.head().replace(UNKNOWN_COMMAND, UNKNOWN_COMMAND + ": 'nothing'"));
+          .equals(expected.head().replace(UNKNOWN_COMMAND, UNKNOWN_COMMAND + ": '" + called + "'"));
     }
     if (UNORDERED.contains(name)) {
       return expected.sorted().equals(actual.sorted());
