@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.common.io.Closer;
 import io.github.skywalker.examples.journey.server.Conditions;
 import io.github.skywalker.examples.journey.server.JoinedServers;
+import io.github.skywalker.examples.journey.server.RawClient;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.models.slots.ClusterSlotsParser;
 import java.nio.file.Path;
@@ -24,6 +25,8 @@ import org.redisson.Redisson;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
 import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.Response;
+import redis.clients.jedis.exceptions.JedisDataException;
 
 /** Real cluster clients count in many slots while 3 servers with 1 group become 6 with 12. */
 @Tag("long")
@@ -50,11 +53,34 @@ class ReshardClientsTest {
     };
   }
 
+  /** A pipeline of Jedis follows no redirection, and reports errors only in its replies. */
+  private static boolean setsAllKeys(redis.clients.jedis.RedisClusterClient jedis) {
+    List<Response<String>> replies;
+    try (var pipeline = jedis.pipelined()) {
+      replies =
+          IntStream.range(0, KEYS)
+              .mapToObj(i -> pipeline.set("key" + i, "%0100d".formatted(i)))
+              .toList();
+    }
+    try {
+      return replies.stream().map(Response::get).allMatch("OK"::equals);
+    } catch (JedisDataException refused) {
+      System.out.println("The keys are set again after " + refused);
+      jedis.get("key0"); // This call follows the redirection, and so updates the slots.
+      return false;
+    }
+  }
+
   @Test
   void noRequestFailsOrIsExecutedTwice() throws Exception {
     try (JoinedServers servers = new JoinedServers(directory, 3, 1, true);
         Closer closer = Closer.create()) {
-      servers.connect(0).close();
+      try (RawClient first = servers.connect(0)) {
+        for (int server = 1; server < 3; server++) {
+          String address = "127.0.0.1:" + servers.address(server).getPort() + "@";
+          Conditions.await("announced ports", () -> first.call("CLUSTER NODES").contains(address));
+        }
+      }
       int port = servers.address(0).getPort();
       var jedis =
           redis.clients.jedis.RedisClusterClient.builder()
@@ -65,9 +91,7 @@ class ReshardClientsTest {
                       .build())
               .build();
       closer.register(jedis::close);
-      try (var pipeline = jedis.pipelined()) {
-        IntStream.range(0, KEYS).forEach(i -> pipeline.set("key" + i, "%0100d".formatted(i)));
-      }
+      Conditions.await("all keys are acknowledged", () -> setsAllKeys(jedis));
       for (int first = 0; first < MEMBERS; first += 1000) {
         jedis.zadd(
             LARGE,
