@@ -16,7 +16,7 @@ final class GroupRecovery {
   private static final String NAME = "recovered";
   private static final int PROPOSALS = 6;
 
-  /** What happens to the node from which the group is recovered. */
+  /** The fate of the node from which the group is recovered. */
   private enum Fate {
     RUNS,
     RESTARTS,

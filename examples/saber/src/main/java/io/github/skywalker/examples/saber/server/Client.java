@@ -69,7 +69,7 @@ final class Client implements LocalClients.Receiver {
     CLOSED
   }
 
-  /** Who answers an open request. */
+  /** The source of the answer to an open request. */
   private enum Kind {
     /** {@link Reads}, unless the answer is known already. */
     READ,

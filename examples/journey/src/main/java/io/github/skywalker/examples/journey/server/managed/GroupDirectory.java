@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What one server knows about the slots, groups and servers of its cluster. Thread: any. */
+/** The slots, groups and servers of a cluster, as one server knows them. Thread: any. */
 public final class GroupDirectory implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(GroupDirectory.class);
