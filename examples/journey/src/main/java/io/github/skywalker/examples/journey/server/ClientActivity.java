@@ -1,11 +1,13 @@
 package io.github.skywalker.examples.journey.server;
 
+import com.google.common.base.Ascii;
 import io.github.skywalker.examples.journey.keyspace.CommandClient;
 import io.github.skywalker.examples.journey.server.session.ClientState;
-import io.github.skywalker.examples.journey.server.statistics.CommandStatistics;
+import io.github.skywalker.examples.journey.server.statistics.SlowLog;
 import io.github.skywalker.examples.journey.server.statistics.Statistics;
 import io.github.skywalker.examples.journey.server.tracking.Tracker;
 import io.github.skywalker.examples.journey.server.wire.Request;
+import io.github.skywalker.examples.journey.store.CommandReport;
 import java.util.List;
 import java.util.Set;
 
@@ -35,6 +37,11 @@ final class ClientActivity implements CommandClient {
     return client.globalId();
   }
 
+  Services.ClientName name() {
+    return new Services.ClientName(
+        client.address(), Ascii.truncate(client.name(), SlowLog.NAME_CHARS, "..."));
+  }
+
   Tracker tracker() {
     return client.tracker();
   }
@@ -62,23 +69,14 @@ final class ClientActivity implements CommandClient {
 
   @Override
   public void lookedUp(int hits, int misses) {
-    if (hits > 0) {
-      statistics.add(Statistics.Counter.KEYSPACE_HITS, hits);
-    }
-    if (misses > 0) {
-      statistics.add(Statistics.Counter.KEYSPACE_MISSES, misses);
-    }
+    statistics.lookedUp(hits, misses);
   }
 
   @Override
   public void executed(String name, byte[][] words, long nanos, boolean hasFailed) {
-    CommandStatistics command = statistics.of(name, words);
-    command.executed(nanos);
-    if (hasFailed) {
-      command.failed();
-    }
+    statistics.executed(name, words, nanos, hasFailed);
     if (services.slowLog.isSlow(nanos) && !name.equals("exec")) {
-      services.slowLog.add(words, nanos, client.address(), client.name());
+      services.slowLog.add(CommandReport.abridge(words), nanos, client.address(), client.name());
     }
   }
 }

@@ -83,7 +83,7 @@ final class Dispatcher {
     hasEnded = true;
     subscriber.clear();
     services.monitors.remove(output);
-    services.callers.remove(activity.id());
+    services.remove(activity);
     pipeline.unblock();
   }
 
@@ -174,11 +174,6 @@ final class Dispatcher {
           + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this"
           + " context";
     }
-    if (name.equals("client")
-        && services.groups.managed() != null
-        && call.keyword(1).equals("tracking")) {
-      return "ERR CLIENT TRACKING is not available in a cluster that was started with --join";
-    }
     if (client.isMonitor() && entry.data() != null) {
       return "ERR Replica can't interact with the keyspace";
     }
@@ -213,6 +208,10 @@ final class Dispatcher {
                       call.from(2).stream().map(Request::text).toList()));
       case "subscribe", "psubscribe", "ssubscribe" ->
           pipeline.runAlone(() -> subscribe(name, call.from(1)));
+      case "client" ->
+          access.slots() != null && call.keyword(1).equals("tracking")
+              ? pipeline.runAlone(() -> track(call))
+              : pipeline.isEmpty() && answerNow(name, call);
       case "ping", "echo", "multi", "discard", "unwatch", "asking" -> answerNow(name, call);
       // The other commands can have long replies, or depend on the effects of earlier commands.
       default -> pipeline.isEmpty() && answerNow(name, call);
@@ -220,12 +219,16 @@ final class Dispatcher {
   }
 
   private boolean answerNow(String name, Request.Call call) {
+    pipeline.answer(answerOwn(name, call), call.bytes());
+    return true;
+  }
+
+  private Reply answerOwn(String name, Request.Call call) {
     Reply reply = answer(name, call);
     if (reply instanceof Reply.Failure) {
       services.statistics.of(name, call.words()).failed();
     }
-    pipeline.answer(reply, call.bytes());
-    return true;
+    return reply;
   }
 
   private Reply answerQueued(String name, Request.Call call) {
@@ -280,6 +283,11 @@ final class Dispatcher {
       }
       default -> services.connectionCommands.answer(name, call, client);
     };
+  }
+
+  /** Changes the tracking after the events of earlier writes, which follow the former options. */
+  private CompletableFuture<Reply> track(Request.Call call) {
+    return access.barrier(0).thenApply(passed -> hasEnded ? Reply.NONE : answerOwn("client", call));
   }
 
   /** Registers the monitor when its reply is written, so that no line comes before that reply. */

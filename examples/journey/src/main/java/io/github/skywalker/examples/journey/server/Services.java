@@ -1,5 +1,7 @@
 package io.github.skywalker.examples.journey.server;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.examples.journey.keyspace.CommandClient;
 import io.github.skywalker.examples.journey.keyspace.KeyspaceListener;
@@ -41,6 +43,10 @@ final class Services implements KeyspaceListener, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Services.class);
 
   private static final int MONITOR_MILLIS = 500;
+  private static final int DEPARTED_CLIENTS = 1024;
+
+  /** A client as the slow log shows it. */
+  record ClientName(String address, String name) {}
 
   final Groups groups;
   final Clients clients;
@@ -54,6 +60,10 @@ final class Services implements KeyspaceListener, AutoCloseable {
 
   /** The connected clients, by their ids in proposals. */
   final Map<Long, ClientActivity> callers = new ConcurrentHashMap<>();
+
+  /** The last clients that have left. A managed group may still report their commands. */
+  final Cache<Long, ClientName> departed =
+      CacheBuilder.newBuilder().maximumSize(DEPARTED_CLIENTS).build();
 
   final ClusterCommands clusterCommands;
   final ConnectionCommands connectionCommands;
@@ -140,13 +150,8 @@ final class Services implements KeyspaceListener, AutoCloseable {
 
   private void observe() {
     try {
-      if (groups.managed() == null) {
-        groups.availability().refresh();
-      }
-      if (groups.all().stream().anyMatch(group -> groups.availability().refusal(group) != null)) {
-        clients
-            .tracking()
-            .invalidateAll(); // The other servers may execute writes without this one.
+      if (mayMissWrites()) {
+        clients.tracking().invalidateAll();
       }
       statistics.sample();
       topology.announce();
@@ -155,6 +160,24 @@ final class Services implements KeyspaceListener, AutoCloseable {
         log.warn("Cannot determine the state of the cluster", failure);
       }
     }
+  }
+
+  /** Whether the other servers may have executed writes without this one for some seconds. */
+  private boolean mayMissWrites() {
+    GroupDirectory managed = groups.managed();
+    if (managed != null) {
+      return managed.isBehind();
+    }
+    groups.availability().refresh();
+    return groups.all().stream().anyMatch(group -> groups.availability().refusal(group) != null);
+  }
+
+  /** Called when the connection of a client is closed. */
+  void remove(ClientActivity client) {
+    if (groups.managed() != null) {
+      departed.put(client.id(), client.name());
+    }
+    callers.remove(client.id());
   }
 
   @Override

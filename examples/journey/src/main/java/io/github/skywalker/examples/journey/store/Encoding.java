@@ -2,7 +2,10 @@ package io.github.skywalker.examples.journey.store;
 
 import com.google.common.io.ByteArrayDataInput;
 import com.google.common.io.ByteArrayDataOutput;
+import com.google.common.primitives.Longs;
+import io.github.skywalker.examples.journey.keyspace.ByteChunks;
 import io.github.skywalker.examples.journey.keyspace.SlotState;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Writes and reads arrays with their lengths, for the messages of managed groups. */
@@ -18,6 +21,22 @@ final class Encoding {
   static byte[] read(ByteArrayDataInput in) {
     byte[] array = new byte[in.readInt()];
     in.readFully(array);
+    return array;
+  }
+
+  static void put(ByteChunks to, long number) {
+    to.put(Longs.toByteArray(number), 0, Long.BYTES);
+  }
+
+  /** Writes the first bytes of an array, with a short encoding of their number. */
+  static void put(ByteChunks to, byte[] array, int length) {
+    Varint.put(to, length);
+    to.put(array, 0, length);
+  }
+
+  static byte[] get(ByteBuffer from) {
+    byte[] array = new byte[Varint.get(from)];
+    from.get(array);
     return array;
   }
 

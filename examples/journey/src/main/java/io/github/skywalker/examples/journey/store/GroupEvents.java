@@ -12,19 +12,30 @@ import java.util.List;
  *
  * @param upTo the position after these instances
  * @param messagesAfter the replica has no messages up to this position
- * @param keysAfter the same for the other events
+ * @param keysAfter the same for the events of keys
  */
 public record GroupEvents(List<Event> events, long upTo, long messagesAfter, long keysAfter) {
 
-  /** The methods of {@link KeyspaceListener}. */
+  /** The first four kinds are methods of {@link KeyspaceListener}. */
   public enum Kind {
     MESSAGE,
     SHARD_MESSAGE,
     READY,
-    FLUSHED;
+    FLUSHED,
+    /** The message is a {@link KeyChanges}. */
+    CHANGES,
+    /** The message is a {@link CommandReport}, and the name is {@link CommandReport#serverOf}. */
+    REPORT,
+    /** The message is the number of expired keys that were removed. */
+    EXPIRED;
 
     boolean isMessage() {
       return this == MESSAGE || this == SHARD_MESSAGE;
+    }
+
+    /** Whether each server gets these events, although no client waits for them. */
+    public boolean isStatistics() {
+      return this == REPORT || this == EXPIRED;
     }
   }
 
@@ -32,7 +43,7 @@ public record GroupEvents(List<Event> events, long upTo, long messagesAfter, lon
    * One event.
    *
    * @param name the key or channel
-   * @param message empty unless the event is a message
+   * @param message empty for {@link Kind#READY} and {@link Kind#FLUSHED}
    */
   public record Event(long position, Kind kind, byte[] name, byte[] message) {
 
@@ -41,16 +52,11 @@ public record GroupEvents(List<Event> events, long upTo, long messagesAfter, lon
     int bytes() {
       return OVERHEAD_BYTES + name.length + message.length;
     }
+  }
 
-    public void tell(KeyspaceListener listener) {
-      switch (kind) {
-        case MESSAGE, SHARD_MESSAGE ->
-            listener.published(name, message, kind == Kind.SHARD_MESSAGE, 0);
-        case READY -> listener.keyReady(name);
-
-        case FLUSHED -> listener.flushed();
-      }
-    }
+  /** Whether the replica has left out later events because of the size. */
+  public boolean isPartial() {
+    return events.stream().mapToLong(Event::bytes).sum() > EventLog.ANSWER_BYTES;
   }
 
   void writeTo(ByteArrayDataOutput out) {

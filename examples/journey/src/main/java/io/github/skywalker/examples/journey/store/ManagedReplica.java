@@ -15,6 +15,7 @@ import io.github.skywalker.examples.journey.keyspace.SlotExport;
 import io.github.skywalker.examples.journey.keyspace.SlotState;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -83,7 +84,7 @@ public final class ManagedReplica implements QueryMachine {
     this.id = id;
     this.database = database;
     this.shared = shared;
-    this.events = new EventLog(shared.totals);
+    this.events = new EventLog(shared.totals, database::settings);
     events.reset(position());
     database.listen(events);
   }
@@ -118,8 +119,8 @@ public final class ManagedReplica implements QueryMachine {
     return database.withKeys(keys -> new SlotChanges(keys).proposals());
   }
 
-  public GroupEvents eventsSince(long position, Set<GroupEvents.Kind> kinds) {
-    return events.since(position, kinds);
+  public GroupEvents eventsSince(long position, Set<GroupEvents.Kind> kinds, long server) {
+    return events.since(position, kinds, server);
   }
 
   public void forgetEvents() {
@@ -128,7 +129,7 @@ public final class ManagedReplica implements QueryMachine {
 
   /** Frees old events, and adapts the cache to the number of replicas. Thread: one at a time. */
   public void tidy(int replicas) throws IOException {
-    events.trim();
+    events.trim(Math.max(1, replicas));
     // The cache grows later than it shrinks, because each change empties it.
     if ((replicas > shares || replicas <= shares / 4) && database.isUsable()) {
       shares = IntMath.ceilingPowerOfTwo(replicas);
@@ -170,10 +171,24 @@ public final class ManagedReplica implements QueryMachine {
       return new Object[0];
     }
 
+    SlotState before = slots();
     @Nullable Object[] outputs = database.executeAll(executions);
+    if (hasReleased(before, slots())) {
+      events.flushed(); // Servers cannot order the events of the new group after the reads in this
+      // one.
+    }
     events.end(position());
     shared.listener.accept(this);
     return outputs;
+  }
+
+  private static boolean hasReleased(@Nullable SlotState before, @Nullable SlotState after) {
+    if (before == null || after == null || before.version() == after.version()) {
+      return false;
+    }
+    BitSet released = before.owned();
+    released.andNot(after.owned());
+    return !released.isEmpty();
   }
 
   @Override
@@ -182,7 +197,7 @@ public final class ManagedReplica implements QueryMachine {
     byte format = in.readByte();
     return switch (format) {
       case ReplicaStatus.FORMAT -> ReplicaStatus.answer(in, database, events);
-      case RoutedReads.FORMAT -> RoutedReads.answer(in, database);
+      case RoutedReads.FORMAT -> RoutedReads.answer(in, database, events.position());
       default -> throw Interpreter.unknown("the format " + format);
     };
   }

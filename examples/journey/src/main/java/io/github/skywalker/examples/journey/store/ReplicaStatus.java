@@ -26,12 +26,15 @@ public record ReplicaStatus(
    *
    * @param knownVersion the version of the {@link SlotState} that the server has; -1 for none
    * @param delivered the position after which the server needs the events of some kinds
+   * @param server see {@link CommandReport#serverOf}
    */
-  public static byte[] question(long knownVersion, long delivered, Set<GroupEvents.Kind> kinds) {
+  public static byte[] question(
+      long knownVersion, long delivered, Set<GroupEvents.Kind> kinds, long server) {
     ByteArrayDataOutput out = ByteStreams.newDataOutput();
     out.writeByte(FORMAT);
     out.writeLong(knownVersion);
     out.writeLong(delivered);
+    out.writeLong(server);
     out.writeByte(kinds.size());
     kinds.forEach(kind -> out.writeUTF(kind.name()));
     return out.toByteArray();
@@ -41,6 +44,7 @@ public record ReplicaStatus(
   static byte[] answer(ByteArrayDataInput in, Database database, EventLog events) {
     long knownVersion = in.readLong();
     long delivered = in.readLong();
+    long server = in.readLong();
     Set<GroupEvents.Kind> kinds = EnumSet.noneOf(GroupEvents.Kind.class);
     for (int left = in.readByte(); left > 0; left--) {
       kinds.add(GroupEvents.Kind.valueOf(in.readUTF()));
@@ -50,7 +54,7 @@ public record ReplicaStatus(
     out.writeLong(database.executedUpTo());
     GroupFacts.of(database.summary()).writeTo(out);
     Encoding.writeState(out, slots != null && slots.version() > knownVersion ? slots : null);
-    events.since(delivered, kinds).writeTo(out);
+    events.since(delivered, kinds, server).writeTo(out);
     return out.toByteArray();
   }
 

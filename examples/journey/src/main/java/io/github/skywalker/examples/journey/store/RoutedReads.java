@@ -68,8 +68,13 @@ public final class RoutedReads {
    * @param owned the slots of the group; empty unless a read has the scope {@link
    *     SlotScope#EACH_READ}
    * @param state the state of the group, if it has met a slot that it does not serve
+   * @param position the place of the reads among the {@link GroupEvents}
    */
-  public record Answer(List<Replies> series, BitSet owned, @Nullable SlotState state) {}
+  public record Answer(
+      List<Series> series, BitSet owned, @Nullable SlotState state, long position) {}
+
+  /** The replies to some reads, and a {@link CommandReport} for each. */
+  public record Series(Replies replies, List<byte[]> reports) {}
 
   private RoutedReads() {}
 
@@ -104,7 +109,7 @@ public final class RoutedReads {
   }
 
   /** Answers a question after its first byte. No execution may run meanwhile. */
-  static byte[] answer(ByteArrayDataInput in, Database database) throws IOException {
+  static byte[] answer(ByteArrayDataInput in, Database database, long position) throws IOException {
     SlotState state = database.summary().slots();
     ByteArrayDataOutput out = ByteStreams.newDataOutput();
     boolean wantsSlots = false;
@@ -112,23 +117,29 @@ public final class RoutedReads {
     long bytes = 0;
     for (int left = in.readInt(); left > 0 && bytes < ANSWER_BYTES; left--) {
       Replies replies = new Replies();
+      List<byte[]> reports = new ArrayList<>();
       for (Read read : readSeries(in)) {
         wantsSlots |= read.scope() == SlotScope.EACH_READ;
         if (state == null || !SlotScope.isServed(read.scope(), state)) {
           hasRefused = true;
           break;
         }
+        CommandReport report = new CommandReport(database.settings());
+        replies.writtenTo(report.caller(Proposal.ANONYMOUS, keys -> {}));
         if (replies.countedBytes() > SERIES_BYTES || !run(read, database, replies)) {
           break;
         }
+        reports.add(report.encode());
       }
       bytes += replies.bytes().size();
       out.writeBoolean(true);
       RepliesCodec.write(replies, out);
+      reports.forEach(report -> Encoding.write(out, report));
     }
     out.writeBoolean(false);
     SlotState.write(wantsSlots && state != null ? state.owned() : new BitSet(), out);
     Encoding.writeState(out, hasRefused ? state : null);
+    out.writeLong(position);
     return out.toByteArray();
   }
 
@@ -176,10 +187,15 @@ public final class RoutedReads {
 
   public static Answer decode(byte[] answer) {
     ByteArrayDataInput in = ByteStreams.newDataInput(answer);
-    List<Replies> series = new ArrayList<>();
+    List<Series> series = new ArrayList<>();
     while (in.readBoolean()) {
-      series.add(RepliesCodec.read(in));
+      Replies replies = RepliesCodec.read(in);
+      List<byte[]> reports = new ArrayList<>();
+      while (reports.size() < replies.count()) {
+        reports.add(Encoding.read(in));
+      }
+      series.add(new Series(replies, reports));
     }
-    return new Answer(series, SlotState.readSlots(in), Encoding.readState(in));
+    return new Answer(series, SlotState.readSlots(in), Encoding.readState(in), in.readLong());
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,30 +29,37 @@ class ConversationsTest {
     "cluster, '', true"
   })
   void eachReplyIsThatOfRedis(String name, String password, boolean redirect) throws Exception {
-    Path file = Path.of(getClass().getResource("/conversations/" + name + ".txt").toURI());
     try (FakeServer server =
         FakeServer.start(directory, FakeServer.options(password, redirect, 10, 1 << 20))) {
       RawClient first = server.connect();
       first.call("PING"); // This client gets the id 1.
-      RawClient second = server.connect();
-      for (String line : Files.readAllLines(file)) {
-        if (line.startsWith("#")) {
-          continue;
-        }
-        String[] parts = line.split(" => ?", 2);
-        RawClient client = line.startsWith(SECOND) ? second : first;
-        String reply =
-            parts[1]
-                .replace("\\r\\n", "\r\n")
-                .replace("{id}", "1")
-                .replace("$10\r\nstandalone", "$7\r\ncluster");
-        client.send(parts[0].replace(SECOND, "") + "\r\n");
-        assertAll(line, () -> client.expect(reply));
-        if (reply.isEmpty()) {
-          Conditions.await("a blocked client", () -> server.info("blocked_clients") == 1);
-        }
-      }
-      assertEquals("$3 end", first.call("ECHO end"));
+      repeat(name, first, server.connect(), () -> server.info("blocked_clients"), "cluster");
     }
+  }
+
+  /** Repeats a conversation. The first client must have the id 1, and the server reports a mode. */
+  static void repeat(
+      String name, RawClient first, RawClient second, Callable<Long> blockedClients, String mode)
+      throws Exception {
+    Path file =
+        Path.of(ConversationsTest.class.getResource("/conversations/" + name + ".txt").toURI());
+    for (String line : Files.readAllLines(file)) {
+      if (line.startsWith("#")) {
+        continue;
+      }
+      String[] parts = line.split(" => ?", 2);
+      RawClient client = line.startsWith(SECOND) ? second : first;
+      String reply =
+          parts[1]
+              .replace("\\r\\n", "\r\n")
+              .replace("{id}", "1")
+              .replace("$10\r\nstandalone", "$" + mode.length() + "\r\n" + mode);
+      client.send(parts[0].replace(SECOND, "") + "\r\n");
+      assertAll(line, () -> client.expect(reply));
+      if (reply.isEmpty()) {
+        Conditions.await("a blocked client", () -> blockedClients.call() == 1);
+      }
+    }
+    assertEquals("$3 end", first.call("ECHO end"));
   }
 }

@@ -72,7 +72,6 @@ class GrowthTest {
     assertEquals(":1", client.call("CLUSTER COUNTKEYSINSLOT 15495"));
     assertEquals("*1 $1 a", client.call("CLUSTER GETKEYSINSLOT 15495 5"));
     assertTrue(client.call("JOURNEY BACKUP").contains("--join"));
-    assertTrue(client.call("CLIENT TRACKING ON").contains("--join"));
 
     client.send("BLPOP jobs 0\r\n");
     assertEquals("+OK", other.call("SET short 1 PX 1"));

@@ -101,7 +101,8 @@ final class SlotGroup implements AutoCloseable {
     Replies replies =
         RoutedReads.decode(replicas[0].query(RoutedReads.encode(List.of(List.of(read)))))
             .series()
-            .get(0);
+            .get(0)
+            .replies();
     return replies.count() == 0 ? null : shown(replies);
   }
 

@@ -128,12 +128,14 @@ final class SlotBroadcast {
                 answered.replies().isEmpty()
                     ? propose(id)
                     : CompletableFuture.completedFuture(
-                        new Part(answered.replies().get(0), answered.owned())));
+                        new Part(access.reader().take(answered, 0, call), answered.owned())));
   }
 
   private CompletableFuture<Part> propose(int id) {
     CompletableFuture<Part> part = new CompletableFuture<>();
-    byte[] value = SlotRouter.encode(Proposal.ANONYMOUS, call, resp3);
+    byte[] value =
+        SlotRouter.encode(
+            call.caller() == null ? Proposal.ANONYMOUS : call.caller().id(), call, resp3);
     access
         .router()
         .batcher(id)

@@ -2,17 +2,22 @@ package io.github.skywalker.examples.journey.server.groups;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Multiset;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.examples.journey.commands.DataCommands;
 import io.github.skywalker.examples.journey.commands.Replies;
+import io.github.skywalker.examples.journey.keyspace.CommandClient;
 import io.github.skywalker.examples.journey.keyspace.Views;
 import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
 import io.github.skywalker.examples.journey.server.managed.SlotMap;
 import io.github.skywalker.examples.journey.server.wire.EncodedReply;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.Request;
+import io.github.skywalker.examples.journey.store.CommandReport;
 import io.github.skywalker.examples.journey.store.RoutedReads;
 import io.github.skywalker.examples.journey.store.SlotScope;
 import io.netty.util.concurrent.EventExecutor;
@@ -21,7 +26,6 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -40,9 +44,13 @@ final class SlotReader {
   /**
    * The replies to the first reads of a series.
    *
+   * @param reports a {@link CommandReport} for each reply; empty after a failure
    * @param owned see {@link RoutedReads.Answer}
+   * @param id the group
+   * @param position see {@link RoutedReads.Answer}
    */
-  record Answered(List<EncodedReply> replies, BitSet owned) {}
+  record Answered(
+      List<EncodedReply> replies, List<byte[]> reports, BitSet owned, int id, long position) {}
 
   private record Series(List<RoutedReads.Read> reads, CompletableFuture<Answered> result) {}
 
@@ -100,18 +108,24 @@ final class SlotReader {
       cluster.learn(id, answer.state());
       Lists.reverse(batch.subList(answer.series().size(), batch.size())).forEach(waiting::addFirst);
       for (int i = 0; i < answer.series().size(); i++) {
-        Replies all = answer.series().get(i);
+        Replies all = answer.series().get(i).replies();
         batch
             .get(i)
             .result()
             .complete(
                 new Answered(
-                    Views.of(all.count(), index -> EncodedReply.of(all, index)), answer.owned()));
+                    Views.of(all.count(), index -> EncodedReply.of(all, index)),
+                    answer.series().get(i).reports(),
+                    answer.owned(),
+                    id,
+                    answer.position()));
       }
     }
 
     private void fail(List<Series> batch, List<EncodedReply> replies) {
-      batch.forEach(series -> series.result().complete(new Answered(replies, new BitSet())));
+      batch.forEach(
+          series ->
+              series.result().complete(new Answered(replies, List.of(), new BitSet(), id, 0)));
     }
   }
 
@@ -154,21 +168,44 @@ final class SlotReader {
     if (order.isEmpty()) {
       return CompletableFuture.supplyAsync(List::of, loop);
     }
-    Map<Integer, Iterator<EncodedReply>> answers = new HashMap<>();
+    Map<Integer, Answered> answers = new HashMap<>();
     List<CompletableFuture<?>> parts = new ArrayList<>();
     byGroup.forEach(
         (group, own) ->
             parts.add(
-                readIn(map.id(group), own)
-                    .thenAccept(answered -> answers.put(group, answered.replies().iterator()))));
+                readIn(map.id(group), own).thenAccept(answered -> answers.put(group, answered))));
     return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            all ->
-                order.stream()
-                    .map(group -> requireNonNull(answers.get(group)))
-                    .takeWhile(Iterator::hasNext)
-                    .map(Iterator::next)
-                    .toList());
+        .thenApply(all -> merge(reads, order, answers));
+  }
+
+  /** Returns the replies up to the first read without one. The later reads are repeated. */
+  private List<EncodedReply> merge(
+      List<LocalRead> reads, List<Integer> groups, Map<Integer, Answered> answers) {
+    List<EncodedReply> replies = new ArrayList<>();
+    Multiset<Integer> taken = HashMultiset.create();
+    for (int group : groups) {
+      Answered answered = requireNonNull(answers.get(group));
+      int index = taken.add(group, 1);
+      if (index == answered.replies().size()) {
+        break;
+      }
+      replies.add(take(answered, index, reads.get(replies.size()).call()));
+    }
+    return replies;
+  }
+
+  /** Returns a reply for its client, and passes the read to the statistics and the tracking. */
+  EncodedReply take(Answered answered, int index, Request.Call call) {
+    CommandClient caller = call.caller();
+    if (caller != null && !answered.reports().isEmpty()) {
+      CommandReport.decode(
+          answered.reports().get(index), caller.id(), cluster.audience().statistics());
+      if (cluster.audience().tracks(caller.id())) {
+        List<byte[]> keys = requireNonNull(DataCommands.find(call.words()[0])).keys(call.words());
+        cluster.track(answered.id(), answered.position(), keys, caller.id());
+      }
+    }
+    return answered.replies().get(index);
   }
 
   CompletableFuture<Answered> readIn(int id, List<RoutedReads.Read> reads) {

@@ -5,6 +5,7 @@ import io.github.skywalker.examples.journey.server.managed.SlotMap;
 import io.github.skywalker.examples.journey.server.wire.EncodedReply;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.Request;
+import io.github.skywalker.examples.journey.store.CommandReport;
 import io.github.skywalker.examples.journey.store.Proposal;
 import io.github.skywalker.examples.journey.store.RoutedProposal;
 import io.github.skywalker.examples.journey.store.SlotScope;
@@ -129,7 +130,7 @@ final class SlotRouter implements CommandSink {
 
   @Override
   public void add(long connection, Request.Call call, boolean resp3, Consumer<Outcome> receiver) {
-    byte[] value = encode(connection, call, resp3);
+    byte[] value = encode(marked(connection), call, resp3);
     String name = call.size() == 3 ? call.keyword(0) : "";
     boolean publishes = name.equals("publish") || name.equals("spublish");
     add(
@@ -140,6 +141,11 @@ final class SlotRouter implements CommandSink {
         publishes
             ? outcome -> receiver.accept(counted(call, name.equals("spublish"), outcome))
             : receiver);
+  }
+
+  /** Returns the id of a connection for a proposal. */
+  private long marked(long connection) {
+    return cluster.audience().tracks(connection) ? connection | CommandReport.TRACKED : connection;
   }
 
   static byte[] encode(long connection, Request.Call call, boolean resp3) {
@@ -157,7 +163,7 @@ final class SlotRouter implements CommandSink {
 
   @Override
   public void addAll(long connection, Proposal all, Consumer<Outcome> receiver) {
-    byte[] value = new Proposal().from(connection).addTransaction(all, true).encode();
+    byte[] value = new Proposal().from(marked(connection)).addTransaction(all, true).encode();
     add(connection, SlotScope.ofProposal(value), value, all.count(), receiver);
   }
 

@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.server.managed;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Sets;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
@@ -125,7 +126,9 @@ public final class GroupDirectory implements AutoCloseable {
     }
     placed = found;
     if (!watches.keySet().equals(found.keySet())) {
-      watches.keySet().retainAll(found.keySet());
+      for (int id : List.copyOf(Sets.difference(watches.keySet(), found.keySet()))) {
+        requireNonNull(watches.remove(id)).end();
+      }
       outages.keySet().retainAll(found.keySet());
       for (int id : found.keySet()) {
         watches.computeIfAbsent(
@@ -207,6 +210,23 @@ public final class GroupDirectory implements AutoCloseable {
         : "CLUSTERDOWN The cluster is down: group "
             + id
             + ": no majority of the members is available";
+  }
+
+  /** Whether tracking clients may have missed changes for some seconds. */
+  public boolean isBehind() {
+    long now = System.nanoTime();
+    return watches.values().stream()
+        .anyMatch(watch -> now - watch.confirmedNanos() > PATIENCE_NANOS);
+  }
+
+  /** Tracks the keys that a client has read at a position of a group. */
+  public void track(int id, long position, List<byte[]> keys, long reader) {
+    GroupWatch watch = watches.get(id);
+    if (watch == null) {
+      keys.forEach(key -> audience().invalidate(key, reader));
+    } else {
+      watch.track(keys, reader, position);
+    }
   }
 
   /** Takes the state that a group has returned with a refusal. */

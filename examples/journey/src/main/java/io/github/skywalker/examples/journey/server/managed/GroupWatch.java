@@ -1,11 +1,15 @@
 package io.github.skywalker.examples.journey.server.managed;
 
+import com.google.common.primitives.Longs;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.examples.journey.keyspace.SlotState;
+import io.github.skywalker.examples.journey.store.CommandReport;
 import io.github.skywalker.examples.journey.store.GroupEvents;
 import io.github.skywalker.examples.journey.store.ManagedReplica;
+import io.github.skywalker.examples.journey.store.Proposal;
 import io.github.skywalker.examples.journey.store.ReplicaStatus;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -34,16 +38,26 @@ final class GroupWatch {
   /** With more groups than this, the idle pause grows, apart from that of group 0. */
   private static final int FEW_GROUPS = 16;
 
+  /** While clients track keys, a question with a majority is asked this often. */
+  private static final long CONFIRM_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
   private final Node node;
   private final int id;
   private final Audience audience;
   private final Runnable onSlotChange;
+  private final TrackedReads reads;
   private volatile @Nullable ReplicaStatus status;
   private volatile @Nullable SlotState state;
   private volatile boolean isUrgent;
   private volatile boolean isAsking;
+  private volatile boolean isConfirming;
   private volatile long lastEventNanos = System.nanoTime();
   private long askedNanos = System.nanoTime() - TimeUnit.MINUTES.toNanos(1);
+
+  /** Tracking clients have been told about all changes before this time. */
+  private volatile long confirmedNanos = System.nanoTime();
+
+  private long confirmingNanos = System.nanoTime();
 
   /** The position up to which the events are delivered. Guarded by {@code this}. */
   private long delivered;
@@ -53,6 +67,7 @@ final class GroupWatch {
     this.id = id;
     this.audience = audience;
     this.onSlotChange = onSlotChange;
+    this.reads = new TrackedReads(audience);
   }
 
   @Nullable ReplicaStatus status() {
@@ -61,6 +76,10 @@ final class GroupWatch {
 
   @Nullable SlotState state() {
     return state;
+  }
+
+  long confirmedNanos() {
+    return confirmedNanos;
   }
 
   /** Makes the next {@link #tick} ask the group. */
@@ -76,7 +95,13 @@ final class GroupWatch {
    */
   void tick(long now, boolean isLocal, int groups) {
     long pause = IDLE_NANOS * (1 + groups / FEW_GROUPS);
-    if (!isLocal && !audience.wanted().isEmpty()) {
+    Set<GroupEvents.Kind> kinds = audience.wanted();
+    if (!kinds.contains(GroupEvents.Kind.CHANGES)) {
+      confirmedNanos = now;
+    } else if (!isConfirming && now - confirmingNanos >= CONFIRM_NANOS) {
+      confirm(now);
+    }
+    if (!isLocal && !kinds.isEmpty()) {
       pause = now - lastEventNanos < IDLE_NANOS ? BUSY_NANOS : QUIET_NANOS;
     }
     if (!isAsking && (isUrgent || now - askedNanos >= pause)) {
@@ -95,12 +120,30 @@ final class GroupWatch {
     }
   }
 
+  /** Asks a majority, because a replica that is cut off answers without the latest changes. */
+  private void confirm(long now) {
+    isConfirming = true;
+    confirmingNanos = now;
+    var unused =
+        ask(ReadConsistency.LINEARIZABLE)
+            .whenComplete(
+                (answer, failure) -> {
+                  if (failure != null) {
+                    log.debug("Group {} has not confirmed its events", id, failure);
+                  } else if (!answer.events().isPartial()) {
+                    confirmedNanos = now;
+                  }
+                  isConfirming = false;
+                });
+  }
+
   /** Asks the group now. The result completes after the events of the answer are delivered. */
   CompletableFuture<ReplicaStatus> ask(ReadConsistency consistency) {
     Set<GroupEvents.Kind> kinds = audience.wanted();
     SlotState known = state;
     byte[] question =
-        ReplicaStatus.question(known == null ? -1 : known.version(), delivered(), kinds);
+        ReplicaStatus.question(
+            known == null ? -1 : known.version(), delivered(), kinds, audience.server());
     return node.query(id, question, consistency)
         .thenApply(
             bytes -> {
@@ -123,7 +166,9 @@ final class GroupWatch {
       if (kinds.containsAll(audience.wanted())) {
         deliver(answer.events());
       }
-      if (delivered < answer.events().upTo() || !answer.events().events().isEmpty()) {
+      if (delivered < answer.events().upTo()
+          || answer.events().isPartial()
+          || isAwaited(answer.events())) {
         hurry(); // More events may be waiting.
       }
     }
@@ -133,7 +178,7 @@ final class GroupWatch {
   /** Called when the replica on this server has executed an instance. */
   void executed(ManagedReplica replica) {
     synchronized (this) {
-      GroupEvents events = replica.eventsSince(delivered, audience.wanted());
+      GroupEvents events = replica.eventsSince(delivered, audience.wanted(), audience.server());
       // A new replica lacks earlier events, which the next question gets from a member.
       if (Math.max(events.messagesAfter(), events.keysAfter()) <= delivered) {
         deliver(events);
@@ -152,17 +197,45 @@ final class GroupWatch {
       audience.messagesLost();
     }
     if (batch.keysAfter() > delivered) {
-      audience.listener().flushed();
+      reads.flushed(batch.keysAfter());
     }
     for (GroupEvents.Event event : batch.events()) {
       if (event.position() > delivered) {
-        event.tell(audience.listener());
+        deliver(event);
       }
     }
-    if (!batch.events().isEmpty()) {
+    if (isAwaited(batch)) {
       lastEventNanos = System.nanoTime();
     }
     delivered = batch.upTo();
+    reads.reach(delivered);
+  }
+
+  private static boolean isAwaited(GroupEvents batch) {
+    return !batch.events().stream().allMatch(event -> event.kind().isStatistics());
+  }
+
+  private void deliver(GroupEvents.Event event) {
+    switch (event.kind()) {
+      case MESSAGE -> audience.listener().published(event.name(), event.message(), false, 0);
+      case SHARD_MESSAGE -> audience.listener().published(event.name(), event.message(), true, 0);
+      case READY -> audience.listener().keyReady(event.name());
+      case FLUSHED -> reads.flushed(event.position());
+      case CHANGES -> reads.changed(event);
+      case REPORT ->
+          CommandReport.decode(event.message(), Proposal.ANONYMOUS, audience.statistics());
+      case EXPIRED -> audience.expired(Longs.fromByteArray(event.message()));
+    }
+  }
+
+  /** Tracks the keys that a client has read at a position. */
+  synchronized void track(List<byte[]> keys, long reader, long position) {
+    keys.forEach(key -> reads.add(key, reader, position, delivered));
+  }
+
+  /** Called when the group is deleted. Its last events may never arrive. */
+  synchronized void end() {
+    reads.flushed(Long.MAX_VALUE);
   }
 
   /** Takes a state of the group, unless a newer one is known. */

@@ -3,6 +3,7 @@ package io.github.skywalker.examples.journey.server.session;
 import io.github.skywalker.examples.journey.server.tracking.Tracker;
 import io.github.skywalker.examples.journey.server.tracking.Tracking;
 import io.github.skywalker.examples.journey.server.wire.Limits;
+import io.github.skywalker.examples.journey.store.CommandReport;
 import io.netty.channel.Channel;
 import java.security.SecureRandom;
 import java.util.Collection;
@@ -21,8 +22,12 @@ public final class Clients {
   private final AtomicLong unansweredBytes = new AtomicLong();
   private final Tracking tracking;
 
-  /** Makes the ids in proposals unique. It is positive, and leaves room for 2^62 connections. */
-  private final long firstGlobalId = new SecureRandom().nextLong() >>> 2;
+  /**
+   * Makes the ids in proposals unique. It is positive, and leaves room for 2^39 connections with
+   * the same {@link CommandReport#serverOf}.
+   */
+  private final long firstGlobalId =
+      (new SecureRandom().nextLong() >>> 2) & ~(1L << (CommandReport.CLIENT_BITS - 1));
 
   /** The size of the buffers of each client that has large ones. Guarded by {@code this}. */
   private final Map<ClientState, Long> buffers = new HashMap<>();
@@ -119,5 +124,10 @@ public final class Clients {
 
   synchronized long evicted() {
     return evicted;
+  }
+
+  /** Returns {@link CommandReport#serverOf} for all clients of this server. */
+  public long server() {
+    return CommandReport.serverOf(firstGlobalId);
   }
 }

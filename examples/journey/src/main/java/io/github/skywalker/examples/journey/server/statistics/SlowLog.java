@@ -1,23 +1,19 @@
 package io.github.skywalker.examples.journey.server.statistics;
 
 import com.google.common.base.Ascii;
-import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.server.wire.ErrorMessages;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.ReplyWriter;
 import io.github.skywalker.examples.journey.server.wire.Request;
 import java.time.Instant;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.function.LongSupplier;
 
 /** The last commands whose executions were slow on this server. Thread: any. */
 public final class SlowLog {
-  /** An entry keeps this many words, and this many bytes of each, as in Redis. */
-  private static final int MAX_WORDS = 32;
-
-  private static final int WORD_BYTES = 128;
+  /** An entry keeps this much of the name of a client. */
+  public static final int NAME_CHARS = 128;
 
   /** The limit for all entries, whatever their configured number. */
   private static final int MAX_BYTES = 4 << 20;
@@ -69,33 +65,23 @@ public final class SlowLog {
     return least >= 0 && nanos / 1000 >= least;
   }
 
-  /** Adds a command, with the address and the name of its client. */
+  /**
+   * Adds the result of {@link CommandReport#abridge}, with the address and the name of its client.
+   */
   public synchronized void add(byte[][] words, long nanos, String address, String name) {
-    byte[][] kept = Passwords.hide(Arrays.copyOf(words, Math.min(words.length, MAX_WORDS)));
-    Arrays.setAll(kept, index -> shorten(kept[index]));
-    if (words.length > MAX_WORDS) {
-      kept[MAX_WORDS - 1] = Bytes.of("... (" + (words.length - MAX_WORDS + 1) + " more arguments)");
-    }
     Entry entry =
         new Entry(
             nextId++,
             Instant.now().getEpochSecond(),
             nanos / 1000,
-            new Request.Call(kept),
+            new Request.Call(Passwords.hide(words)),
             address,
-            Ascii.truncate(name, WORD_BYTES, "..."));
+            Ascii.truncate(name, NAME_CHARS, "..."));
     entries.addFirst(entry);
     bytes += entry.bytes();
     while (entries.size() > maxEntries.getAsLong() || bytes > MAX_BYTES) {
       bytes -= entries.removeLast().bytes();
     }
-  }
-
-  /** Returns a copy, because a stored string can share its array with the command that set it. */
-  private static byte[] shorten(byte[] word) {
-    String rest =
-        word.length > WORD_BYTES ? "... (" + (word.length - WORD_BYTES) + " more bytes)" : "";
-    return Bytes.of(Bytes.text(Arrays.copyOf(word, Math.min(word.length, WORD_BYTES))) + rest);
   }
 
   /** Answers the command SLOWLOG. */

@@ -94,6 +94,24 @@ public final class Statistics {
     return known != null ? known : commands.computeIfAbsent(name, each -> new CommandStatistics());
   }
 
+  public void lookedUp(int hits, int misses) {
+    if (hits > 0) {
+      add(Counter.KEYSPACE_HITS, hits);
+    }
+    if (misses > 0) {
+      add(Counter.KEYSPACE_MISSES, misses);
+    }
+  }
+
+  /** Counts the execution of a known command. */
+  public void executed(String name, byte[][] words, long nanos, boolean hasFailed) {
+    CommandStatistics command = of(name, words);
+    command.executed(nanos);
+    if (hasFailed) {
+      command.failed();
+    }
+  }
+
   /** Counts an error reply, of which the start without the minus sign is given. */
   public void error(String start) {
     add(Counter.TOTAL_ERROR_REPLIES, 1);

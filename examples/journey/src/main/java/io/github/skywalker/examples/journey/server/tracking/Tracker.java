@@ -69,12 +69,29 @@ public final class Tracker {
     isException = false;
   }
 
-  /** Notes the keys of a read. */
-  public void read(List<byte[]> keys) {
+  /** Whether the reads of the present command are tracked. */
+  public boolean tracksReads() {
     TrackingOptions now = options;
-    if (now != null && !now.has(Flag.BCAST) && now.has(Flag.OPTIN) == isException) {
+    return now != null && !now.has(Flag.BCAST) && now.has(Flag.OPTIN) == isException;
+  }
+
+  /** Notes the keys that the present command reads. */
+  public void read(List<byte[]> keys) {
+    if (tracksReads()) {
       keys.forEach(key -> all.read(key, id));
     }
+  }
+
+  /** Notes a key that an earlier command has read while {@link #tracksReads} was true. */
+  public void hasRead(byte[] key) {
+    if (options != null) {
+      all.read(key, id);
+    }
+  }
+
+  /** Sends the message for a key that was read, and that is not in the table. */
+  public void invalidate(byte[] key) {
+    readKeyChanged(key, null);
   }
 
   void readKeyChanged(byte[] key, @Nullable Tracker writer) {

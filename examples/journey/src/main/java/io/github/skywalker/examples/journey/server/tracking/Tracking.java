@@ -8,9 +8,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tracking clients of this server. Every server executes every write, so it sees all changes
- * without asking the others. A read is noted while its database is locked, so no change can come
- * between the read and the note. Thread: any.
+ * The tracking clients of this server. The caller reports the reads and the changes of a key in the
+ * order of their executions: a static group does that while its database is locked, and a managed
+ * group through its events. Thread: any.
  */
 public final class Tracking {
   private final Map<Long, Tracker> connected = new ConcurrentHashMap<>();
