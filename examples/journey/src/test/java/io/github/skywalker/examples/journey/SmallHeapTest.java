@@ -9,6 +9,7 @@ import io.github.skywalker.examples.journey.commands.DataCommands;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.Distribution;
+import io.github.skywalker.examples.journey.rdb.Payloads;
 import io.github.skywalker.examples.journey.server.Conditions;
 import io.github.skywalker.examples.journey.server.RawClient;
 import io.github.skywalker.examples.service.net.Addresses;
@@ -56,6 +57,7 @@ class SmallHeapTest {
 
   private final int port = FreePorts.findBase(0, Addresses.CLIENT_PORT_OFFSET);
   private final List<String> failures = new ArrayList<>();
+  private String payload = "";
 
   @Test
   @Tag("long")
@@ -183,6 +185,9 @@ class SmallHeapTest {
                 "STREAMS",
                 "events",
                 ">"));
+    client.repeat(250_000, 1000, i -> List.of("XADD", "backlog", "" + (i + 1), "f", "v"));
+    assertEquals("+OK", client.call("XGROUP CREATE backlog g 0"));
+    client.repeat(3, 1, i -> List.of("XREADGROUP", "GROUP", "g", "c", "STREAMS", "backlog", ">"));
   }
 
   private static String element(int number) {
@@ -198,22 +203,30 @@ class SmallHeapTest {
   private void run(ProgramRun server, RawClient client, String line) throws IOException {
     String[] parts = line.split(" -> ", 2);
     String reply;
+    long start = System.nanoTime();
     try {
       client.sendWords(
-          Splitter.on(' ')
-              .splitToStream(parts[0])
-              .flatMap(SmallHeapTest::expand)
-              .toArray(String[]::new));
+          Splitter.on(' ').splitToStream(parts[0]).flatMap(this::expand).toArray(String[]::new));
       reply = client.read();
     } catch (IOException ended) {
       throw new AssertionError(line + "\n" + failures + "\n" + server.output(), ended);
+    }
+    System.out.println(Duration.ofNanos(System.nanoTime() - start).toMillis() + " ms: " + line);
+    if (line.startsWith("dump ")) {
+      payload = reply.substring(reply.indexOf(' ') + 1);
     }
     if (!Pattern.compile(parts[1].replace("limit", LIMIT)).matcher(reply).lookingAt()) {
       failures.add(line + ", but got " + reply.substring(0, Math.min(reply.length(), 200)));
     }
   }
 
-  private static Stream<String> expand(String word) {
+  private Stream<String> expand(String word) {
+    if (word.equals("@dump")) {
+      return Stream.of(payload);
+    } else if (word.equals("@packed")) {
+      String string = Payloads.compressed("", "a", 1_900_000, "");
+      return Stream.of(Payloads.withChecksum("\0" + string + Payloads.bytes("0a00")));
+    }
     Matcher repetition = REPETITION.matcher(word);
     if (repetition.matches()) {
       return IntStream.range(0, Integer.parseInt(repetition.group(2)))

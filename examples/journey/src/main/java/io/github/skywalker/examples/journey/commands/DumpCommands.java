@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.github.skywalker.examples.journey.keyspace.CommandException;
 import io.github.skywalker.examples.journey.keyspace.ConsumerGroup;
 import io.github.skywalker.examples.journey.keyspace.Container;
+import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.EventClass;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.MemberTable;
@@ -44,15 +45,23 @@ final class DumpCommands {
     payload.begin(type);
     switch (type) {
       case STRING -> dumpString(call, requireNonNull(call.keys.string(call.key())), payload);
-      case LIST -> call.keys.list(call.key()).view().forEach(payload::element);
-      case STREAM -> dumpStream(requireNonNull(call.keys.stream(call.key())), payload);
-      default -> dumpTable(call.keys.table(call.key(), type), payload);
+      case LIST -> checked(call.keys.list(call.key())).view().forEach(payload::element);
+      case STREAM -> dumpStream(checked(requireNonNull(call.keys.stream(call.key()))), payload);
+      default -> dumpTable(checked(call.keys.table(call.key(), type)), payload);
     }
     int length = payload.finish();
     call.out.checkLimit(length);
     call.out.line('$', Integer.toString(length));
     payload.moveTo(call.out.bytes()::put);
     call.out.bytes().put("\r\n");
+  }
+
+  private static <T extends Container> T checked(T collection) {
+    DataLimits.checkCount(
+        collection.size(),
+        DataLimits.SCANNED_ELEMENTS,
+        "elements; read the value in ranges, or with a cursor");
+    return collection;
   }
 
   private static void dumpString(Call call, StringValue value, PayloadWriter payload) {
@@ -163,9 +172,11 @@ final class DumpCommands {
       throw new CommandException("ERR DUMP payload version or checksum are wrong");
     }
     keys.workspace().use(payload.length);
-    RestoredValue value = new RestoredValue(keys);
     try {
-      Payload.read(payload, value::expands, value);
+      PayloadLimits limits = new PayloadLimits(keys);
+      Payload.read(payload, limits::expands, limits);
+      RestoredValue value = new RestoredValue(keys);
+      Payload.read(payload, length -> {}, value);
       return value.finish();
     } catch (IOException damaged) {
       throw new CommandException("ERR Bad data format: " + damaged.getMessage());

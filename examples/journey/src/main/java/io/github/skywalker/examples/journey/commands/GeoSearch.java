@@ -3,19 +3,34 @@ package io.github.skywalker.examples.journey.commands;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.primitives.Booleans;
-import io.github.skywalker.examples.journey.keyspace.Bytes;
+import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.EventClass;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.MemberTable;
 import io.github.skywalker.examples.journey.keyspace.MemberTable.Item;
-import io.github.skywalker.examples.journey.keyspace.ScoreOrder;
 import io.github.skywalker.examples.journey.keyspace.ValueType;
-import io.github.skywalker.examples.journey.keyspace.Views;
+import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /** The commands that find the positions in an area. An object holds the options of one call. */
 final class GeoSearch {
+  /**
+   * A member in the area.
+   *
+   * @param distance negated if the farthest come first; 0 if the order does not depend on it
+   * @param number the count of the earlier matches, which orders equal distances
+   */
+  private record Match(double distance, int number, int rank) {
+    /** The memory of a match in the queue and in the sort. */
+    static final int BYTES = 48;
+
+    static final Comparator<Match> ORDER =
+        Comparator.comparingDouble(Match::distance).thenComparingInt(Match::number);
+  }
+
   private final Call call;
   private final MemberTable set;
   private final boolean isRadiusCommand;
@@ -180,14 +195,11 @@ final class GeoSearch {
     return Booleans.countTrue(withDistance, withHash, withPosition);
   }
 
-  /**
-   * Returns a view of the members in the area. The number of a match has the count of the earlier
-   * matches, which orders equal distances, and then the rank of the member.
-   */
+  /** Returns a view of the members in the area. */
   private List<Item> search(GeoPoint from, GeoArea within) {
-    ScoreOrder matches = call.keys.newOrder((number, length) -> Bytes.EMPTY);
+    Queue<Match> best = new PriorityQueue<>(Match.ORDER.reversed());
     long wanted = takesAny ? limit : Long.MAX_VALUE;
-    long count = 0;
+    int count = 0;
     long visited = 0;
     for (GeoCell cell : within.cells(from)) {
       double first = (double) cell.firstScore();
@@ -196,27 +208,45 @@ final class GeoSearch {
       int endRank = set.countScores(score -> score < end);
       call.keys.countWork(GeoCommands.POSITION_STEPS);
       if (!takesAny) {
-        checkSize(visited + endRank - rank);
+        checkVisited(visited + endRank - rank);
       }
       for (; rank < endRank && count < wanted; rank++) {
-        checkSize(++visited);
+        checkVisited(++visited);
         call.keys.countWork(GeoCommands.POSITION_STEPS);
         GeoPoint point = GeoPoint.ofScore(set.at(rank).score());
         if (within.contains(from, point)) {
-          matches.add(
-              direction == 0 ? 0 : direction * from.metersTo(point),
-              Bytes.EMPTY,
-              (count++ << 32) | rank);
+          keep(
+              best,
+              new Match(direction == 0 ? 0 : direction * from.metersTo(point), count++, rank));
         }
       }
     }
-    int size = (int) Math.min(count, limit);
-    call.keys.countWork(Members.bytesOf(set, size) / Keyspace.BYTES_PER_STEP);
-    return Views.of(size, index -> set.at((int) matches.numberAt(index)));
+    long bytes = Members.bytesOf(set, best.size());
+    call.keys.limits().checkProcessed(bytes);
+    call.keys.countWork(bytes / Keyspace.BYTES_PER_STEP);
+    // A stored result needs no order, and is built fastest in the order of the source.
+    Comparator<Match> order = target == null ? Match.ORDER : Comparator.comparingInt(Match::rank);
+    return Members.at(set, best.stream().sorted(order).mapToInt(Match::rank).toArray());
   }
 
-  private void checkSize(long members) {
-    call.keys.limits().checkProcessed(set.bytes() / set.size() * members);
+  /** Adds a match to the best ones, and drops the worst one if they exceed COUNT. */
+  private void keep(Queue<Match> best, Match match) {
+    if (best.size() < limit) {
+      DataLimits.checkCount(
+          best.size() + 1L, DataLimits.COLLECTED_ELEMENTS, "matches; use COUNT or a smaller area");
+      call.keys.workspace().use((long) Match.BYTES * best.size());
+      best.add(match);
+    } else if (Match.ORDER.compare(match, best.element()) < 0) {
+      best.remove();
+      best.add(match);
+    }
+  }
+
+  private static void checkVisited(long members) {
+    DataLimits.checkCount(
+        members,
+        DataLimits.SCANNED_ELEMENTS,
+        "positions in and around the area; use a smaller area, or COUNT with ANY");
   }
 
   private double distance(Item item) {

@@ -8,6 +8,7 @@ import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.StringValue;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,7 @@ final class HyperLogLog {
   private static final int MAX_SPARSE_VALUE = 32;
   private static final int MAX_VALUE_RUN = 4;
   private static final int MAX_SHORT_RUN = 64;
+  private static final int FEW_ELEMENTS = 64;
 
   /** The bits of a hash that do not select the register. */
   private static final int RANK_BITS = 50;
@@ -90,12 +92,24 @@ final class HyperLogLog {
     return ByteBuffer.wrap(bytes).order(LITTLE_ENDIAN).getLong(CACHE);
   }
 
-  /** Adds an element. Returns whether a register has changed. */
-  boolean add(byte[] element) {
-    long hash = hash(element);
-    int rank =
-        1 + Long.numberOfTrailingZeros((hash >>> (Long.SIZE - RANK_BITS)) | (1L << RANK_BITS));
-    return raise((int) hash & (REGISTERS - 1), rank);
+  /** Adds elements. Returns whether a register has changed. */
+  boolean addAll(List<byte[]> elements) {
+    // The highest rank so far for each register. It saves searches in the sparse encoding.
+    byte[] seen = elements.size() > FEW_ELEMENTS ? new byte[REGISTERS] : null;
+    boolean isChanged = false;
+    for (byte[] element : elements) {
+      long hash = hash(element);
+      int index = (int) hash & (REGISTERS - 1);
+      int rank =
+          1 + Long.numberOfTrailingZeros((hash >>> (Long.SIZE - RANK_BITS)) | (1L << RANK_BITS));
+      if (seen == null) {
+        isChanged |= raise(index, rank);
+      } else if (rank > seen[index]) {
+        seen[index] = (byte) rank;
+        isChanged |= raise(index, rank);
+      }
+    }
+    return isChanged;
   }
 
   /** Raises each register to the value in an array. */

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.commands;
 
+import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.EventClass;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 
@@ -16,10 +17,7 @@ final class HyperLogLogCommands {
   private static void add(Call call) {
     HyperLogLog old = HyperLogLog.read(call.keys, call.key());
     HyperLogLog value = old == null ? HyperLogLog.empty(call.keys) : old;
-    boolean isChanged = old == null;
-    for (byte[] element : call.from(2)) {
-      isChanged |= value.add(element);
-    }
+    boolean isChanged = value.addAll(call.from(2)) || old == null;
     if (isChanged) {
       store(call, value);
     }
@@ -54,7 +52,10 @@ final class HyperLogLogCommands {
   private record Union(byte[] registers, boolean hasDenseSource) {}
 
   private static Union union(Call call) {
-    call.keys.limits().checkProcessed((call.size() - 1L) * HyperLogLog.REGISTERS);
+    DataLimits.checkCount(
+        call.size() - 1L,
+        DataLimits.BATCH_ELEMENTS,
+        "HyperLogLogs; merge them in several steps with PFMERGE");
     call.keys.countWork(HyperLogLog.REGISTERS / Keyspace.BYTES_PER_STEP);
     byte[] registers = new byte[HyperLogLog.REGISTERS];
     boolean hasDenseSource = false;

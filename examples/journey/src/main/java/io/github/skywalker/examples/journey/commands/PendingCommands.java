@@ -10,9 +10,12 @@ import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.StreamId;
 import io.github.skywalker.examples.journey.keyspace.StreamValue;
 import io.github.skywalker.examples.journey.keyspace.Watches;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The commands for the pending entries of a consumer group: XACK, XPENDING and the claims. */
@@ -27,6 +30,9 @@ final class PendingCommands {
   private static final int ID_BYTES = 64;
 
   private static final int FRAME_BYTES = 10;
+
+  /** The memory of a pending entry in a list. */
+  private static final int PENDING_BYTES = 104;
 
   private final Call call;
   private final StreamValue stream;
@@ -71,9 +77,8 @@ final class PendingCommands {
     ConsumerGroup group = stream == null ? null : stream.group(call.words[2]);
     int removed = 0;
     if (stream != null && group != null) {
-      call.from(3).forEach(StreamIds::parse);
-      for (byte[] id : call.from(3)) {
-        removed += group.acknowledge(StreamIds.parse(id)) ? 1 : 0;
+      for (StreamId id : StreamIds.parseSorted(call, 3)) {
+        removed += group.acknowledge(id) ? 1 : 0;
       }
       if (removed > 0) {
         new Watches(call.keys).updateUnnoticed(call.key(), stream);
@@ -104,23 +109,31 @@ final class PendingCommands {
   }
 
   private void list(List<ConsumerGroup.Pending> range, long minIdle, long limit) {
+    checkExamined(Math.min(limit, range.size()));
+    BitSet idle = new BitSet();
     int count = 0;
-    int end = 0;
-    for (; end < range.size() && count < limit; end++) {
+    for (int i = 0; i < range.size() && count < limit; i++) {
+      checkExamined(i + 1L);
       call.keys.countWork(STEPS);
-      count += isIdle(range.get(end), minIdle) ? 1 : 0;
-      call.out.checkLimit(20L * count);
-    }
-    call.out.arrayOf(count);
-    for (ConsumerGroup.Pending pending : range.subList(0, end)) {
-      if (isIdle(pending, minIdle)) {
-        call.out.arrayOf(4);
-        StreamIds.write(call.out, pending.id());
-        call.out.bulk(pending.consumer().name());
-        call.out.integer(Math.max(0, now - pending.deliveryTime()));
-        call.out.integer(pending.deliveryCount());
+      if (minIdle <= 0 || isIdle(range.get(i), minIdle)) {
+        idle.set(i);
+        count++;
       }
     }
+    call.out.arrayOf(count);
+    for (int i = idle.nextSetBit(0); i >= 0; i = idle.nextSetBit(i + 1)) {
+      ConsumerGroup.Pending pending = range.get(i);
+      call.out.arrayOf(4);
+      StreamIds.write(call.out, pending.id());
+      call.out.bulk(pending.consumer().name());
+      call.out.integer(Math.max(0, now - pending.deliveryTime()));
+      call.out.integer(pending.deliveryCount());
+    }
+  }
+
+  private static void checkExamined(long count) {
+    DataLimits.checkCount(
+        count, DataLimits.COLLECTED_ELEMENTS, "pending entries; use a shorter range of IDs");
   }
 
   private boolean isIdle(ConsumerGroup.Pending pending, long minIdle) {
@@ -141,6 +154,8 @@ final class PendingCommands {
     StreamIds.write(out, all.get(0).id());
     StreamIds.write(out, all.get(all.size() - 1).id());
     List<ConsumerGroup.Member> consumers = group.consumers();
+    DataLimits.checkCount(
+        consumers.size(), DataLimits.BATCH_ELEMENTS, "consumers; use XPENDING with a range of IDs");
     call.keys.countWork((long) STEPS * consumers.size());
     out.arrayOf(consumers.stream().filter(consumer -> !consumer.pending().isEmpty()).count());
     for (ConsumerGroup.Member consumer : consumers) {
@@ -195,15 +210,18 @@ final class PendingCommands {
       end++;
     }
     ClaimOptions options = claimOptions(end);
-    List<StreamId> ids = Lists.transform(call.from(5).subList(0, end - 5), StreamIds::parse);
-    checkClaim(ids, minIdle, options);
+    List<StreamId> ids = StreamIds.parseAll(call.from(5).subList(0, end - 5));
+    // In ascending order, the IDs of one page follow each other.
+    List<Integer> order =
+        IntStream.range(0, ids.size()).boxed().sorted(Comparator.comparing(ids::get)).toList();
+    checkClaim(Lists.transform(order, ids::get), minIdle, options);
 
     boolean isChanged = options.lastId().isAfter(group.lastDelivered());
     if (isChanged) {
       group.setPosition(options.lastId(), group.entriesRead());
     }
     BitSet claimed = new BitSet();
-    for (int i = 0; i < ids.size(); i++) {
+    for (int i : order) {
       StreamId id = ids.get(i);
       ConsumerGroup.Pending old = group.findPending(id);
       if (stream.find(id) == null) {
@@ -282,53 +300,33 @@ final class PendingCommands {
     StreamGroupCommand.checkName(call.words[3]);
     call.requireRoom(stream, call.key(), 1);
     List<ConsumerGroup.Pending> range = group.pending(start, StreamId.MAX);
-    int claimed = 0;
-    int deleted = 0;
+    long attempts = Math.min(ATTEMPTS * limit, DataLimits.BATCH_ELEMENTS);
+    List<ConsumerGroup.Pending> claimed = new ArrayList<>();
+    List<StreamId> deleted = new ArrayList<>();
     int end = 0;
-    for (; end < range.size() && end < ATTEMPTS * limit && claimed + deleted < limit; end++) {
+    for (; end < range.size() && end < attempts && claimed.size() + deleted.size() < limit; end++) {
       call.keys.countWork(STEPS);
       ConsumerGroup.Pending pending = range.get(end);
       if (stream.find(pending.id()) == null) {
-        deleted++;
+        deleted.add(pending.id());
       } else if (isIdle(pending, minIdle)) {
-        claimed++;
+        claimed.add(pending);
       }
-      call.out.checkLimit(9L * (claimed + deleted));
+      call.keys.workspace().use((long) PENDING_BYTES * (claimed.size() + deleted.size()));
     }
-
     // The reply can exceed its limit, so it is written before anything changes.
-    List<ConsumerGroup.Pending> examined = range.subList(0, end);
     call.out.arrayOf(3);
     StreamIds.write(call.out, end < range.size() ? range.get(end).id() : StreamId.ZERO);
-    call.out.arrayOf(claimed);
-    for (ConsumerGroup.Pending pending : examined) {
-      if (isIdle(pending, minIdle) && stream.find(pending.id()) != null) {
-        writeClaimed(pending.id(), isJustId);
-      }
+    call.out.arrayOf(claimed.size());
+    claimed.forEach(pending -> writeClaimed(pending.id(), isJustId));
+    call.out.arrayOf(deleted.size());
+    deleted.forEach(id -> StreamIds.write(call.out, id));
+    deleted.forEach(group::acknowledge);
+    for (ConsumerGroup.Pending old : claimed) {
+      group.assign(old.id(), claimant(), now, old.deliveryCount() + (isJustId ? 0 : 1));
     }
-    call.out.arrayOf(deleted);
-    for (int i = 0; deleted > 0 && i < end; i++) {
-      if (stream.find(examined.get(i).id()) == null) {
-        StreamIds.write(call.out, examined.get(i).id());
-      }
+    if (!claimed.isEmpty() || !deleted.isEmpty()) {
+      new Watches(call.keys).updateUnnoticed(call.key(), stream);
     }
-    if (claimed + deleted > 0) {
-      claimFrom(start, end, minIdle, isJustId);
-    }
-  }
-
-  /** Claims the idle ones of some pending entries, and removes those that the stream lacks. */
-  private void claimFrom(StreamId start, int count, long minIdle, boolean isJustId) {
-    StreamId next = start;
-    for (int i = 0; i < count; i++) {
-      ConsumerGroup.Pending old = group.pending(next, StreamId.MAX).get(0);
-      next = old.id().next();
-      if (stream.find(old.id()) == null) {
-        group.acknowledge(old.id());
-      } else if (isIdle(old, minIdle)) {
-        group.assign(old.id(), claimant(), now, old.deliveryCount() + (isJustId ? 0 : 1));
-      }
-    }
-    new Watches(call.keys).updateUnnoticed(call.key(), stream);
   }
 }

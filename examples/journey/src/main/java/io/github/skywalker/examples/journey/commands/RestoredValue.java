@@ -3,10 +3,8 @@ package io.github.skywalker.examples.journey.commands;
 import static java.util.Objects.requireNonNull;
 
 import io.github.skywalker.examples.journey.keyspace.Bytes;
-import io.github.skywalker.examples.journey.keyspace.CommandException;
 import io.github.skywalker.examples.journey.keyspace.ConsumerGroup;
 import io.github.skywalker.examples.journey.keyspace.Container;
-import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.ListValue;
 import io.github.skywalker.examples.journey.keyspace.MemberTable;
@@ -19,48 +17,17 @@ import io.github.skywalker.examples.journey.rdb.ValueSink;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Builds the value of a RESTORE, without a key. A payload can expand to many times its length, so
- * the size and the elements of the value have limits of their own.
- */
+/** Builds the value of a RESTORE, without a key. */
 final class RestoredValue implements ValueSink {
-
-  private static final long MAX_BYTES = DataLimits.STRING_BYTES;
-  private static final int MAX_ELEMENTS = 8 << 20;
-
-  /** The steps of a script that an element counts for. */
-  private static final int ELEMENT_STEPS = 8;
 
   private final Keyspace keys;
   private ValueType type = ValueType.NONE;
   private @Nullable Container value;
   private @Nullable ConsumerGroup group;
   private ConsumerGroup.@Nullable Member consumer;
-  private long expandedBytes;
-  private long bytes;
-  private int elements;
 
   RestoredValue(Keyspace keys) {
     this.keys = keys;
-  }
-
-  /** Counts a compressed string before it is expanded. */
-  void expands(long length) {
-    expandedBytes += length;
-    DataLimits.check("expanded payload", expandedBytes, MAX_BYTES);
-    keys.countWork(length / Keyspace.BYTES_PER_STEP);
-    keys.workspace().use(expandedBytes);
-  }
-
-  private void count(int added, long length) {
-    elements += added;
-    bytes += length;
-    if (elements > MAX_ELEMENTS) {
-      throw new CommandException(
-          "ERR a payload can have at most " + MAX_ELEMENTS + " elements; use \"journey import\"");
-    }
-    DataLimits.check("expanded payload", bytes, MAX_BYTES);
-    keys.countWork((long) added * ELEMENT_STEPS + length / Keyspace.BYTES_PER_STEP);
   }
 
   @Override
@@ -77,7 +44,6 @@ final class RestoredValue implements ValueSink {
 
   @Override
   public void piece(byte[] piece) {
-    count(0, piece.length);
     StringValue string = (StringValue) requireNonNull(value);
     int offset = string.size();
     string.pad(offset + piece.length);
@@ -86,7 +52,6 @@ final class RestoredValue implements ValueSink {
 
   @Override
   public void element(byte[] element) throws RdbException {
-    count(1, element.length);
     if (value instanceof ListValue list) {
       list.push(false, element);
     } else {
@@ -96,13 +61,11 @@ final class RestoredValue implements ValueSink {
 
   @Override
   public void field(byte[] name, byte[] content) throws RdbException {
-    count(1, (long) name.length + content.length);
     requireNew(table().put(name, content));
   }
 
   @Override
   public void member(byte[] name, double score) throws RdbException {
-    count(1, name.length);
     int before = table().size();
     table().score(name, score);
     requireNew(table().size() > before);
@@ -116,7 +79,6 @@ final class RestoredValue implements ValueSink {
 
   @Override
   public void entry(StreamId id, List<byte[]> words) {
-    count(words.size() / 2, StreamValue.lengthOf(words));
     stream().append(id, words);
   }
 
@@ -127,18 +89,11 @@ final class RestoredValue implements ValueSink {
 
   @Override
   public void group(byte[] name, StreamId lastDelivered, long entriesRead) {
-    count(1, name.length);
     group = stream().addGroup(name, lastDelivered, entriesRead);
   }
 
   @Override
-  public void pending(Pending entry) {
-    count(1, 0);
-  }
-
-  @Override
   public void consumer(byte[] name, long seenTime) {
-    count(1, name.length);
     consumer = requireNonNull(group).addConsumer(name, seenTime);
   }
 

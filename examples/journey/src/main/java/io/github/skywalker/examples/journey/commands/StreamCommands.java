@@ -81,18 +81,27 @@ final class StreamCommands {
           "ERR syntax error, LIMIT cannot be used without the special ~ option");
     }
 
-    /** Returns the number of entries that it has removed. */
-    int apply(StreamValue stream) {
+    /**
+     * Returns the number of entries to remove, or throws the error reply.
+     *
+     * @param added the ID of an entry that is appended before the removal, or null
+     */
+    int count(Call call, StreamValue stream, @Nullable StreamId added) {
       long count = 0;
       if (minId != null) {
-        count = stream.countBefore(minId);
+        count = stream.countBefore(minId) + (added != null && minId.isAfter(added) ? 1L : 0);
       } else if (maxLength >= 0) {
-        count = Math.max(0, stream.length() - maxLength);
+        count = Math.max(0, stream.length() + (added == null ? 0L : 1) - maxLength);
       }
-      if (isApproximate && limit != 0) {
-        count = Math.min(count, limit < 0 ? DEFAULT_LIMIT : limit);
+      if (isApproximate) {
+        count = Math.min(count, limit < 0 ? DEFAULT_LIMIT : limit == 0 ? count : limit);
+        count = Math.min(count, DataLimits.SCANNED_ELEMENTS);
       }
-      stream.trim((int) count);
+      DataLimits.checkCount(
+          count,
+          DataLimits.SCANNED_ELEMENTS,
+          "entries; trim the stream in several steps, for example with ~ and LIMIT");
+      call.keys.countWork(count);
       return (int) count;
     }
   }
@@ -132,9 +141,10 @@ final class StreamCommands {
     stream = stream == null ? call.keys.newStream() : stream;
     StreamId id = nextId(call, stream.lastId(), given, hasSequence);
     call.requireRoom(stream, call.key(), 1);
+    int removed = trimming.count(call, stream, id);
     StreamIds.write(call.out, id);
     stream.append(id, words);
-    int removed = trimming.apply(stream);
+    stream.trim(removed);
     call.keys.update(call.key(), stream);
     call.keys.signalReady(call.key());
     call.report(EventClass.STREAM, "xadd", call.key());
@@ -167,8 +177,9 @@ final class StreamCommands {
     }
     trimming.check(call, true);
     StreamValue stream = call.keys.stream(call.key());
-    int removed = stream == null ? 0 : trimming.apply(stream);
+    int removed = stream == null ? 0 : trimming.count(call, stream, null);
     if (stream != null && removed > 0) {
+      stream.trim(removed);
       call.keys.update(call.key(), stream);
       call.report(EventClass.STREAM, "xtrim", call.key());
     }
@@ -179,9 +190,8 @@ final class StreamCommands {
     StreamValue stream = call.keys.stream(call.key());
     int removed = 0;
     if (stream != null) {
-      call.from(2).forEach(StreamIds::parse);
-      for (byte[] id : call.from(2)) {
-        removed += stream.delete(StreamIds.parse(id)) ? 1 : 0;
+      for (StreamId id : StreamIds.parseSorted(call, 2)) {
+        removed += stream.delete(id) ? 1 : 0;
       }
       if (removed > 0) {
         call.keys.update(call.key(), stream);
@@ -254,7 +264,7 @@ final class StreamCommands {
       int from = stream.countBefore(first);
       int to = stream.countUpTo(last);
       int count = (int) Math.min(limit, Math.max(0, to - from));
-      call.out.arrayOf(count);
+      StreamIds.beginEntries(call.out, count);
       for (int i = 0; i < count; i++) {
         StreamIds.write(call.out, stream.entry(isReversed ? to - 1 - i : from + i));
       }

@@ -37,6 +37,9 @@ final class StreamGroupCommand {
           "help",
           2);
 
+  private static final String TOO_MANY_PENDING =
+      "pending entries; acknowledge some with XACK first";
+
   private StreamGroupCommand() {}
 
   static void define(DataCommands table) {
@@ -164,6 +167,14 @@ final class StreamGroupCommand {
   private static void destroy(Call call, StreamValue stream) {
     ConsumerGroup group = stream.group(call.words[3]);
     if (group != null) {
+      int consumers = group.consumers().size();
+      int pending = group.pending().size();
+      DataLimits.checkCount(
+          consumers,
+          DataLimits.BATCH_ELEMENTS,
+          "consumers; remove some with XGROUP DELCONSUMER first");
+      DataLimits.checkCount(pending, DataLimits.SCANNED_ELEMENTS, TOO_MANY_PENDING);
+      call.keys.countWork((long) PendingCommands.STEPS * consumers + pending);
       group.remove();
       changed(call, stream);
       call.keys.signalReady(call.words[2]); // Its blocked consumers get an error.
@@ -185,7 +196,10 @@ final class StreamGroupCommand {
 
   private static void deleteConsumer(Call call, StreamValue stream) {
     ConsumerGroup.Member consumer = existing(call, stream).consumer(call.words[4]);
-    call.out.integer(consumer == null ? 0 : consumer.pending().size());
+    int pending = consumer == null ? 0 : consumer.pending().size();
+    DataLimits.checkCount(pending, DataLimits.BATCH_ELEMENTS, TOO_MANY_PENDING);
+    call.keys.countWork((long) PendingCommands.STEPS * pending);
+    call.out.integer(pending);
     if (consumer != null) {
       consumer.remove();
       changed(call, stream);

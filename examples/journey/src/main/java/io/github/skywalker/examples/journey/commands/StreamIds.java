@@ -2,14 +2,20 @@ package io.github.skywalker.examples.journey.commands;
 
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.CommandException;
+import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.StreamId;
 import io.github.skywalker.examples.journey.keyspace.StreamValue;
+import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Parses the IDs in the arguments of stream commands, and writes IDs and entries to replies. */
 final class StreamIds {
   private static final int LONGEST = 127;
+
+  /** The length in a reply of an entry with an empty field and an empty value. */
+  private static final int SHORTEST_ENTRY = 29;
+
   private static final Pattern NUMBER = Pattern.compile("\\s*\\+?[0-9]+");
 
   private StreamIds() {}
@@ -40,6 +46,20 @@ final class StreamIds {
   /** Like {@link #tryParse(byte[])}, but throws the error reply. */
   static StreamId parse(byte[] word) {
     return valid(tryParse(word));
+  }
+
+  /** Parses the IDs of XACK, XCLAIM or XDEL. */
+  static List<StreamId> parseAll(List<byte[]> words) {
+    DataLimits.checkCount(
+        words.size(), DataLimits.BATCH_ELEMENTS, "IDs; send them in several commands");
+    return words.stream().map(StreamIds::parse).toList();
+  }
+
+  /** Like {@link #parseAll}, in ascending order, in which the IDs of one page follow each other. */
+  static List<StreamId> parseSorted(Call call, int first) {
+    List<StreamId> ids = parseAll(call.from(first));
+    call.keys.countWork((long) PendingCommands.STEPS * ids.size());
+    return ids.stream().sorted().toList();
   }
 
   /** Like {@link #parse}, and also accepts "-" for the lowest ID and "+" for the highest. */
@@ -94,9 +114,15 @@ final class StreamIds {
     entry.forEachWord(out::bulk);
   }
 
+  /** Begins an array of entries. Throws the error reply at once if they cannot fit. */
+  static void beginEntries(Replies out, int count) {
+    out.checkLimit((long) SHORTEST_ENTRY * count);
+    out.arrayOf(count);
+  }
+
   /** Writes an array of consecutive entries. */
   static void write(Replies out, StreamValue stream, int firstRank, int count) {
-    out.arrayOf(count);
+    beginEntries(out, count);
     for (int i = 0; i < count; i++) {
       write(out, stream.entry(firstRank + i));
     }

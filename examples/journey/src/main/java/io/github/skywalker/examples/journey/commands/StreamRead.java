@@ -2,10 +2,10 @@ package io.github.skywalker.examples.journey.commands;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.primitives.Ints;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.CommandException;
 import io.github.skywalker.examples.journey.keyspace.ConsumerGroup;
+import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.StreamId;
 import io.github.skywalker.examples.journey.keyspace.StreamValue;
 import io.github.skywalker.examples.journey.keyspace.ValueType;
@@ -185,6 +185,8 @@ final class StreamRead {
             + " specified.");
     if (hasGroups) {
       call.require(groupAt != 0, "ERR Missing GROUP option for XREADGROUP");
+      DataLimits.checkCount(
+          streams, DataLimits.BATCH_ELEMENTS, "streams; read them with several commands");
       StreamGroupCommand.checkName(words[groupAt + 1]);
     }
   }
@@ -239,19 +241,25 @@ final class StreamRead {
   private List<Portion> planForGroup(Call call, List<StreamId> after) {
     List<Portion> portions = new ArrayList<>();
     Map<Bytes, StreamId> delivered = new HashMap<>(); // A command can name a stream twice.
+    int room = DataLimits.BATCH_ELEMENTS; // Further new entries remain for the next command.
+    long repeated = 0;
     for (int i = 0; i < streams; i++) {
       StreamValue stream = stream(call, i);
       if (!after.get(i).equals(StreamId.MAX)) {
         call.requireRoom(stream, key(i), 1);
-        portions.add(
-            new Portion(i, after.get(i), limited(history(stream, after.get(i)).size()), true));
+        int count = limited(history(stream, after.get(i)).size());
+        repeated += count;
+        DataLimits.checkCount(
+            repeated, DataLimits.BATCH_ELEMENTS, "pending entries; use a lower COUNT");
+        portions.add(new Portion(i, after.get(i), count, true));
         continue;
       }
       StreamId last = delivered.getOrDefault(new Bytes(key(i)), group(stream).lastDelivered());
       int first = stream.countUpTo(last);
-      int count = limited(stream.length() - first);
+      int count = limited(Math.min(room, stream.length() - first));
+      room -= count;
       if (count > 0) {
-        call.requireRoom(stream, key(i), Ints.saturatedCast(1 + 2L * count));
+        call.requireRoom(stream, key(i), 1 + 2 * count);
         portions.add(new Portion(i, last, count, false));
         delivered.put(new Bytes(key(i)), stream.entry(first + count - 1).id());
       }

@@ -48,11 +48,16 @@ public final class ConsumerGroup {
 
     /** Removes the consumer and its pending entries. */
     public void remove() {
+      int first = rows.rankOf(own, StreamId.ZERO);
+      // The rows of the group come earlier. So each removal moves the next row to the same rank.
       for (int left = pending().size(); left > 0; left--) {
-        StreamId id = rows.idAt(rows.rankOf(own, StreamId.ZERO));
-        rows.remove(own, id);
-        rows.remove(number, id);
+        rows.remove(number, rows.idAt(first));
       }
+      removeOwnRows();
+    }
+
+    private void removeOwnRows() {
+      rows.removeAll(own);
       rows.removeNamed(own);
     }
   }
@@ -110,16 +115,22 @@ public final class ConsumerGroup {
   private List<Pending> pendingOf(long owner, StreamId first, StreamId last) {
     int from = rows.rankOf(owner, first);
     int to = rows.rankOf(last.equals(StreamId.MAX) ? owner + 1 : owner, last.next());
-    return Views.of(Math.max(0, to - from), i -> requireNonNull(findPending(rows.idAt(from + i))));
+    return Views.of(
+        Math.max(0, to - from),
+        i ->
+            owner == number
+                ? decode(rows.rowAt(from + i))
+                : requireNonNull(findPending(rows.idAt(from + i))));
   }
 
   public @Nullable Pending findPending(StreamId id) {
     byte[] row = rows.find(number, id);
-    if (row == null) {
-      return null;
-    }
+    return row == null ? null : decode(row);
+  }
+
+  private Pending decode(byte[] row) {
     return new Pending(
-        id,
+        StreamId.at(row, Long.BYTES),
         new Member(Bytes.getLong(row, GroupRows.CONTENT)),
         Bytes.getLong(row, GroupRows.CONTENT + Long.BYTES),
         Bytes.getLong(row, GroupRows.CONTENT + 2 * Long.BYTES));
@@ -128,11 +139,13 @@ public final class ConsumerGroup {
   /** Makes an entry pending for a consumer of this group, and for no other one. */
   public void assign(StreamId id, Member consumer, long deliveryTime, long deliveryCount) {
     Pending old = findPending(id);
-    if (old != null && old.consumer().own != consumer.own) {
-      rows.remove(old.consumer().own, id);
-    }
     rows.put(number, id, consumer.own, deliveryTime, deliveryCount);
-    rows.put(consumer.own, id);
+    if (old == null || old.consumer().own != consumer.own) {
+      if (old != null) {
+        rows.remove(old.consumer().own, id);
+      }
+      rows.put(consumer.own, id);
+    }
   }
 
   /** Removes a pending entry. Returns whether it existed. */
@@ -148,8 +161,9 @@ public final class ConsumerGroup {
   /** Removes the group with its consumers and pending entries. */
   public void remove() {
     for (int left = consumers().size(); left > 0; left--) {
-      consumers().get(0).remove();
+      consumers().get(0).removeOwnRows();
     }
+    rows.removeAll(number);
     rows.removeNamed(number);
   }
 }

@@ -105,6 +105,14 @@ public abstract sealed class Container permits ListValue, MemberTable, StreamVal
     return copy;
   }
 
+  /** Gives the size and the parts of this container to a new one that has the same content. */
+  final void copyPartsTo(Container copy) {
+    copy.bytes = bytes;
+    if (id != 0) {
+      parts.copyAll(id, bytes, copy.id());
+    }
+  }
+
   /** Returns the size that counts for limits: the data, and a fixed amount for each element. */
   public final long bytes() {
     return bytes;

@@ -30,6 +30,15 @@ public enum DataLimits {
   /** The limit for the collections and strings that one command copies, combines or sorts. */
   public static final long PROCESSED_BYTES = 4L << 30;
 
+  /** The most pending entries, consumers, IDs or keys that a command handles one by one. */
+  public static final int BATCH_ELEMENTS = 100_000;
+
+  /** The most elements that RESTORE builds, a search finds, or XPENDING examines. */
+  public static final int COLLECTED_ELEMENTS = 1_000_000;
+
+  /** The most consecutive elements that a command trims, dumps or searches. */
+  public static final int SCANNED_ELEMENTS = 5_000_000;
+
   /** In format 2, the limit for a collection, and for the length of its key times its elements. */
   private static final long FORMAT_2_COLLECTION_BYTES = 256L << 20;
 
@@ -96,6 +105,17 @@ public enum DataLimits {
   public void checkProcessed(long bytes) {
     if (this != FORMAT_2) {
       check("input of the command", bytes, PROCESSED_BYTES);
+    }
+  }
+
+  /**
+   * Throws the error reply if a command would process too many elements.
+   *
+   * @param advice the plural noun for the elements, a semicolon, and the alternative
+   */
+  public static void checkCount(long count, int limit, String advice) {
+    if (count > limit) {
+      throw new CommandException("ERR one command can process at most " + limit + " " + advice);
     }
   }
 

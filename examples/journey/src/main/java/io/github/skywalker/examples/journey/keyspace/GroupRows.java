@@ -64,6 +64,10 @@ final class GroupRows {
         });
   }
 
+  byte[] rowAt(int rank) {
+    return rows.get(rank);
+  }
+
   StreamId idAt(int rank) {
     return StreamId.at(rows.get(rank), Long.BYTES);
   }
@@ -93,6 +97,14 @@ final class GroupRows {
   void remove(long owner, StreamId id) {
     rows.remove(rankOf(owner, id));
     stream.grow(-ROW_OVERHEAD);
+  }
+
+  /** Removes the pending entries of a group, or the rows for those of a consumer. */
+  void removeAll(long owner) {
+    int from = rankOf(owner, StreamId.ZERO);
+    int to = rankOf(owner + 1, StreamId.ZERO);
+    rows.remove(from, to);
+    stream.grow((long) -ROW_OVERHEAD * (to - from));
   }
 
   private void insert(int rank, byte[] row) {

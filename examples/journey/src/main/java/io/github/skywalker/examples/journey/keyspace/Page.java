@@ -98,8 +98,17 @@ final class Page {
   }
 
   void remove(int index) {
-    set(index, Bytes.EMPTY);
-    System.arraycopy(ends, index + 1, ends, index, --size - index);
+    remove(index, index + 1);
+  }
+
+  /** Removes the entries from one index up to another, which is excluded. */
+  void remove(int from, int to) {
+    int removed = start(to) - start(from);
+    System.arraycopy(data, start(to), data, start(from), start(size) - start(to));
+    for (int i = to; i < size; i++) {
+      ends[i - to + from] = (char) (ends[i] - removed);
+    }
+    size -= to - from;
   }
 
   /** Moves the entries from an index on to the end of another page. */

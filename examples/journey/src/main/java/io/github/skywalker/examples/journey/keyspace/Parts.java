@@ -6,10 +6,12 @@ import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,12 +32,48 @@ final class Parts {
   /** A page, a value, or with neither of them a record that is known to be missing. */
   private record Cached(@Nullable Page page, byte @Nullable [] value, int bytes) {}
 
+  /**
+   * The key of a part. Keys differ in a few bytes of their numbers, for which the hash codes of
+   * {@link Bytes} collide. It is comparable, because clients choose the names in the index.
+   */
+  private static final class Key implements Comparable<Key> {
+    final byte[] bytes;
+    private final int hash;
+
+    Key(byte[] bytes) {
+      long mixed = 0;
+      for (int i = 0; i < bytes.length; ) {
+        boolean hasLong = i + Long.BYTES <= bytes.length;
+        mixed = (mixed + (hasLong ? Bytes.getLong(bytes, i) : bytes[i])) * 0x9e3779b97f4a7c15L;
+        mixed ^= mixed >>> Integer.SIZE;
+        i += hasLong ? Long.BYTES : 1;
+      }
+      this.bytes = bytes;
+      this.hash = (int) mixed;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Key key && Arrays.equals(bytes, key.bytes);
+    }
+
+    @Override
+    public int hashCode() {
+      return hash;
+    }
+
+    @Override
+    public int compareTo(Key other) {
+      return Arrays.compareUnsigned(bytes, other.bytes);
+    }
+  }
+
   private final Records records;
   private final LongSupplier capacity;
-  private final Map<Bytes, Cached> cache = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<Key, Cached> cache = new LinkedHashMap<>(16, 0.75f, true);
 
   /** The pages with unwritten changes, for the id of each container. All are in the cache. */
-  private final Map<Long, Map<Bytes, Page>> dirty = new HashMap<>();
+  private final Map<Long, Map<Key, Page>> dirty = new HashMap<>();
 
   /** The containers without a key that have got an id during the present command. */
   private final List<Container> created = new ArrayList<>();
@@ -67,32 +105,32 @@ final class Parts {
   }
 
   Page page(byte[] key) {
-    Cached cached = cache.get(new Bytes(key));
+    Cached cached = cache.get(new Key(key));
     if (cached != null) {
       return requireNonNull(cached.page());
     }
     Page page = Page.decode(ByteBuffer.wrap(requireNonNull(records.get(key), "A page is missing")));
-    remember(new Bytes(key), new Cached(page, null, ENTRY_OVERHEAD + page.heapBytes()));
+    remember(new Key(key), new Cached(page, null, ENTRY_OVERHEAD + page.heapBytes()));
     return page;
   }
 
   void putPage(byte[] key, Page page) {
-    Bytes name = new Bytes(key);
-    Map<Bytes, Page> own = dirty.computeIfAbsent(Layout.numberOf(key), id -> new HashMap<>());
+    Key name = new Key(key);
+    Map<Key, Page> own = dirty.computeIfAbsent(Layout.numberOf(key), id -> new HashMap<>());
     dirtyBytes += own.put(name, page) == null ? Tree.PAGE_BYTES : 0;
     remember(name, new Cached(page, null, ENTRY_OVERHEAD + page.heapBytes()));
   }
 
   /** Returns a value, or null. The array must not be modified. */
   byte @Nullable [] get(byte[] key) {
-    Cached cached = cache.get(new Bytes(key));
+    Cached cached = cache.get(new Key(key));
     if (cached != null) {
       return cached.value();
     }
     byte[] value = records.get(key);
     int length = value == null ? 0 : value.length;
     if (length <= CACHED_VALUE_BYTES) {
-      remember(new Bytes(key), new Cached(null, value, ENTRY_OVERHEAD + key.length + length));
+      remember(new Key(key), new Cached(null, value, ENTRY_OVERHEAD + key.length + length));
     }
     return value;
   }
@@ -104,25 +142,52 @@ final class Parts {
   }
 
   void put(byte[] key, byte[] value) {
-    forget(new Bytes(key));
+    forget(new Key(key));
     records.put(key, value);
   }
 
   /** Deletes a page or a value. */
   void delete(byte[] key) {
-    forget(new Bytes(key));
-    takeDirty(new Bytes(key));
+    forget(new Key(key));
+    takeDirty(new Key(key));
     records.delete(key);
+  }
+
+  /**
+   * Deletes the values from one key up to another, which is excluded. Cached ones stay until they
+   * are evicted or replaced.
+   */
+  void deleteValues(byte[] from, byte[] to) {
+    records.beforeReading(DataLimits.VALUE_BYTES); // A deletion reads the first values.
+    records.deleteRange(from, to);
+  }
+
+  /** Gives a new container a copy of each part of another one. */
+  void copyAll(long id, long containerBytes, long newId) {
+    records.beforeReading(Ints.saturatedCast(containerBytes));
+    takeAllDirty(id).forEach(this::write);
+    records.forEach(
+        start(id),
+        start(id + 1),
+        row ->
+            records.put(ByteBuffer.wrap(row.key().clone()).put(start(newId)).array(), row.value()));
   }
 
   /** Deletes all parts of a container. Cached ones stay until they are evicted. */
   void deleteAll(long id, long containerBytes) {
     records.beforeReading(Ints.saturatedCast(containerBytes)); // A deletion reads the first parts.
-    Map<Bytes, Page> own = dirty.remove(id);
-    dirtyBytes -= own == null ? 0 : (long) own.size() * Tree.PAGE_BYTES;
-    records.deleteRange(
-        Layout.numbered(Layout.PART, id, Bytes.EMPTY),
-        Layout.numbered(Layout.PART, id + 1, Bytes.EMPTY));
+    var unused = takeAllDirty(id);
+    records.deleteRange(start(id), start(id + 1));
+  }
+
+  private static byte[] start(long id) {
+    return Layout.numbered(Layout.PART, id, Bytes.EMPTY);
+  }
+
+  private Map<Key, Page> takeAllDirty(long id) {
+    Map<Key, Page> own = Objects.requireNonNullElse(dirty.remove(id), Map.of());
+    dirtyBytes -= (long) own.size() * Tree.PAGE_BYTES;
+    return own;
   }
 
   /** Deletes the parts of all containers. */
@@ -148,17 +213,17 @@ final class Parts {
     }
   }
 
-  private void write(Bytes key, Page page) {
-    records.put(key.array(), page.encode(ByteBuffer.allocate(page.encodedBytes())).array());
+  private void write(Key key, Page page) {
+    records.put(key.bytes, page.encode(ByteBuffer.allocate(page.encodedBytes())).array());
   }
 
-  private void remember(Bytes key, Cached cached) {
+  private void remember(Key key, Cached cached) {
     Cached old = cache.put(key, cached);
     bytes += cached.bytes() - (old == null ? 0 : old.bytes());
     trim();
   }
 
-  private void forget(Bytes key) {
+  private void forget(Key key) {
     Cached old = cache.remove(key);
     bytes -= old == null ? 0 : old.bytes();
   }
@@ -166,7 +231,7 @@ final class Parts {
   /** Evicts the parts that were used least recently, until the cache is within its capacity. */
   void trim() {
     while (bytes > capacity.getAsLong()) {
-      Bytes oldest = cache.keySet().iterator().next();
+      Key oldest = cache.keySet().iterator().next();
       forget(oldest);
       Page changed = takeDirty(oldest);
       if (changed != null) {
@@ -175,9 +240,9 @@ final class Parts {
     }
   }
 
-  private @Nullable Page takeDirty(Bytes key) {
-    long id = Layout.numberOf(key.array());
-    Map<Bytes, Page> own = dirty.get(id);
+  private @Nullable Page takeDirty(Key key) {
+    long id = Layout.numberOf(key.bytes);
+    Map<Key, Page> own = dirty.get(id);
     Page page = own == null ? null : own.remove(key);
     if (own != null && own.isEmpty()) {
       dirty.remove(id);

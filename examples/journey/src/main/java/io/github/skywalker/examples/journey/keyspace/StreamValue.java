@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 public final class StreamValue extends Container {
   private static final int ENTRY_OVERHEAD = 32;
   private static final int INLINE_BYTES = 512;
+
+  /** A trim deletes the words of more long entries as one range. */
+  private static final int SINGLE_DELETIONS = 1000;
+
   private static final int COUNTER_BYTES = 2 * StreamId.BYTES + 2 * Long.BYTES;
 
   private static final int WORD_COUNT = StreamId.BYTES;
@@ -195,9 +199,18 @@ public final class StreamValue extends Container {
 
   /** Removes the oldest entries. */
   public void trim(int count) {
-    for (int i = 0; i < count; i++) {
-      removeAt(0);
+    int longEntries = 0;
+    for (int rank = 0; rank < count; rank++) {
+      Entry entry = entry(rank);
+      grow((long) -ENTRY_OVERHEAD - entry.length());
+      if (entry.length() > INLINE_BYTES && ++longEntries <= SINGLE_DELETIONS) {
+        parts.delete(wordsKey(entry.stored));
+      }
     }
+    if (longEntries > SINGLE_DELETIONS) {
+      parts.deleteValues(wordsKey(entries.get(0)), Layout.after(wordsKey(entries.get(count - 1))));
+    }
+    entries.remove(0, count);
   }
 
   private void removeAt(int rank) {
@@ -235,6 +248,16 @@ public final class StreamValue extends Container {
   private void readCounters(ByteBuffer from) {
     setCounters(StreamId.read(from), StreamId.read(from), from.getLong());
     rows.lastNumber = from.getLong();
+  }
+
+  /** Copies the pages as they are, which is many times faster than adding each element. */
+  @Override
+  Container copy() {
+    ByteBuffer content = ByteBuffer.allocate(contentBytes());
+    encodeContent(content);
+    StreamValue copy = new StreamValue(parts, content.flip());
+    copyPartsTo(copy);
+    return copy;
   }
 
   @Override

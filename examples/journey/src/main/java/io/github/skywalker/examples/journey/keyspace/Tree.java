@@ -144,6 +144,52 @@ final class Tree {
     change(rank, -1, Bytes.EMPTY);
   }
 
+  /**
+   * Removes the entries from one rank up to another, which is excluded. Of the leaves, it reads
+   * only those at the ends. The keys of the tree must have a fixed length.
+   */
+  void remove(int from, int to) {
+    Objects.checkFromToIndex(from, to, size);
+    if (from < to) {
+      removeRange(root, from + 1, to);
+      size -= to - from - 1;
+      remove(from); // This also joins the pages that have become small, and lowers the root.
+    }
+  }
+
+  private void removeRange(Page page, int from, int to) {
+    if (page.level == 0) {
+      page.remove(from, to);
+      return;
+    }
+    for (int index = 0, first = 0; first < to && from < to; ) {
+      int count = countAt(page, index);
+      int low = Math.max(from - first, 0);
+      int high = Math.min(to - first, count);
+      first += count;
+      if (low >= high) {
+        index++;
+      } else if (high - low == count) {
+        deleteSubtree(page, index);
+        page.remove(index);
+      } else {
+        Page child = child(page, index);
+        removeRange(child, low, high);
+        store(page, index++, child);
+      }
+    }
+  }
+
+  private void deleteSubtree(Page page, int index) {
+    if (page.level > 1) {
+      Page child = child(page, index);
+      for (int i = 0; i < child.size(); i++) {
+        deleteSubtree(child, i);
+      }
+    }
+    owner.parts.delete(keyAt(page, index));
+  }
+
   private void change(int rank, int growth, byte[] entry) {
     Objects.checkIndex(rank, growth > 0 ? size + 1 : size);
     recentLeaf = null;

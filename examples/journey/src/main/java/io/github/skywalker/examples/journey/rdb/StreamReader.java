@@ -109,6 +109,8 @@ final class StreamReader {
       first = length++ == 0 ? id : first;
       last = id;
       sink.entry(id, words);
+    } else {
+      sink.deletedEntry(words);
     }
   }
 

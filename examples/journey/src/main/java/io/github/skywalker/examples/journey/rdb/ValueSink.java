@@ -36,6 +36,9 @@ public interface ValueSink {
   /** Receives an entry of a stream, with alternating fields and values. */
   default void entry(StreamId id, List<byte[]> words) throws IOException {}
 
+  /** Notes an entry that a node of a stream still contains after its deletion. */
+  default void deletedEntry(List<byte[]> words) throws IOException {}
+
   default void counters(Counters counters) throws IOException {}
 
   /** Receives a consumer group. {@code entriesRead} is -1 if it is unknown. */

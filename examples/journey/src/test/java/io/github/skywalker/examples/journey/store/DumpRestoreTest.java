@@ -7,17 +7,22 @@ import com.google.common.primitives.Ints;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.libraries.Contents;
 import io.github.skywalker.examples.journey.rdb.Payloads;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests DUMP and RESTORE on a database, with payloads that Redis 7.0 does not write. */
 class DumpRestoreTest {
@@ -121,13 +126,41 @@ class DumpRestoreTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("extended")
   void aPayloadHasALimitedNumberOfElements() {
     int runs = 70_000;
     byte[] size = Ints.toByteArray(Integer.reverseBytes(9 + 264 * runs));
     String listpack = Payloads.compressed(Bytes.text(size) + "\377\377", "\7\1", runs, "\377");
     String reply = restore(Payloads.bytes("12 01 02") + listpack);
-    assertTrue(reply.startsWith("ERR a payload can have at most 8388608 elements"), reply);
+    assertTrue(reply.startsWith("ERR one command can process at most 1000000 elements"), reply);
+  }
+
+  @ParameterizedTest
+  @Tag("extended")
+  @CsvSource({"0, 1, 1000000 elements", "1, 1, 1000000 elements", "1, 50, 5000000 fields"})
+  void theEntriesOfAStreamCountEvenIfTheyAreDeleted(int isDeleted, int fields, String limit) {
+    int entries = fields == 1 ? 1_000_001 : 100_001;
+    ByteArrayOutputStream node = new ByteArrayOutputStream();
+    IntConsumer number = value -> node.writeBytes(new byte[] {(byte) value, 1});
+    IntStream.of(0, 0, fields).forEach(number);
+    IntStream.range(0, fields).forEach(number);
+    number.accept(0);
+    for (int i = 1; i <= entries; i++) {
+      number.accept(2 + isDeleted); // The entry has the fields of its node.
+      node.writeBytes(new byte[] {(byte) 0xf2, (byte) i, (byte) (i >> 8), (byte) (i >> 16), 4});
+      IntStream.rangeClosed(0, fields).forEach(unused -> number.accept(0));
+      number.accept(fields + 3);
+    }
+    int length = node.size() + 7;
+    String reply =
+        restore(
+            Payloads.bytes("13 01 10 " + "00".repeat(16) + " 80")
+                + Bytes.text(Ints.toByteArray(length))
+                + Bytes.text(Ints.toByteArray(Integer.reverseBytes(length)))
+                + "\377\377"
+                + Bytes.text(node.toByteArray())
+                + "\377");
+    assertTrue(reply.startsWith("ERR one command can process at most " + limit), reply);
   }
 
   @Test

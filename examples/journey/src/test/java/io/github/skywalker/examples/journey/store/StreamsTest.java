@@ -6,12 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
+import io.github.skywalker.examples.journey.keyspace.StoredParts;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -140,6 +145,69 @@ class StreamsTest {
         }
       }
     }
+  }
+
+  /**
+   * Removes ranges from a stream and single elements from its copy. The trees have three levels.
+   */
+  @ParameterizedTest
+  @ValueSource(longs = {100 * Replica.TINY_CACHE, Replica.LARGE_CACHE})
+  @Tag("extended")
+  void removingARangeEqualsRemovingEachElementAndFreesAllParts(long cache) throws IOException {
+    replica.close();
+    replica = new Replica(directory.resolve("b"), cache);
+    int length = 12_000;
+    Proposal entries = new Proposal();
+    for (int i = 1; i <= length; i++) {
+      entries.add(
+          Replica.words("xadd", "s", "" + i, "f", i + "v".repeat(i % 4 == 0 ? 600 : 9)), false);
+    }
+    replica.execute(entries.encode());
+    for (String group : List.of("a", "b", "c")) {
+      replica.run("xgroup create s " + group + " 0");
+      for (int i = 0; i < 12; i++) {
+        replica.run("xreadgroup group " + group + " c" + i % 3 + " count 1000 streams s >");
+      }
+    }
+    assertEquals("1", replica.run("copy s t"));
+
+    assertEquals("4000", replica.run("xgroup delconsumer s a c1"));
+    replica.run("xack t a" + ids(1, length, id -> (id - 1) / 1000 % 3 == 1));
+    assertEquals("0", replica.run("xgroup delconsumer t a c1"));
+    assertCopyIsEqual();
+    for (String group : List.of("b", "a", "c")) {
+      replica.run("xgroup destroy s " + group);
+      replica.run("xack t " + group + ids(1, length, id -> true));
+      replica.run("xgroup destroy t " + group);
+      assertCopyIsEqual();
+    }
+    int first = 1;
+    for (int last : new int[] {1, 3, 200, 9000, 11_990, length}) {
+      assertEquals(
+          replica.run("xdel t" + ids(first, last, id -> true)),
+          replica.run("xtrim s minid " + (last + 1)));
+      first = last + 1;
+      assertCopyIsEqual();
+    }
+    assertEquals(0, replica.database.withKeys(StoredParts::count));
+  }
+
+  private static String ids(int first, int last, IntPredicate condition) {
+    return IntStream.rangeClosed(first, last)
+        .filter(condition)
+        .mapToObj(id -> " " + id)
+        .collect(Collectors.joining());
+  }
+
+  private void assertCopyIsEqual() {
+    List<String> states = new ArrayList<>();
+    for (String key : List.of("s", "t")) {
+      String state = replica.raw("xinfo", "stream", key, "full", "count", "0");
+      // Only XDEL changes the highest deleted ID, which comes earlier.
+      states.add(
+          replica.run("memory usage " + key) + state.substring(state.indexOf("entries-added")));
+    }
+    assertEquals(-1, Arrays.mismatch(states.get(0).toCharArray(), states.get(1).toCharArray()));
   }
 
   @Test
