@@ -37,7 +37,7 @@ final class KeyCache {
   private final Databases databases;
   private final GroupMetadata state;
   private final Workspace workspace;
-  private final long capacity;
+  private long capacity;
   private final Map<Name, KeyEntry> entries = new LinkedHashMap<>();
   private final List<KeyEntry> dirty = new ArrayList<>();
 
@@ -207,6 +207,12 @@ final class KeyCache {
     bytes = 0;
     dirtyBytes = 0;
     keys = 0;
+  }
+
+  void resize(long wanted) {
+    capacity = wanted;
+    evictionBytes = wanted;
+    trim();
   }
 
   /** Frees memory if the cache is too large. */

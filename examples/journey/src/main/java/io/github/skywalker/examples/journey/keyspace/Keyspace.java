@@ -41,6 +41,7 @@ public final class Keyspace {
   private final Activity activity = new Activity();
 
   private KeyspaceListener listener = new KeyspaceListener() {};
+  private long cacheBytes;
   private long now;
   private long work;
 
@@ -56,11 +57,18 @@ public final class Keyspace {
     this.groups = groups;
     this.state = GroupMetadata.read(records);
     this.databases = new Databases(records, state);
-    KeyCache keys = new KeyCache(databases, state, workspace, cacheBytes / 8 * 7);
-    this.cache = keys;
-    this.parts = new Parts(records, () -> Math.max(cacheBytes / 8, cacheBytes - keys.bytes()));
+    this.cacheBytes = cacheBytes;
+    this.cache = new KeyCache(databases, state, workspace, cacheBytes / 8 * 7);
+    this.parts =
+        new Parts(records, () -> Math.max(this.cacheBytes / 8, this.cacheBytes - cache.bytes()));
     this.removals = new Removals(records);
     databases.loadSizes(parts);
+  }
+
+  public void resizeCache(long bytes) {
+    cacheBytes = bytes;
+    cache.resize(bytes / 8 * 7);
+    parts.trim();
   }
 
   /** The state and key counts of a group. Expired keys are counted until they are removed. */

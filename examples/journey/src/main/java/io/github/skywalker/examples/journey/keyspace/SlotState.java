@@ -125,6 +125,13 @@ public final class SlotState {
     return surplus;
   }
 
+  /**
+   * Whether the group has exactly its slots of the plan, and has deleted the keys of all others.
+   */
+  public boolean hasFulfilledPlan() {
+    return outgoing == null && owned.equals(plan.slotsOf(group));
+  }
+
   /** Whether the group holds keys of a move whose outcome it does not know. */
   public boolean awaitsSlots() {
     return incoming.values().stream().anyMatch(move -> move.phase() == SlotMove.Phase.SEALED);

@@ -47,18 +47,12 @@ import org.rocksdb.Snapshot;
  */
 public final class Database implements StateMachine, AutoCloseable {
 
-  private static final long MAX_COMMIT_BYTES = 32L << 20;
-
   private final DatabaseLock lock = new DatabaseLock();
   private final Workspace workspace = lock.workspace;
   private final DatabaseFiles files;
   private final int group;
   private final int groups;
-  private long cacheBytes;
-
-  /** The size of the unwritten changes above which they are written to RocksDB. */
-  private long commitBytes;
-
+  private final CacheSize cache;
   private volatile RocksRecords records;
   private volatile Keyspace keys;
   private Interpreter interpreter;
@@ -71,8 +65,7 @@ public final class Database implements StateMachine, AutoCloseable {
     this.files = new DatabaseFiles(directory, Rocks.shared(null), groups);
     this.group = group;
     this.groups = groups;
-    this.cacheBytes = cacheBytes;
-    this.commitBytes = Math.min(cacheBytes / 3, MAX_COMMIT_BYTES);
+    this.cache = new CacheSize(cacheBytes);
     this.records = recordsOf(files.open());
     Keyspace opened;
     try {
@@ -96,7 +89,10 @@ public final class Database implements StateMachine, AutoCloseable {
    * @throws IOException if the database can be neither opened nor rebuilt
    */
   static Database open(Path directory, int group, int groups) throws IOException {
-    long cacheBytes = MemoryBudget.CACHE_BYTES / groups;
+    return open(directory, group, groups, MemoryBudget.CACHE_BYTES / groups);
+  }
+
+  static Database open(Path directory, int group, int groups, long cacheBytes) throws IOException {
     try {
       return new Database(directory, group, groups, cacheBytes);
     } catch (IOException failure) {
@@ -108,11 +104,11 @@ public final class Database implements StateMachine, AutoCloseable {
   }
 
   private RocksRecords recordsOf(RocksFiles db) throws IOException {
-    return new RocksRecords(files, db, workspace, 2 * commitBytes + (8 << 20));
+    return new RocksRecords(files, db, workspace, cache::maxPendingBytes);
   }
 
   private Keyspace openKeys() {
-    return new Keyspace(records, workspace, group, groups, cacheBytes);
+    return new Keyspace(records, workspace, group, groups, cache.bytes());
   }
 
   private void use(Keyspace opened) {
@@ -167,9 +163,8 @@ public final class Database implements StateMachine, AutoCloseable {
           // once.
           if (keys.distribution() != summary.distribution()) {
             store();
-          } else if (records.isIncomplete()
-              || keys.dirtyBytes() + records.pendingBytes() > commitBytes) {
-            commit();
+          } else {
+            commitIfDue();
           }
         });
     return outputs;
@@ -273,20 +268,31 @@ public final class Database implements StateMachine, AutoCloseable {
     return query(() -> function.apply(keys));
   }
 
+  /** Like {@link #withKeys}, for ranges. It waits for a write in progress without the lock. */
+  <T> T withRanges(Function<Keyspace, T> function) throws IOException {
+    records.awaitReadable();
+    return withKeys(function);
+  }
+
   /** Sets the receiver of the keys of changed records, until a checkpoint is loaded. */
   void observe(@Nullable Consumer<byte[]> observer) {
     records.observer = observer;
   }
 
-  /** Replaces the cache with one of another size. */
+  /**
+   * Takes a short step towards another size of the cache. The cached keys stay, as far as they fit.
+   */
   void resizeCache(long bytes) throws IOException {
-    change(
-        () -> {
-          commit();
-          cacheBytes = bytes;
-          commitBytes = Math.min(bytes / 3, MAX_COMMIT_BYTES);
-          use(openKeys());
-        });
+    if (bytes != cache.bytes()) {
+      change(
+          () -> {
+            if (!records.isWriting()) {
+              cache.approach(bytes);
+              commitIfDue();
+              keys.resizeCache(cache.bytes());
+            }
+          });
+    }
   }
 
   Keyspace.Summary summary() {
@@ -327,6 +333,13 @@ public final class Database implements StateMachine, AutoCloseable {
               db.startFlush();
               return true;
             });
+  }
+
+  private void commitIfDue() {
+    long unwritten = keys.dirtyBytes() + records.pendingBytes();
+    if (records.isIncomplete() || cache.isCommitDue(unwritten, keys.slots(), records.isWriting())) {
+      commit();
+    }
   }
 
   private void commit() {
@@ -399,7 +412,7 @@ public final class Database implements StateMachine, AutoCloseable {
   private long replace(long instance, @Nullable Path copied, RecordSource source)
       throws IOException {
     reopen(copied);
-    long missing = copied == null ? source.loadInto(records, cacheBytes / 8, files) : 0;
+    long missing = copied == null ? source.loadInto(records, cache.bytes() / 8, files) : 0;
     records.commit(instance, true);
     records.db().startFlush();
     use(openKeys());

@@ -43,9 +43,9 @@ public final class DatabaseDirectory {
   }
 
   /** Opens the database of a managed group, which records its slots itself. */
-  Database openManaged(int id) throws IOException {
+  Database openManaged(int id, long cacheBytes) throws IOException {
     var unused = Rocks.shared(directory.resolve("native").resolve("rocksdb"));
-    return Database.open(directory.resolve("group-" + id), 0, 1);
+    return Database.open(directory.resolve("group-" + id), 0, 1, cacheBytes);
   }
 
   /** Deletes the files of a closed database, if there are any. */

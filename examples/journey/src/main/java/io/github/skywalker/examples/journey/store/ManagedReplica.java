@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.base.Preconditions;
 import com.google.common.io.ByteArrayDataInput;
 import com.google.common.io.ByteStreams;
-import com.google.common.math.IntMath;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.QueryMachine;
@@ -50,7 +49,7 @@ public final class ManagedReplica implements QueryMachine {
     }
 
     public byte[] next() throws IOException {
-      return database.withKeys(
+      return database.withRanges(
           keys -> {
             SlotSteps.Batch batch = steps.new Batch();
             records.next(keys, batch);
@@ -77,9 +76,6 @@ public final class ManagedReplica implements QueryMachine {
   private final Shared shared;
   private final EventLog events;
 
-  /** The number of replicas for which the cache is sized; a power of two. */
-  private int shares = 1;
-
   private ManagedReplica(int id, Database database, Shared shared) throws IOException {
     this.id = id;
     this.database = database;
@@ -92,9 +88,8 @@ public final class ManagedReplica implements QueryMachine {
   /** Opens the database of a group, as one of some replicas on this server. */
   public static ManagedReplica open(DatabaseDirectory files, int id, int replicas, Shared shared)
       throws IOException {
-    ManagedReplica replica = new ManagedReplica(id, files.openManaged(id), shared);
-    replica.tidy(replicas);
-    return replica;
+    return new ManagedReplica(
+        id, files.openManaged(id, MemoryBudget.CACHE_BYTES / replicas), shared);
   }
 
   /** The id of the group in the catalog. */
@@ -129,17 +124,15 @@ public final class ManagedReplica implements QueryMachine {
 
   /** Frees old events, and adapts the cache to the number of replicas. Thread: one at a time. */
   public void tidy(int replicas) throws IOException {
-    events.trim(Math.max(1, replicas));
-    // The cache grows later than it shrinks, because each change empties it.
-    if ((replicas > shares || replicas <= shares / 4) && database.isUsable()) {
-      shares = IntMath.ceilingPowerOfTwo(replicas);
-      database.resizeCache(MemoryBudget.CACHE_BYTES / shares);
+    events.trim(replicas);
+    if (database.isUsable()) {
+      database.resizeCache(MemoryBudget.CACHE_BYTES / replicas);
     }
   }
 
   /** Returns the value that begins to move the next surplus slots, which must go to a group. */
   public byte[] beginMove(int target) throws IOException {
-    return database.withKeys(
+    return database.withRanges(
         keys -> {
           SlotState state = requireNonNull(keys.slots());
           int first = state.surplus().nextSetBit(0);

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,14 +42,19 @@ final class RocksRecords implements Records {
   private final DatabaseFiles files;
   private final RocksFiles db;
   private final Workspace workspace;
-  private final long maxPendingBytes;
+  private final LongSupplier maxPendingBytes;
 
   private Changes pending = new Changes();
 
   /** The changes that another thread is writing. */
   private volatile @Nullable Changes unwritten;
 
-  private CompletableFuture<?> writing = CompletableFuture.completedFuture(true);
+  /** Completes when the last commit is written. */
+  private volatile CompletableFuture<?> lastWrite = CompletableFuture.completedFuture(true);
+
+  /** Completes after that, when the steps of {@link #afterCommit} have run too. */
+  private CompletableFuture<?> writing = lastWrite;
+
   private long committedInstance;
   private boolean isIncomplete;
   private volatile boolean closed;
@@ -57,7 +63,8 @@ final class RocksRecords implements Records {
   /** Receives the key of each record that is written or deleted, but no deleted range. */
   volatile @Nullable Consumer<byte[]> observer;
 
-  RocksRecords(DatabaseFiles files, RocksFiles db, Workspace workspace, long maxPendingBytes)
+  RocksRecords(
+      DatabaseFiles files, RocksFiles db, Workspace workspace, LongSupplier maxPendingBytes)
       throws IOException {
     this.files = files;
     this.db = db;
@@ -127,7 +134,7 @@ final class RocksRecords implements Records {
   }
 
   private void limitPending() {
-    if (pending.bytes() > maxPendingBytes && workspace.mayWait()) {
+    if (pending.bytes() > maxPendingBytes.getAsLong() && workspace.mayWait()) {
       commit(0, true);
     }
   }
@@ -154,10 +161,7 @@ final class RocksRecords implements Records {
   @Override
   public List<Row> page(byte[] from, byte[] to, int limit) {
     beforeDiskAccess();
-    if (unwritten != null) {
-      awaitWrite();
-    }
-    requireUsable();
+    await(lastWrite);
     try {
       return db.page(from, to, limit, pending, null);
     } catch (IOException error) {
@@ -170,7 +174,7 @@ final class RocksRecords implements Records {
    * in the next call.
    */
   void commit(long instance, boolean waits) {
-    awaitWrite();
+    await(writing);
     Changes changes = pending;
     boolean completes = isIncomplete && instance > 0;
     unwritten = changes;
@@ -192,7 +196,8 @@ final class RocksRecords implements Records {
     if (waits) {
       write.run();
     } else {
-      writing = CompletableFuture.runAsync(write, WRITERS);
+      lastWrite = CompletableFuture.runAsync(write, WRITERS);
+      writing = lastWrite;
     }
   }
 
@@ -221,9 +226,19 @@ final class RocksRecords implements Records {
     return result;
   }
 
-  private void awaitWrite() {
+  /** Whether a commit would have to wait for an earlier one. */
+  boolean isWriting() {
+    return !writing.isDone();
+  }
+
+  /** Waits until {@link #page} need not wait. That method reports a failed write. Thread: any. */
+  void awaitReadable() {
+    var unused = lastWrite.handle((written, failure) -> true).join();
+  }
+
+  private void await(CompletableFuture<?> write) {
     try {
-      writing.join();
+      write.join();
     } catch (CompletionException failed) {
       abandon(requireNonNull(failed.getCause()));
     }

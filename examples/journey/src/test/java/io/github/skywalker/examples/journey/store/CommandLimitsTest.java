@@ -39,7 +39,7 @@ class CommandLimitsTest {
   void open() throws IOException {
     Workspace workspace = new Workspace(new Semaphore(1));
     DatabaseFiles files = new DatabaseFiles(directory.resolve("0"), Rocks.shared(null), 1);
-    records = new RocksRecords(files, files.open(), workspace, Long.MAX_VALUE);
+    records = new RocksRecords(files, files.open(), workspace, () -> Long.MAX_VALUE);
     keys = new Keyspace(records, workspace, 0, 1, Replica.LARGE_CACHE);
     runner = new CommandRunner(keys);
   }

@@ -76,7 +76,7 @@ class ConversionTest {
     try (LevelDbReader reader = new LevelDbReader(old, Iq80DBFactory.factory)) {
       DatabaseFiles files = new DatabaseFiles(databases.resolve("group-0"), Rocks.shared(null), 2);
       RocksRecords records =
-          new RocksRecords(files, files.open(), new Workspace(new Semaphore(1)), 10_000);
+          new RocksRecords(files, files.open(), new Workspace(new Semaphore(1)), () -> 10_000);
       ((RecordSource) reader::read).loadInto(records, 1000, files);
       assertTrue(records.isIncomplete());
       records.close();

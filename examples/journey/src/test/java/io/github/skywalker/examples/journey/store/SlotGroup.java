@@ -33,8 +33,9 @@ final class SlotGroup implements AutoCloseable {
   }
 
   private void open(int replica) throws IOException {
-    replicas[replica] = ManagedReplica.open(files, replica, 1, new ManagedReplica.Shared());
-    replicas[replica].database().resizeCache(replica == 0 ? Replica.LARGE_CACHE : 100_000);
+    // Replica 1 has the cache of one among very many, so that it reads from the disk.
+    int sharing = replica == 0 ? 1 : (int) (MemoryBudget.CACHE_BYTES / 100_000);
+    replicas[replica] = ManagedReplica.open(files, replica, sharing, new ManagedReplica.Shared());
   }
 
   void restart(int replica) throws IOException {

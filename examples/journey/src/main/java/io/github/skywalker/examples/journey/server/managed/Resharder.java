@@ -162,7 +162,7 @@ public final class Resharder {
         results.add(created.thenCompose(id -> proposer.propose(id, value)));
         isDone = false;
       } else {
-        isDone &= state.outgoing() == null && state.owned().equals(plan.slotsOf(group));
+        isDone &= state.hasFulfilledPlan();
       }
     }
     proposer.await(CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new)));
