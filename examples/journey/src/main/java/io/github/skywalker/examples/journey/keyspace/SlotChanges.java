@@ -157,6 +157,16 @@ public final class SlotChanges {
     next().outgoing = move.in(SlotMove.Phase.FROZEN);
   }
 
+  /**
+   * In the source, serves the frozen slots again. The attempt continues, and must not be sealed.
+   */
+  public void thaw(Attempt attempt) {
+    SlotMove move = outgoing(attempt, SlotMove.Phase.FROZEN);
+    SlotState next = next();
+    next.outgoing = move.in(SlotMove.Phase.COPYING);
+    next.fence++;
+  }
+
   /** In the source, gives up the slots. The target must have sealed this attempt. */
   public void release(Attempt attempt) {
     SlotMove move = outgoing(attempt, SlotMove.Phase.FROZEN);

@@ -75,6 +75,7 @@ public final class SlotExport {
   private byte @Nullable [] scriptCursor = Layout.start(Layout.SCRIPT);
   private byte @Nullable [] keyCursor;
   private long changedBytes;
+  private long firstPassBytes;
   private long room;
   private long batchesLeft = EXTRA_BATCHES;
   private boolean hasCaughtUp;
@@ -138,12 +139,21 @@ public final class SlotExport {
   }
 
   private void note(Set<Bytes> changed, byte[] name) {
-    changedBytes += changed.add(new Bytes(name)) ? name.length + 2 * RECORD_OVERHEAD : 0;
+    changedBytes += changed.add(new Bytes(name)) ? weight(name) : 0;
+  }
+
+  private static int weight(byte[] name) {
+    return name.length + 2 * RECORD_OVERHEAD;
   }
 
   /** Whether waiting longer would not shorten the time for which the slots are frozen. */
   public boolean shouldFreeze() {
     return hasCaughtUp || batchesLeft <= 0 || changedBytes > MAX_CHANGED_BYTES;
+  }
+
+  /** Returns a measure of the records that are not sent yet. Only its changes have a meaning. */
+  public long backlog() {
+    return changedBytes - firstPassBytes;
   }
 
   public boolean isSealed() {
@@ -169,10 +179,12 @@ public final class SlotExport {
     room = BATCH_BYTES;
     batchesLeft += keyCursor != null || !partCursors.isEmpty() ? 1 : -1;
     sendScripts(keys, to);
+    if (changedBytes > MAX_CHANGED_BYTES / 2) {
+      sendChanges(keys, to);
+    }
     sendFirstPass(keys, to);
-    drain(changedKeys, key -> sendKey(keys, key, recordsOf(keys).get(Layout.entry(key)), to));
+    sendChanges(keys, to);
     sendFirstPass(keys, to);
-    drain(changedParts, part -> sendPart(part, keys.records.get(part), to));
     hasCaughtUp = room > 0;
     if (hasCaughtUp && present.phase() == SlotMove.Phase.FROZEN) {
       Set<Long> used = new HashSet<>(containers.values());
@@ -185,6 +197,11 @@ public final class SlotExport {
       to.seal(SlotChanges.sealOf(keys));
       isSealed = true;
     }
+  }
+
+  private void sendChanges(Keyspace keys, Receiver to) {
+    drain(changedKeys, key -> sendKey(keys, key, recordsOf(keys).get(Layout.entry(key)), to));
+    drain(changedParts, part -> sendPart(part, keys.records.get(part), to));
   }
 
   private void sendScripts(Keyspace keys, Receiver to) {
@@ -235,6 +252,7 @@ public final class SlotExport {
         end,
         row -> {
           sender.accept(row);
+          firstPassBytes += weight(row.key());
           next[0] = Layout.after(row.key());
           return room > 0;
         });
@@ -245,7 +263,7 @@ public final class SlotExport {
     for (Iterator<Bytes> names = changed.iterator(); room > 0 && names.hasNext(); ) {
       byte[] name = names.next().array();
       names.remove();
-      changedBytes -= name.length + 2 * RECORD_OVERHEAD;
+      changedBytes -= weight(name);
       sender.accept(name);
     }
   }

@@ -61,6 +61,10 @@ public final class ManagedReplica implements QueryMachine {
       return database.withKeys(keys -> records.shouldFreeze());
     }
 
+    public long backlog() throws IOException {
+      return database.withKeys(keys -> records.backlog());
+    }
+
     public boolean isSealed() {
       return records.isSealed();
     }

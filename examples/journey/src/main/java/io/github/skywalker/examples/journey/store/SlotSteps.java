@@ -36,6 +36,7 @@ public final class SlotSteps {
   private static final byte PURGE = 8;
   private static final byte OPEN = 9;
   private static final byte ADOPT = 10;
+  private static final byte THAW = 17;
 
   /** The steps of the following kinds come after this one. */
   private static final byte RECORDS = 11;
@@ -149,6 +150,10 @@ public final class SlotSteps {
     return encode(step(FREEZE));
   }
 
+  public byte[] thaw() {
+    return encode(step(THAW));
+  }
+
   public byte[] release() {
     return encode(step(RELEASE));
   }
@@ -192,6 +197,7 @@ public final class SlotSteps {
           changes.begin(number(step, 0), number(step, 1), number(step, 2), number(step, 3));
       case ABORT -> changes.abort(attempt(step));
       case FREEZE -> changes.freeze(attempt(step));
+      case THAW -> changes.thaw(attempt(step));
       case RELEASE -> changes.release(attempt(step));
       case PURGE -> changes.purge(attempt(step));
       case OPEN -> changes.open(attempt(step));

@@ -338,7 +338,8 @@ public final class Store implements AutoCloseable {
       List<CompletableFuture<Boolean>> results)
       throws IOException {
     // If the group is ahead of the clock, only proposals show how its time advances.
-    boolean isAhead = database.isAheadOfClock();
+    // The time of the last proposal can be ahead of the local clock.
+    boolean isAhead = database.withKeys(keys -> keys.now() - System.currentTimeMillis() > 1_000);
     for (Usage.Count used : summary.usage().databases()) {
       List<byte[]> expired = database.expiredKeys(used.database());
       if (!expired.isEmpty() || isAhead) {

@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -76,6 +77,7 @@ class SlotMoveTest {
     ManagedReplica.Export export;
     SlotGroup addressee;
     int batches;
+    BooleanSupplier isLate = () -> false;
 
     Mover(SlotGroup source, SlotGroup target, int replica) {
       this.source = source;
@@ -116,6 +118,8 @@ class SlotMoveTest {
         return steps.release();
       } else if (move.phase() == SlotMove.Phase.COPYING && export.shouldFreeze()) {
         return steps.freeze();
+      } else if (move.phase() == SlotMove.Phase.FROZEN && isLate.getAsBoolean()) {
+        return steps.thaw();
       }
       addressee = target;
       batches++;
@@ -189,6 +193,21 @@ class SlotMoveTest {
     Proposal later = new Proposal().add(Replica.words("INCR", MOVING), false);
     assertNull(first.route(Slots.of(Bytes.of(MOVING)), fence, later));
     assertEquals("1", first.run("INCR " + MOVING));
+  }
+
+  @Test
+  void thawedSlotsAreServedAndTheirNewChangesAreCopied() throws IOException {
+    first.run("SET " + MOVING + " 1");
+    Mover mover = grow();
+    long fence = first.state().fence();
+    mover.until(SlotMove.Phase.FROZEN);
+    assertEquals("", first.step(mover.steps.thaw()));
+    Proposal later = new Proposal().add(Replica.words("INCR", MOVING), false);
+    assertNull(first.route(Slots.of(Bytes.of(MOVING)), fence, later));
+    assertEquals("2", first.run("INCR " + MOVING));
+    assertNotEquals("", first.step(mover.steps.release()));
+    mover.finish();
+    assertEquals("3", second.run("INCR " + MOVING));
   }
 
   @Test
@@ -330,6 +349,7 @@ class SlotMoveTest {
     List<Map.Entry<SlotGroup, byte[]>> late = new ArrayList<>();
     Mover mover = new Mover(source, target, 0);
     while (!mover.isDone()) {
+      mover.isLate = random::nextBoolean;
       int draw = random.nextInt(100);
       if (draw < 3) {
         byte[] value = mover.next();

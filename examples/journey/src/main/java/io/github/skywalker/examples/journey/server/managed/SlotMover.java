@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.server.managed;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.base.Stopwatch;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.examples.journey.keyspace.SlotMove;
 import io.github.skywalker.examples.journey.keyspace.SlotPlan;
@@ -13,8 +14,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +28,8 @@ import org.slf4j.LoggerFactory;
  *   <li>The source begins an attempt, and the target opens it.
  *   <li>The records are copied while the source serves the slots, and again when they change.
  *   <li>The source freezes the slots. The last changes are copied, and the target seals the copy.
+ *       If that takes too long, the source serves the slots for a moment, and this step is
+ *       repeated.
  *   <li>The source releases the slots. This step in its log decides the move.
  *   <li>The target adopts the slots, and the source deletes their keys.
  * </ol>
@@ -41,11 +44,8 @@ final class SlotMover {
   /** The time for all servers to learn that commands must now be divided by their slots. */
   private static final long ANNOUNCEMENT_MILLIS = 1_000;
 
-  /** Frozen slots are served again if the target does not answer for this time. */
-  private static final long FROZEN_MILLIS = 600;
-
-  /** That time doubles after each such failure, so that a slow cluster also makes progress. */
-  private static final long MAX_FROZEN_MILLIS = 20_000;
+  /** The time between two freezes, in which the waiting commands are executed. */
+  private static final long THAW_MILLIS = 100;
 
   private final GroupDirectory cluster;
   private final SlotProposer proposer;
@@ -54,9 +54,9 @@ final class SlotMover {
   /** For each target, the scripts that it has received. */
   private final Map<Integer, Set<String>> sentScripts = new HashMap<>();
 
-  private long frozenMillis = FROZEN_MILLIS;
+  private final FreezeLimit limit = new FreezeLimit();
+  private final Stopwatch frozen = Stopwatch.createUnstarted();
   private boolean isAnnounced;
-  private long frozenNanos;
 
   SlotMover(GroupDirectory cluster, SlotProposer proposer, ManagedReplica source) {
     this.cluster = cluster;
@@ -94,10 +94,8 @@ final class SlotMover {
       SlotSteps steps = move != null ? new SlotSteps(state, move) : copyAndRelease(group, target);
       proposer.change(target, steps.adopt());
       if (move == null) {
-        log.debug(
-            "Slots of group {} were frozen for {} ms",
-            source.id(),
-            TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - frozenNanos));
+        logFreeze();
+        limit.reset();
       }
       SlotState after;
       do {
@@ -134,25 +132,45 @@ final class SlotMover {
       while (!export.shouldFreeze()) {
         proposer.change(target, export.next());
       }
+      while (!export.isSealed()) {
+        copyFrozen(steps, target, export);
+      }
       sentScripts.put(target, scripts);
-      frozenNanos = System.nanoTime();
-      proposer.change(source.id(), steps.freeze());
-      copyRest(target, export);
     }
     proposer.change(source.id(), steps.release());
     return steps;
   }
 
-  private void copyRest(int target, ManagedReplica.Export export)
+  /**
+   * Freezes the slots, and copies the last changes. Thaws the slots if the time does not suffice.
+   */
+  private void copyFrozen(SlotSteps steps, int target, ManagedReplica.Export export)
       throws IOException, InterruptedException, ExecutionException, TimeoutException {
-    try {
-      while (!export.isSealed()) {
-        proposer.change(target, export.next(), frozenMillis);
-      }
-      frozenMillis = FROZEN_MILLIS;
-    } catch (TimeoutException late) {
-      frozenMillis = Math.min(2 * frozenMillis, MAX_FROZEN_MILLIS);
-      throw late;
+    limit.begin(export.backlog());
+    frozen.reset().start();
+    proposer.change(source.id(), steps.freeze());
+    CompletableFuture<?> batch;
+    do {
+      batch = proposer.startChange(target, export.next());
+    } while (!export.isSealed() && proposer.endsWithin(batch, millisLeft()) && millisLeft() > 0);
+    if (!export.isSealed()) {
+      proposer.change(source.id(), steps.thaw());
+      logFreeze();
+      Stopwatch served = Stopwatch.createStarted();
+      proposer.await(batch);
+      proposer.pause(THAW_MILLIS - served.elapsed().toMillis());
+    } else if (!proposer.endsWithin(batch, limit.millis())) {
+      // A sealed copy takes no more changes, so the slots are served again in a new attempt.
+      limit.raise();
+      throw new TimeoutException("group " + target + " has not taken the last records in time");
     }
+  }
+
+  private long millisLeft() {
+    return limit.millis() - frozen.elapsed().toMillis();
+  }
+
+  private void logFreeze() {
+    log.debug("Slots of group {} were frozen for {} ms", source.id(), frozen.elapsed().toMillis());
   }
 }

@@ -54,31 +54,38 @@ final class SlotProposer {
   /** Executes a step, and returns the next state. Fails if the group ignores the step. */
   SlotState change(int id, byte[] value)
       throws InterruptedException, ExecutionException, TimeoutException {
-    return change(id, value, PATIENCE_MILLIS);
+    return await(startChange(id, value));
   }
 
-  SlotState change(int id, byte[] value, long millis)
-      throws InterruptedException, ExecutionException, TimeoutException {
-    SlotSteps.Result result = await(propose(id, value), millis);
-    if (!result.refusal().isEmpty()) {
-      throw new IllegalStateException("group " + id + ": " + result.refusal());
-    }
-    return requireNonNull(result.state());
+  CompletableFuture<SlotState> startChange(int id, byte[] value) {
+    return propose(id, value)
+        .thenApply(
+            result -> {
+              if (!result.refusal().isEmpty()) {
+                throw new IllegalStateException("group " + id + ": " + result.refusal());
+              }
+              return requireNonNull(result.state());
+            });
   }
 
   <T extends @Nullable Object> T await(CompletableFuture<T> result)
       throws InterruptedException, ExecutionException, TimeoutException {
-    return await(result, PATIENCE_MILLIS);
+    if (!endsWithin(result, PATIENCE_MILLIS)) {
+      throw new TimeoutException("a group has not answered within " + PATIENCE_MILLIS + " ms");
+    }
+    return result.get();
   }
 
-  private <T extends @Nullable Object> T await(CompletableFuture<T> result, long millis)
-      throws InterruptedException, ExecutionException, TimeoutException {
+  /** Returns whether a result arrives in time. A failure is thrown. */
+  boolean endsWithin(CompletableFuture<?> result, long millis)
+      throws InterruptedException, ExecutionException {
     for (long left = millis; ; left -= CHECK_MILLIS) {
       try {
-        return result.get(CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        result.get(Math.min(left, CHECK_MILLIS), TimeUnit.MILLISECONDS);
+        return true;
       } catch (TimeoutException late) {
         if (left <= CHECK_MILLIS || isClosed()) {
-          throw new TimeoutException("a group has not answered within " + millis + " ms");
+          return false;
         }
       }
     }
