@@ -13,7 +13,6 @@ import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.Distribution;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.KeyspaceListener;
-import io.github.skywalker.examples.journey.keyspace.Migration;
 import io.github.skywalker.examples.journey.keyspace.Settings;
 import io.github.skywalker.examples.journey.keyspace.Usage;
 import io.github.skywalker.examples.journey.keyspace.Watches;
@@ -306,18 +305,6 @@ public final class Database implements StateMachine, AutoCloseable {
   /** Returns a batch of the keys that are expired by the local clock. */
   List<byte[]> expiredKeys(int database) throws IOException {
     return query(database, () -> new AllKeys(keys).expired(keys.now()));
-  }
-
-  /**
-   * Returns whether the time of the last proposal is more than a second ahead of the local clock.
-   */
-  boolean isAheadOfClock() throws IOException {
-    return query(() -> keys.now() - System.currentTimeMillis() > 1_000);
-  }
-
-  /** Returns the next records that must move to other groups. */
-  Optional<Migration.Export> export() throws IOException {
-    return query(() -> Optional.ofNullable(new Migration(keys).export()));
   }
 
   /** Starts to write all changes to files, so that less of the log is executed after a crash. */

@@ -8,8 +8,8 @@ import io.github.skywalker.examples.torture.cluster.GroupStatus;
 import io.github.skywalker.examples.torture.cluster.Resources;
 import io.github.skywalker.examples.torture.cluster.Results;
 import io.github.skywalker.examples.torture.cluster.RunSettings;
-import io.github.skywalker.examples.torture.cluster.Service;
 import io.github.skywalker.examples.torture.service.ServerJar;
+import io.github.skywalker.examples.torture.service.ServerService;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
  * servers, and changes its number of groups all the time. The first change, and the last one, lead
  * to the number of groups of the run.
  */
-public final class GrowthService implements Service {
+public final class GrowthService implements ServerService {
 
   private static final int DISK_MEBIBYTES = 1536;
   private static final int REPLICAS = 3;
@@ -68,16 +68,6 @@ public final class GrowthService implements Service {
         "--kept-instances=" + settings.keptInstances(),
         "--digest-instances=" + settings.checkpointInstances(),
         ServerJar.STOP_AT_END_OF_INPUT);
-  }
-
-  @Override
-  public boolean isReady(String line) {
-    return ServerJar.isReady(line);
-  }
-
-  @Override
-  public boolean isRefusal(int exitCode) {
-    return ServerJar.isRefusal(exitCode);
   }
 
   @Override

@@ -9,10 +9,10 @@ import io.github.skywalker.examples.torture.cluster.GroupStatus;
 import io.github.skywalker.examples.torture.cluster.Resources;
 import io.github.skywalker.examples.torture.cluster.Results;
 import io.github.skywalker.examples.torture.cluster.RunSettings;
-import io.github.skywalker.examples.torture.cluster.Service;
 import io.github.skywalker.examples.torture.cluster.SystemCommand;
 import io.github.skywalker.examples.torture.service.Replicas;
 import io.github.skywalker.examples.torture.service.ServerJar;
+import io.github.skywalker.examples.torture.service.ServerService;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import java.util.SortedSet;
 import java.util.stream.IntStream;
 
 /** The servers of {@code journey server}. */
-public final class JourneyService implements Service {
+public final class JourneyService implements ServerService {
 
   private static final String DIGEST_OPTION = "--digest-instances";
 
@@ -75,16 +75,6 @@ public final class JourneyService implements Service {
       command.add(DIGEST_OPTION + "=" + settings.checkpointInstances());
     }
     return command;
-  }
-
-  @Override
-  public boolean isReady(String line) {
-    return ServerJar.isReady(line);
-  }
-
-  @Override
-  public boolean isRefusal(int exitCode) {
-    return ServerJar.isRefusal(exitCode);
   }
 
   @Override

@@ -10,9 +10,9 @@ import io.github.skywalker.examples.torture.cluster.GroupStatus;
 import io.github.skywalker.examples.torture.cluster.Resources;
 import io.github.skywalker.examples.torture.cluster.Results;
 import io.github.skywalker.examples.torture.cluster.RunSettings;
-import io.github.skywalker.examples.torture.cluster.Service;
 import io.github.skywalker.examples.torture.service.Replicas;
 import io.github.skywalker.examples.torture.service.ServerJar;
+import io.github.skywalker.examples.torture.service.ServerService;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 
 /** The servers of {@code saber server}. */
-public final class SaberService implements Service {
+public final class SaberService implements ServerService {
 
   /** Room for the reserve of the library, and for a log that is damaged and keeps growing. */
   private static final int DISK_MEBIBYTES = 1024;
@@ -89,16 +89,6 @@ public final class SaberService implements Service {
       command.add("--join");
     }
     return command;
-  }
-
-  @Override
-  public boolean isReady(String line) {
-    return ServerJar.isReady(line);
-  }
-
-  @Override
-  public boolean isRefusal(int exitCode) {
-    return ServerJar.isRefusal(exitCode);
   }
 
   @Override
