@@ -185,7 +185,7 @@ public final class ManagedRestore {
     BackupReader reader = new BackupReader(backup);
     if (!reader.manifest().isManaged()) {
       throw new IOException(
-          backup + " is the backup of a static cluster. Use \"skywalker restore\", or Restore.");
+          backup + " is the backup of a static cluster. Use the command \"restore\", or Restore.");
     }
     return new ManagedRestore(
         reader,

@@ -68,7 +68,7 @@ public final class Restore implements Closeable {
     if (reader.manifest().isManaged() && saved.groups().isEmpty()) {
       throw new IOException(
           directory
-              + " is the backup of a managed cluster. Use \"skywalker restore-managed\", or"
+              + " is the backup of a managed cluster. Use the command \"restore-managed\", or"
               + " ManagedRestore.");
     }
     List<Group> groups = new ArrayList<>();

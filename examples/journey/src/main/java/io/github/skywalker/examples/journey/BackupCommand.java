@@ -23,7 +23,8 @@ import picocli.CommandLine.Spec;
     description = {
       "Copies the keys and values of a running cluster to a directory on this machine.",
       "The backup contains every change that was acknowledged before the command. \"journey"
-          + " restore\" makes a new cluster from it."
+          + " restore\" makes a new cluster from it, or \"journey restore-managed\" if the servers"
+          + " were started with --join."
     })
 final class BackupCommand implements Callable<Integer> {
 

@@ -54,6 +54,7 @@ import picocli.CommandLine.Spec;
       BackupCommand.class,
       ImportCommand.class,
       JourneyLayout.FromBackup.class,
+      RestoreManagedCommand.class,
       JourneyLayout.FromSurvivors.class,
       ReshardCommand.class
     },

@@ -52,7 +52,8 @@ final class ReshardCommand implements Callable<Integer> {
         - KEYS, SCAN, DBSIZE, RANDOMKEY, FLUSHALL and FLUSHDB in a transaction or script
         - SELECT of databases other than 0, MOVE and SWAPDB
       DEL, UNLINK, EXISTS, TOUCH and MGET accept any keys, but are atomic only within each slot.
-      Keys with the same hash tag share a slot, as {user1}:name and {user1}:cart do.\
+      Keys with the same hash tag share a slot, as {user1}:name and {user1}:cart do.
+      maxmemory is divided among the groups. A full group evicts keys or refuses writes, even if others have room.\
       """;
 
   @Spec private CommandSpec spec = CommandSpec.create();

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** A server whose groups are backed up through its client port. Not thread-safe. */
 public final class RemoteNode implements BackupSource {
@@ -22,6 +23,9 @@ public final class RemoteNode implements BackupSource {
   private final Servers.Connection server;
   private final String clusterName;
   private final SortedSet<Integer> groups = new TreeSet<>();
+
+  /** The number of the plan of a managed cluster; null in a static one. */
+  private final @Nullable String plan;
 
   /** Whether keys may move during the backup, and the server does not check that. */
   private final boolean needsMoveCheck;
@@ -39,6 +43,7 @@ public final class RemoteNode implements BackupSource {
     }
     clusterName = content.get(0).get("cluster").orElse("");
     content.get(0).all("group").forEach(group -> groups.add(Integer.parseInt(group)));
+    plan = content.get(0).get(BackupRules.PLAN).orElse(null);
     needsMoveCheck =
         content.get(0).get(BackupRules.CHECKS_MOVE).isEmpty()
             && groups.size() > 1
@@ -52,7 +57,12 @@ public final class RemoteNode implements BackupSource {
 
   @Override
   public SortedSet<Integer> groups() {
-    return groups;
+    return plan == null ? groups : new TreeSet<>();
+  }
+
+  @Override
+  public boolean isManaged() {
+    return plan != null;
   }
 
   @Override
@@ -75,7 +85,11 @@ public final class RemoteNode implements BackupSource {
   }
 
   private long takeCheckpoint(int group) throws IOException {
-    if (call(CHECKPOINT_MILLIS, "BACKUP", group) instanceof Answer.Count instance) {
+    Answer answer =
+        plan == null
+            ? call(CHECKPOINT_MILLIS, "BACKUP", group)
+            : call(CHECKPOINT_MILLIS, "BACKUP", group, plan);
+    if (answer instanceof Answer.Count instance) {
       return instance.value();
     }
     throw new IOException("the server has not answered with an instance");

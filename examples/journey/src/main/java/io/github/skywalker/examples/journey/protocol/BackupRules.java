@@ -9,6 +9,12 @@ public final class BackupRules {
    */
   public static final String CHECKS_MOVE = "checksMove";
 
+  /**
+   * The field in that answer with the number of the plan of a managed cluster. The client repeats
+   * the number with each checkpoint.
+   */
+  public static final String PLAN = "plan";
+
   /** The reason for which a backup fails during a move of keys. */
   public static final String KEYS_MOVE =
       "keys have moved between the groups during the backup, so it could lack some. Repeat the"

@@ -36,7 +36,7 @@ final class JourneyCommands {
     this.store = groups.store();
     this.node = groups.node();
     this.managed = groups.managed();
-    this.backup = new BackupCommands(node, store);
+    this.backup = new BackupCommands(groups);
   }
 
   /**
@@ -50,16 +50,13 @@ final class JourneyCommands {
     if (managed != null && what.equals("DELETE-GROUP")) {
       return now(Reply.error("ERR that would delete keys; use \"journey reshard --groups\""));
     }
-    if (managed != null && (what.equals("BACKUP") || what.equals("READ"))) {
-      return now(
-          Reply.error("ERR journey has no backups of a cluster that was started with --join"));
-    }
     try {
       return switch (what + "/" + words.size()) {
         case "NODE/0" -> now(Reply.lines(List.of(self())));
 
-        case "BACKUP/0" -> now(backup.content());
+        case "BACKUP/0" -> backup.content();
         case "BACKUP/1" -> backup.checkpoint(words.get(0));
+        case "BACKUP/2" -> backup.checkpoint(words.get(0), words.get(1));
         case "READ/5" -> backup.read(words);
         case "REMOVE-GROUP/1" -> now(Reply.error("ERR a server of journey needs all its groups"));
         case "RESHARD/0" -> progress(reshardStatic());

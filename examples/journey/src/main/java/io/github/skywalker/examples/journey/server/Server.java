@@ -36,7 +36,8 @@ public final class Server implements AutoCloseable {
   /** The smallest queue in which the longest proposal fits beside votes and short proposals. */
   private static final long QUEUE_BYTES = Limits.PROPOSAL_BYTES / 2L * 3;
 
-  private static final String MANAGED_NAME = "journey-managed";
+  /** The name of a managed cluster, before the suffix that {@code --cluster} adds. */
+  public static final String MANAGED_NAME = "journey-managed";
 
   /**
    * Half of a frame holds the longest proposal, or the longest reply with the short ones beside it.

@@ -14,6 +14,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -45,8 +47,32 @@ class JoinedClientsTest {
   private void start(int founders) throws Exception {
     servers = new JoinedServers(data, founders, 1, false);
     closer.register(servers::close);
-    connect(0);
+    RawClient client = connect(0);
     servers.add();
+    awaitTheClientPorts(client, founders + 1);
+  }
+
+  /**
+   * The ports are not the default ones, so a server must not be listed before it announces its
+   * port.
+   */
+  private void awaitTheClientPorts(RawClient client, int count) throws Exception {
+    List<String> right =
+        IntStream.range(0, count)
+            .mapToObj(server -> "127.0.0.1:" + servers.address(server).getPort())
+            .toList();
+    Conditions.await(
+        "all servers",
+        () -> {
+          List<String> listed =
+              Pattern.compile("[\\d.]+:\\d+(?=@)")
+                  .matcher(client.call("CLUSTER NODES"))
+                  .results()
+                  .map(MatchResult::group)
+                  .toList();
+          assertTrue(right.containsAll(listed), listed + " are not among " + right);
+          return listed.size() == count;
+        });
   }
 
   private RawClient connect(int server) throws Exception {

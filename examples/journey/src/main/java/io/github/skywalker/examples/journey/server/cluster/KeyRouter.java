@@ -65,7 +65,7 @@ public final class KeyRouter {
     // Without a master, the command waits here for the election.
     return placement
         .master(group.getAsInt())
-        .filter(master -> !topology.isSelf(master) && placement.answers(master))
+        .filter(master -> !topology.isSelf(master) && topology.isReachable(master))
         .map(master -> "MOVED " + Slots.of(key) + " " + topology.address(master))
         .orElse(null);
   }

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /**
  * The servers as cluster clients see them: their addresses, and the slots that each is master of. A
- * server whose client port is not the default one announces it in the log of group 0. Thread: any.
+ * server announces its client port in the log of group 0. Thread: any.
  */
 public final class Topology {
 
@@ -54,13 +54,27 @@ public final class Topology {
     OptionalInt first = placement.firstGroupId();
     if (first.isPresent()
         && groups.hasSlots()
-        && announcedPort(node.self()) != ownPort
+        && (!hasAnnounced(node.self()) || announcedPort(node.self()) != ownPort)
         && !isAnnouncing.getAndSet(true)) {
       node.propose(
           first.getAsInt(),
           Maintenance.note(PORT_NOTE + node.self().nodeId(), Integer.toString(ownPort)),
           result -> isAnnouncing.set(false));
     }
+  }
+
+  /** In a static cluster, a server with the default port announces nothing, as in version 0.2.0. */
+  private boolean hasAnnounced(Member server) {
+    return groups.managed() == null || placement.notes().containsKey(PORT_NOTE + server.nodeId());
+  }
+
+  private boolean hasKnownPort(Member server) {
+    return isSelf(server) || hasAnnounced(server);
+  }
+
+  /** Whether clients may be sent to a server. */
+  boolean isReachable(Member server) {
+    return placement.answers(server) && hasKnownPort(server);
   }
 
   private int announcedPort(Member server) {
@@ -93,6 +107,7 @@ public final class Topology {
   /** Returns the members and followers of all groups. */
   SortedSet<Member> servers() {
     SortedSet<Member> servers = new TreeSet<>(placement.servers());
+    servers.removeIf(server -> !hasKnownPort(server));
     servers.addAll(rangesByOwner().keySet());
     return servers;
   }
@@ -104,8 +119,8 @@ public final class Topology {
   Member owner(int group) {
     return placement
         .master(group)
-        .filter(placement::answers)
-        .or(() -> placement.members(group).stream().filter(placement::answers).findFirst())
+        .filter(this::isReachable)
+        .or(() -> placement.members(group).stream().filter(this::isReachable).findFirst())
         .orElse(node.self());
   }
 
@@ -115,7 +130,7 @@ public final class Topology {
     return Stream.concat(
             Stream.of(owner),
             placement.members(group).stream()
-                .filter(member -> member.nodeId() != owner.nodeId() && placement.answers(member)))
+                .filter(member -> member.nodeId() != owner.nodeId() && isReachable(member)))
         .toList();
   }
 

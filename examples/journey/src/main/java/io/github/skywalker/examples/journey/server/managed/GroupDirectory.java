@@ -12,6 +12,7 @@ import io.github.skywalker.examples.journey.keyspace.SlotPlan;
 import io.github.skywalker.examples.journey.keyspace.SlotState;
 import io.github.skywalker.examples.journey.keyspace.Usage;
 import io.github.skywalker.examples.journey.store.ReplicaStatus;
+import io.github.skywalker.examples.journey.store.Store;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -302,6 +303,17 @@ public final class GroupDirectory implements AutoCloseable {
         });
     return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
         .handle((all, failure) -> instances);
+  }
+
+  /** Asks a majority of group 0 for the plan. */
+  public CompletableFuture<SlotPlan> latestPlan() {
+    GroupWatch first = watches.get(map.id(0));
+    return first == null
+        ? CompletableFuture.failedFuture(
+            new IllegalStateException("group 0 " + Store.UNAVAILABLE + " yet"))
+        : first
+            .ask(ReadConsistency.LINEARIZABLE)
+            .thenApply(status -> requireNonNull(first.state()).plan());
   }
 
   /** Ends the background work. Call it before the node is closed. */
