@@ -31,7 +31,7 @@ final class Scans {
   static void allKeys(Call call) {
     Scans scan = new Scans(call);
     scan.pattern = call.words[1];
-    new AllKeys(call.keys).scan(0, Long.MAX_VALUE, scan::offerKey);
+    new AllKeys(call.keys).forEach(scan::offerKey);
     call.out.bulks(scan.found.view());
   }
 

@@ -72,6 +72,20 @@ public final class AllKeys {
     return scan.next;
   }
 
+  /** Visits all keys. A {@link #scan} would end at the first slot of another managed group. */
+  public void forEach(BiConsumer<byte[], ValueType> visitor) {
+    visit(
+        0,
+        startOf(Slots.COUNT),
+        row -> {
+          KeyEntry entry = KeyEntry.decode(row);
+          if (keys.isLive(entry)) {
+            visitor.accept(entry.key, entry.type);
+          }
+          return true;
+        });
+  }
+
   /** Passes the keys of a slot to a visitor, until it returns false. */
   private void visitSlot(int slot, Predicate<byte[]> visitor) {
     visitLive(startOf(slot), startOf(slot + 1), visitor);

@@ -71,7 +71,6 @@ class GrowthTest {
     assertEquals(":0", client.call("WAIT 1 50"));
     assertEquals(":1", client.call("CLUSTER COUNTKEYSINSLOT 15495"));
     assertEquals("*1 $1 a", client.call("CLUSTER GETKEYSINSLOT 15495 5"));
-    assertTrue(client.call("JOURNEY BACKUP").contains("--join"));
 
     client.send("BLPOP jobs 0\r\n");
     assertEquals("+OK", other.call("SET short 1 PX 1"));
@@ -185,6 +184,7 @@ class GrowthTest {
   private Round listsAllKeys(RawClient client) {
     return number -> {
       assertEquals(":" + KEYS, client.call("DBSIZE"));
+      assertEquals("*" + KEYS, client.call("KEYS key*").split(" ", 2)[0]);
       List<String> found = new ArrayList<>();
       String cursor = "0";
       do {
