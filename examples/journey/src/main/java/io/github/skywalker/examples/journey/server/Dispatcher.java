@@ -209,7 +209,7 @@ final class Dispatcher {
       case "subscribe", "psubscribe", "ssubscribe" ->
           pipeline.runAlone(() -> subscribe(name, call.from(1)));
       case "client" ->
-          access.slots() != null && call.keyword(1).equals("tracking")
+          (access.slots() != null && call.keyword(1).equals("tracking"))
               ? pipeline.runAlone(() -> track(call))
               : pipeline.isEmpty() && answerNow(name, call);
       case "ping", "echo", "multi", "discard", "unwatch", "asking" -> answerNow(name, call);
