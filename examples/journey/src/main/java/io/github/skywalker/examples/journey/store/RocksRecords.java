@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +37,14 @@ final class RocksRecords implements Records {
 
   private static final int SINGLE_DELETION_BYTES = 256 << 10;
 
+  /** Has at most one busy thread for each database. Idle threads end soon. */
   private static final Executor WRITERS =
-      Executors.newCachedThreadPool(
+      new ThreadPoolExecutor(
+          0,
+          Integer.MAX_VALUE,
+          2,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
           new ThreadFactoryBuilder().setDaemon(true).setNameFormat("journey-writer-%d").build());
 
   private final DatabaseFiles files;

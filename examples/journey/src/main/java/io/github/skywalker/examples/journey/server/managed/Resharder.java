@@ -25,7 +25,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
@@ -56,7 +57,13 @@ public final class Resharder {
   private final int foundingReplicas;
   private final SlotProposer proposer;
   private final ExecutorService threads =
-      Executors.newCachedThreadPool(new DefaultThreadFactory("journey-reshard", true));
+      new ThreadPoolExecutor(
+          0,
+          Integer.MAX_VALUE,
+          0,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          new DefaultThreadFactory("journey-reshard", true));
 
   /** The groups for which a mover runs. */
   private final Set<Integer> moving = ConcurrentHashMap.newKeySet();
