@@ -43,7 +43,7 @@ class ElementLimitsTest {
   void open() throws IOException {
     Workspace workspace = new Workspace(new Semaphore(1));
     DatabaseFiles files = new DatabaseFiles(directory.resolve("0"), Rocks.shared(null), 1);
-    records = new RocksRecords(files, files.open(), workspace, 16 << 20);
+    records = new RocksRecords(files, files.open(), workspace, () -> 16 << 20);
     keys = new Keyspace(records, workspace, 0, 1, Replica.LARGE_CACHE);
     keys.useFormat3();
     keys.beginProposal(1000);
