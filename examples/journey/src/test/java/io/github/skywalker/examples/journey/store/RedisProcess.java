@@ -15,7 +15,12 @@ public final class RedisProcess implements AutoCloseable {
 
   /** Starts the server with further options, and waits until it accepts connections. */
   public RedisProcess(Path directory, String... options) throws IOException {
-    List<String> command = new ArrayList<>(List.of("redis-server", "--port", "" + port));
+    this("redis-server", directory, options);
+  }
+
+  /** Starts another version of Redis, or Valkey. */
+  public RedisProcess(String program, Path directory, String... options) throws IOException {
+    List<String> command = new ArrayList<>(List.of(program, "--port", "" + port));
     command.addAll(List.of("--bind", "127.0.0.1", "--save", ""));
     for (String setting : List.of("zset-max-listpack", "hash-max-listpack")) {
       command.addAll(
