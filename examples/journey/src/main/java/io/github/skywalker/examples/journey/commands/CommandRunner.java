@@ -20,6 +20,7 @@ public final class CommandRunner {
   private long seed;
   private @Nullable Random random;
   private boolean isFull;
+  private boolean isClusterMode;
 
   public CommandRunner(Keyspace keys) {
     this.keys = keys;
@@ -32,6 +33,7 @@ public final class CommandRunner {
     seed = next;
     random = null;
     isFull = false;
+    isClusterMode = false;
   }
 
   /** Sets whether the following commands are refused if they can increase the data. */
@@ -41,6 +43,16 @@ public final class CommandRunner {
 
   public boolean isFull() {
     return isFull;
+  }
+
+  /** Sets whether the following commands must stay in database 0, even if the group has others. */
+  public void setClusterMode(boolean clusterMode) {
+    isClusterMode = clusterMode;
+  }
+
+  /** Returns whether the command has only database 0, as in Redis Cluster. */
+  boolean isClusterMode() {
+    return isClusterMode || keys.isSharded();
   }
 
   /** Returns a generator whose algorithm is the same in all versions of Java. */

@@ -35,7 +35,9 @@ public final class DatabaseCommands {
 
   private static int database(Call call, long number) {
     call.require(
-        number >= 0 && number < (call.keys.hasDatabases() ? Keyspace.DATABASES : 1), NO_DATABASE);
+        number >= 0
+            && number < (call.keys.limits() == DataLimits.FORMAT_2 ? 1 : Keyspace.DATABASES),
+        NO_DATABASE);
     return (int) number;
   }
 
@@ -46,22 +48,22 @@ public final class DatabaseCommands {
     return database(call, number);
   }
 
-  private static void refuseIfSharded(Call call) {
+  private static void refuseInClusterMode(Call call) {
     call.require(
-        !call.keys.isSharded(),
+        !call.runner.isClusterMode(),
         "ERR " + Ascii.toUpperCase(call.command.name()) + " is not allowed in cluster mode");
   }
 
   private static void select(Call call) {
     if (call.integer(1) != 0) {
-      refuseIfSharded(call);
+      refuseInClusterMode(call);
     }
     call.keys.select(database(call, call.words[1]));
     call.out.ok();
   }
 
   private static void move(Call call) {
-    refuseIfSharded(call);
+    refuseInClusterMode(call);
     int target = database(call, call.words[2]);
     boolean moves = transfer(call, target, call.key(), false, false);
     if (moves) {
@@ -82,6 +84,9 @@ public final class DatabaseCommands {
         replaces = true;
       }
     }
+    call.require(
+        target == 0 || !call.runner.isClusterMode(),
+        "ERR Copying to another database is not allowed in cluster mode");
     boolean copies = transfer(call, target, call.words[2], replaces, true);
     if (copies) {
       report(call, target, "copy_to", call.words[2]);
@@ -116,7 +121,7 @@ public final class DatabaseCommands {
   }
 
   private static void swap(Call call) {
-    refuseIfSharded(call);
+    refuseInClusterMode(call);
     long first = index(call, 1, "ERR invalid first DB index");
     long second = index(call, 2, "ERR invalid second DB index");
     new AllKeys(call.keys).swap(database(call, first), database(call, second));

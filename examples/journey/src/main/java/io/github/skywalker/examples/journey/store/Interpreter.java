@@ -137,7 +137,8 @@ final class Interpreter implements Command.Handler<Object> {
     BitSet growing = null;
     boolean isInTransaction = false;
     for (Proposal.Step step : steps) {
-      if (step.kind() == Proposal.CONNECTION) {
+      if (step.kind() == Proposal.CONNECTION || step.kind() == Proposal.CLUSTER_CONNECTION) {
+        runner.setClusterMode(step.kind() == Proposal.CLUSTER_CONNECTION);
         long connection = Longs.fromByteArray(step.words()[0]);
         share = budget.shareOf(origin, connection);
         out.writtenTo(keys.listener().caller(connection));

@@ -58,7 +58,7 @@ public final class Maintenance {
   }
 
   static boolean includes(byte kind) {
-    return kind < Proposal.RESP2_COMMAND || kind > Proposal.TRANSACTION;
+    return kind < Proposal.RESP2_COMMAND || kind > Proposal.CLUSTER_CONNECTION;
   }
 
   static void execute(Proposal.Step step, Keyspace keys) {

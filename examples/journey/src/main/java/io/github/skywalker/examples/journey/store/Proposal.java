@@ -38,6 +38,9 @@ public final class Proposal {
   /** Stands before and after the commands of a transaction. Since format 3. */
   static final byte TRANSACTION = 6;
 
+  /** Like {@link #CONNECTION}, for a client that may use only database 0. Since format 3. */
+  static final byte CLUSTER_CONNECTION = 7;
+
   /** The bytes that {@link #in} can add. */
   public static final int DATABASE_BYTES = 4;
 
@@ -68,9 +71,21 @@ public final class Proposal {
 
   /** Names the connection of the following commands, whose replies share a limit. */
   public Proposal from(long id) {
+    return from(id, false);
+  }
+
+  /**
+   * Like {@link #from(long)}.
+   *
+   * @param isClusterMode whether the server acts as a node of Redis Cluster even with one group, so
+   *     that commands and scripts must stay in database 0. That needs format 3.
+   */
+  public Proposal from(long id, boolean isClusterMode) {
     boolean continues = id == connection && id != ANONYMOUS;
     connection = id;
-    return continues ? this : step(CONNECTION, Longs.toByteArray(id));
+    return continues
+        ? this
+        : step(isClusterMode ? CLUSTER_CONNECTION : CONNECTION, Longs.toByteArray(id));
   }
 
   /** Selects the database of the following commands and watched keys. At first it is 0. */

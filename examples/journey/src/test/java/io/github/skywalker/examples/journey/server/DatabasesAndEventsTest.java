@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.io.Closer;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,12 +101,55 @@ class DatabasesAndEventsTest {
   @ParameterizedTest
   @CsvSource({"3, false", "1, true"})
   void shardsHaveOneDatabase(int groups, boolean redirect) throws IOException {
-    RawClient client = connect(start(groups, redirect), "SELECT 0");
+    assertOneDatabase(connect(start(groups, redirect)));
+  }
 
-    for (String command : List.of("SELECT 1", "MOVE k 1", "SWAPDB 0 1")) {
-      assertEquals(
-          "-ERR " + command.split(" ", 2)[0] + " is not allowed in cluster mode",
-          client.call(command));
+  @Test
+  @Tag("extended")
+  void aManagedGroupHasOneDatabaseIfItsServersRedirect() throws Exception {
+    try (JoinedServers servers = new JoinedServers(directory, 1, 1, true);
+        RawClient client = servers.connect(0)) {
+      assertOneDatabase(client);
+    }
+  }
+
+  private static void assertOneDatabase(RawClient client) throws IOException {
+    for (String command :
+        List.of("SELECT 0", "SET k v", "EVAL \"return redis.call('SELECT',0)\" 0")) {
+      assertEquals("+OK", client.call(command));
+    }
+    assertEquals(":1", client.call("COPY k {k}2 DB 0"));
+    for (String command : List.of("SELECT 1", "MOVE k 1", "SWAPDB 0 1", "COPY k k DB 1")) {
+      String name = command.split(" ", 2)[0].replace("COPY", "Copying to another database");
+      String error = "-ERR " + name + " is not allowed in cluster mode";
+      assertEquals(error, client.call(command));
+      String script = "EVAL \"return redis.pcall(unpack(ARGV))\" 1 k " + command;
+      for (String before : List.of("PING", "WATCH k")) {
+        client.call(before);
+        client.call("MULTI");
+        client.call(script);
+        assertRefusal("*1 ", error, client.call("EXEC"));
+      }
+      assertRefusal("", error, client.call(script));
+    }
+  }
+
+  /** With several groups, a script cannot call SWAPDB at all. */
+  private static void assertRefusal(String start, String error, String reply) {
+    assertTrue(
+        reply.equals(start + error) || reply.startsWith(start + "-CROSSSLOT 'swapdb'"), reply);
+  }
+
+  @Test
+  void swappingDatabasesInvalidatesAllTrackedKeys() throws IOException {
+    Server server = start(1, false);
+    RawClient writer = connect(server, "SELECT 1", "SET k swapped");
+    RawClient reader = TrackingTest.track(connect(server), "");
+    for (String swap : List.of("SWAPDB 0 1", "EVAL \"return redis.call('swapdb',1,0)\" 0")) {
+      String before = reader.call("GET k");
+      assertEquals("+OK", writer.call(swap));
+      reader.expect(TrackingTest.ALL_KEYS);
+      assertNotEquals(before, reader.call("GET k"));
     }
   }
 

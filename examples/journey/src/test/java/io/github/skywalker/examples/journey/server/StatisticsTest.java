@@ -98,6 +98,14 @@ class StatisticsTest {
   }
 
   @Test
+  void setCountsAHitOrAMissOnlyWithGet() throws IOException {
+    run("SET a 1 GET", "SET a 2 NX GET", "SET a 3 get", "SET a 4 XX", "SET a GET", "SET a 5 GET x");
+    run("EVAL \"return redis.call('set','{a}2',1,'get')\" 1 a");
+    assertEquals(2, client.info("keyspace_hits"));
+    assertEquals(2, client.info("keyspace_misses"));
+  }
+
+  @Test
   void inventedErrorsAndSubcommandsTakeLittleMemory() throws IOException {
     for (int i = 0; i < 150; i++) {
       run("EVAL \"return {err='E" + i + " x'}\" 0", "CLIENT other" + i);

@@ -42,7 +42,7 @@ public final class GroupAccess {
     this.groups = groups;
     this.loop = loop;
     GroupDirectory managed = groups.managed();
-    this.slots = managed == null ? null : new SlotAccess(managed, loop);
+    this.slots = managed == null ? null : new SlotAccess(managed, loop, groups.wantsRedirect());
     for (int group : groups.all()) {
       proposals.add(new ProposalBatcher(groups, group, loop));
       barriers.add(new BarrierBatcher(groups, group, loop));

@@ -70,7 +70,9 @@ public final class ProposalBatcher implements CommandSink {
   @Override
   public void addWatching(long connection, Proposal commands, Consumer<Outcome> receiver) {
     Proposal alone =
-        new Proposal().from(connection).addTransaction(commands, groups.store().hasFormat3());
+        new Proposal()
+            .from(connection, isClusterMode())
+            .addTransaction(commands, groups.store().hasFormat3());
     addAlone(alone.encode(), commands.count(), receiver);
   }
 
@@ -85,9 +87,13 @@ public final class ProposalBatcher implements CommandSink {
     if (open.size() + bytes > BATCH_BYTES) {
       seal();
     }
-    open.from(connection);
+    open.from(connection, isClusterMode());
     receivers.add(new Receiver(open.count(), commands, receiver));
     trigger.added();
+  }
+
+  private boolean isClusterMode() {
+    return groups.wantsRedirect() && groups.store().hasFormat3();
   }
 
   private void seal() {

@@ -36,10 +36,10 @@ public final class SlotAccess {
   private final SlotRouter router;
   private final SlotReader reader;
 
-  SlotAccess(GroupDirectory cluster, EventExecutor loop) {
+  SlotAccess(GroupDirectory cluster, EventExecutor loop, boolean isClusterMode) {
     this.cluster = cluster;
     this.loop = loop;
-    this.router = new SlotRouter(cluster, loop);
+    this.router = new SlotRouter(cluster, loop, isClusterMode);
     this.reader = new SlotReader(cluster, loop);
   }
 

@@ -134,8 +134,9 @@ final class SlotBroadcast {
   private CompletableFuture<Part> propose(int id) {
     CompletableFuture<Part> part = new CompletableFuture<>();
     byte[] value =
-        SlotRouter.encode(
-            call.caller() == null ? Proposal.ANONYMOUS : call.caller().id(), call, resp3);
+        access
+            .router()
+            .encode(call.caller() == null ? Proposal.ANONYMOUS : call.caller().id(), call, resp3);
     access
         .router()
         .batcher(id)

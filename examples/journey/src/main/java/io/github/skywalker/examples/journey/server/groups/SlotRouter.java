@@ -118,12 +118,14 @@ final class SlotRouter implements CommandSink {
 
   private final GroupDirectory cluster;
   private final EventExecutor loop;
+  private final boolean isClusterMode;
   private final Map<Long, Lane> lanes = new HashMap<>();
   private final Map<Integer, RoutedBatcher> batchers = new HashMap<>();
   private Set<Lane> stalled = new LinkedHashSet<>();
   private long commands;
 
-  SlotRouter(GroupDirectory cluster, EventExecutor loop) {
+  SlotRouter(GroupDirectory cluster, EventExecutor loop, boolean isClusterMode) {
+    this.isClusterMode = isClusterMode;
     this.cluster = cluster;
     this.loop = loop;
   }
@@ -148,8 +150,12 @@ final class SlotRouter implements CommandSink {
     return cluster.audience().tracks(connection) ? connection | CommandReport.TRACKED : connection;
   }
 
-  static byte[] encode(long connection, Request.Call call, boolean resp3) {
-    return new Proposal().from(connection).in(call.database()).add(call.words(), resp3).encode();
+  byte[] encode(long connection, Request.Call call, boolean resp3) {
+    return new Proposal()
+        .from(connection, isClusterMode)
+        .in(call.database())
+        .add(call.words(), resp3)
+        .encode();
   }
 
   /** Replaces the reply to PUBLISH, because the group knows no subscribers. */
@@ -163,7 +169,8 @@ final class SlotRouter implements CommandSink {
 
   @Override
   public void addAll(long connection, Proposal all, Consumer<Outcome> receiver) {
-    byte[] value = new Proposal().from(marked(connection)).addTransaction(all, true).encode();
+    byte[] value =
+        new Proposal().from(marked(connection), isClusterMode).addTransaction(all, true).encode();
     add(connection, SlotScope.ofProposal(value), value, all.count(), receiver);
   }
 
