@@ -74,6 +74,7 @@ public final class SlotExport {
   private final Set<Bytes> changedParts = new LinkedHashSet<>();
   private byte @Nullable [] scriptCursor = Layout.start(Layout.SCRIPT);
   private byte @Nullable [] keyCursor;
+  private long frozenFence = -1;
   private long changedBytes;
   private long firstPassBytes;
   private long room;
@@ -156,6 +157,14 @@ public final class SlotExport {
     return changedBytes - firstPassBytes;
   }
 
+  /**
+   * Takes the fence with which the group has just frozen the slots. A replica that lags can still
+   * show an earlier freeze, and lacks the changes since then, so it must not seal.
+   */
+  public void frozenAt(long fence) {
+    frozenFence = fence;
+  }
+
   public boolean isSealed() {
     return isSealed;
   }
@@ -167,7 +176,8 @@ public final class SlotExport {
    */
   @SuppressWarnings("ReferenceEquality") // Other records have not reported their changes.
   public void next(Keyspace keys, Receiver to) {
-    SlotMove present = requireNonNull(keys.slots()).outgoing;
+    SlotState slots = requireNonNull(keys.slots());
+    SlotMove present = slots.outgoing;
     if (keys.records != observed
         || present == null
         || present.attempt() != move.attempt()
@@ -186,7 +196,7 @@ public final class SlotExport {
     sendChanges(keys, to);
     sendFirstPass(keys, to);
     hasCaughtUp = room > 0;
-    if (hasCaughtUp && present.phase() == SlotMove.Phase.FROZEN) {
+    if (hasCaughtUp && present.phase() == SlotMove.Phase.FROZEN && slots.fence == frozenFence) {
       Set<Long> used = new HashSet<>(containers.values());
       numbers.forEach(
           (id, number) -> {

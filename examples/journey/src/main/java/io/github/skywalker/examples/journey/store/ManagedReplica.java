@@ -65,6 +65,10 @@ public final class ManagedReplica implements QueryMachine {
       return database.withKeys(keys -> records.backlog());
     }
 
+    public void frozenAt(long fence) {
+      records.frozenAt(fence);
+    }
+
     public boolean isSealed() {
       return records.isSealed();
     }

@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.journey.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -123,6 +124,9 @@ class SlotMoveTest {
       }
       addressee = target;
       batches++;
+      if (move.phase() == SlotMove.Phase.FROZEN) {
+        export.frozenAt(source.state().fence());
+      }
       return export.next();
     }
 
@@ -208,6 +212,24 @@ class SlotMoveTest {
     assertNotEquals("", first.step(mover.steps.release()));
     mover.finish();
     assertEquals("3", second.run("INCR " + MOVING));
+  }
+
+  @Test
+  void aReplicaThatStillShowsAnEarlierFreezeDoesNotSeal() throws IOException {
+    Mover mover = grow();
+    mover.until(SlotMove.Phase.FROZEN);
+    // Another member has answered a thaw and the next freeze.
+    mover.export.frozenAt(first.state().fence() + 1);
+    assertEquals("", second.step(mover.export.next()));
+    assertFalse(mover.export.isSealed());
+
+    first.step(mover.steps.thaw());
+    first.run("SET " + MOVING + " 1");
+    first.step(mover.steps.freeze());
+    assertEquals("", second.step(mover.export.next()));
+    assertTrue(mover.export.isSealed());
+    mover.finish();
+    assertEquals("2", second.run("INCR " + MOVING));
   }
 
   @Test

@@ -148,7 +148,7 @@ final class SlotMover {
       throws IOException, InterruptedException, ExecutionException, TimeoutException {
     limit.begin(export.backlog());
     frozen.reset().start();
-    proposer.change(source.id(), steps.freeze());
+    export.frozenAt(proposer.change(source.id(), steps.freeze()).fence());
     CompletableFuture<?> batch;
     do {
       batch = proposer.startChange(target, export.next());
