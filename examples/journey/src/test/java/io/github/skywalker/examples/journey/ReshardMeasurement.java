@@ -2,7 +2,6 @@ package io.github.skywalker.examples.journey;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.google.common.base.Splitter;
 import com.google.common.base.Strings;
 import com.google.common.io.Closer;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
@@ -143,10 +142,6 @@ class ReshardMeasurement {
                 ServerLifetime.STOP_AT_END_OF_INPUT)
             .optimized()
             .options("-Xmx1g", "-XX:+UseG1GC")
-            .options(
-                Splitter.on(' ')
-                    .omitEmptyStrings()
-                    .splitToList(System.getProperty("serverOptions", "")))
             .start(directory.resolve(server + ".log"));
     closer.register(() -> process.destroyForcibly().onExit().join());
   }
@@ -172,7 +167,7 @@ class ReshardMeasurement {
       probe.awaitRounds(2);
       System.out.printf(Locale.ROOT, " %.2f s |", probe.longestNanos.getThenReset() / 1e9);
     }
-    System.out.println(" until " + java.time.LocalTime.now());
+    System.out.println();
   }
 
   @Test
