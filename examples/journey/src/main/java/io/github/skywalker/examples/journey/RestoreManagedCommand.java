@@ -5,7 +5,7 @@ import io.github.skywalker.examples.journey.server.Server;
 import io.github.skywalker.examples.service.cli.LaunchCommand;
 import io.github.skywalker.paxos.backup.BackupManifest;
 import io.github.skywalker.paxos.backup.ManagedRestore;
-import io.github.skywalker.storage.disk.Directories;
+import io.github.skywalker.paxos.runtime.DataPaths;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -80,7 +80,7 @@ final class RestoreManagedCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     Address own = Address.parse(address);
     List<ManagedRestore.Host> hosts = nodes.stream().map(ManagedRestore.Host::parse).toList();
-    Path from = Directories.resolve(backup, BackupManifest.FILE);
+    Path from = DataPaths.resolve(backup, BackupManifest.FILE);
     ManagedRestore restore =
         clusterId == null
             ? ManagedRestore.of(from, hosts)
