@@ -1,22 +1,19 @@
 package io.github.skywalker.examples.journey;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.github.skywalker.examples.journey.client.RedisClient;
 import io.github.skywalker.examples.journey.client.Servers;
 import io.github.skywalker.examples.journey.protocol.Fields;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
-/**
- * Reads the state of the servers of {@link ServerProcesses}, from their reports and checkpoints.
- */
+/** Reads the state of the servers of {@link ServerProcesses}, from their reports and keys. */
 final class ClusterState {
 
-  private static final int CHECKPOINT_MILLIS = 60_000;
+  private static final int MILLIS = 30_000;
 
   private final ServerProcesses processes;
   private final Servers servers;
@@ -75,54 +72,31 @@ final class ClusterState {
     return line.number(name).orElse(0L);
   }
 
-  /** Takes checkpoints until all nodes have one at the same instance, and compares their files. */
-  void assertEqual(int... nodes) throws Exception {
-    for (int group = 0; group < ServerProcesses.GROUPS; group++) {
-      int id = group;
-      processes.await(
-          "checkpoints at the same instance on all nodes",
-          () ->
-              Arrays.stream(nodes).allMatch(this::takeCheckpoints)
-                  && Arrays.stream(nodes).mapToLong(node -> newest(node, id)).distinct().count()
-                      == 1);
-      byte[] first = Files.readAllBytes(entries(nodes[0], group));
-      assertTrue(first.length > 1000, "the state is empty");
-      for (int node : nodes) {
-        assertTrue(
-            Arrays.equals(first, Files.readAllBytes(entries(node, group))),
-            "Nodes " + nodes[0] + " and " + node + " differ in group " + group);
-      }
+  /** Compares the keys that each server reads from its own state. No client may write meanwhile. */
+  void assertEqual(int... nodes) throws IOException {
+    // A server may still lag, or show keys that are about to expire.
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+    String difference = difference(nodes);
+    while (!difference.isEmpty() && System.nanoTime() - end < 0) {
+      difference = difference(nodes);
     }
+    assertEquals("", difference);
   }
 
-  private boolean takeCheckpoints(int node) {
-    try {
-      return servers.inspect(processes.address(node), "CHECKPOINT", CHECKPOINT_MILLIS).stream()
-          .noneMatch(line -> line.get("failed").isPresent());
-    } catch (IOException unreachable) {
-      return false;
+  private String difference(int... nodes) throws IOException {
+    List<String> first = dump(nodes[0]);
+    assertFalse(first.isEmpty());
+    StringBuilder all = new StringBuilder();
+    for (int i = 1; i < nodes.length; i++) {
+      all.append(KeyDump.difference(first, dump(nodes[i])));
     }
+    return all.toString();
   }
 
-  private Path checkpoints(int node, int group) {
-    return processes.dataOf(node).resolve("paxos/groups/" + group);
-  }
-
-  private long newest(int node, int group) {
-    String[] names = checkpoints(node, group).toFile().list();
-    return names == null
-        ? 0
-        : Arrays.stream(names)
-            .filter(name -> name.startsWith("checkpoint-"))
-            .mapToLong(name -> Long.parseLong(name.substring("checkpoint-".length())))
-            .max()
-            .orElse(0);
-  }
-
-  private Path entries(int node, int group) throws IOException {
-    Path checkpoint = checkpoints(node, group).resolve("checkpoint-" + newest(node, group));
-    try (var files = Files.walk(checkpoint)) {
-      return files.filter(file -> file.endsWith("entries")).findFirst().orElseThrow();
+  private List<String> dump(int node) throws IOException {
+    try (RedisClient client = RedisClient.connect(processes.address(node), MILLIS)) {
+      KeyDump.call(client, "READONLY");
+      return KeyDump.of(client);
     }
   }
 }

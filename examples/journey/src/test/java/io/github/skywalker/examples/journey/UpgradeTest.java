@@ -1,7 +1,6 @@
 package io.github.skywalker.examples.journey;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.examples.journey.client.RedisClient;
@@ -12,7 +11,6 @@ import io.github.skywalker.util.Releases;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -152,27 +150,8 @@ class UpgradeTest {
   /** Pauses the load, and compares the keys that each server reads from its own state. */
   private void assertReplicasAreEqual(Load load) throws Exception {
     load.use(List.of());
-    // A server may still lag, or show keys that are about to expire.
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-    String difference = difference();
-    while (!difference.isEmpty() && System.nanoTime() - end < 0) {
-      difference = difference();
-    }
-    assertEquals("", difference);
+    state.assertEqual(1, 2, 3);
     load.use(processes.addresses(1, 2, 3));
-  }
-
-  private String difference() throws IOException {
-    List<String> first = dump(1);
-    assertFalse(first.isEmpty());
-    return KeyDump.difference(first, dump(2)) + KeyDump.difference(first, dump(3));
-  }
-
-  private List<String> dump(int node) throws IOException {
-    try (RedisClient client = RedisClient.connect(processes.address(node), MILLIS)) {
-      KeyDump.call(client, "READONLY");
-      return KeyDump.of(client);
-    }
   }
 
   private boolean allUse(int format, int... nodes) {
