@@ -13,7 +13,8 @@ final class CommandMeter {
       caller.calledByScript(call.keys.database(), call.words);
     }
     boolean isRead = call.command.isReadOnly();
-    List<byte[]> sources = call.command.readKeys(call.words);
+    List<byte[]> keys = call.command.keys(call.words);
+    List<byte[]> sources = call.command.readKeys(keys);
     int misses = isRead ? 0 : countMissing(call, sources);
     Activity activity = call.keys.activity();
     activity.begin(caller);
@@ -31,7 +32,7 @@ final class CommandMeter {
       if (activity.hasMissed()) {
         misses = activity.hasFound() ? countMissing(call, sources) : sources.size();
       }
-      caller.read(call.command.keys(call.words));
+      caller.read(keys);
     }
     if (call.keys.needsLog()) {
       return; // The read is repeated as a proposal.

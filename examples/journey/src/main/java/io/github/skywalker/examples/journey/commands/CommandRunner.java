@@ -88,7 +88,9 @@ public final class CommandRunner {
         isFull = !call.isInScript || !call.command.flags().contains("write");
       }
       if (keys.settings().reports(EventClass.KEY_MISS)) {
-        call.command.readKeys(call.words).forEach(keys.events()::reportIfMissing);
+        call.command
+            .readKeys(call.command.keys(call.words))
+            .forEach(keys.events()::reportIfMissing);
       }
       call.command.run(call);
     } catch (CommandException error) {

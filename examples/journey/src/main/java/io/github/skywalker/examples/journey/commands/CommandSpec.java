@@ -194,13 +194,14 @@ public final class CommandSpec {
     return Collections.unmodifiableList(keys);
   }
 
-  /** Returns the keys whose absence causes the event keymiss. */
-  List<byte[]> readKeys(byte[][] words) {
+  /** Returns those of the {@link #keys} whose absence causes the event keymiss. */
+  List<byte[]> readKeys(List<byte[]> keys) {
     if (endOfRead == 0) {
       return List.of();
     }
-    List<byte[]> keys = keys(words);
-    return keys.subList(Math.min(firstRead, keys.size()), Math.min(endOfRead, keys.size()));
+    return firstRead == 0 && endOfRead >= keys.size()
+        ? keys
+        : keys.subList(Math.min(firstRead, keys.size()), Math.min(endOfRead, keys.size()));
   }
 
   /** Like {@link #keys}, without channels. */

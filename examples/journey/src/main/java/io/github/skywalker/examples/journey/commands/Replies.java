@@ -16,7 +16,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The replies of consecutive commands, encoded in RESP2 or RESP3. Not thread-safe. */
-public final class Replies {
+public final class Replies implements StringValue.Reader {
 
   /** A reply of this size is allowed even if earlier ones have used up the limit. */
   private static final int SMALL_BYTES = 512;
@@ -25,6 +25,7 @@ public final class Replies {
   private static final int EXCESS_BYTES = 2 << 20;
 
   private static final int SHORTEST_BYTES = 32;
+  private static final byte[] OK = Bytes.of("+OK\r\n");
 
   private final ByteChunks bytes = new ByteChunks();
   private final byte[] digits = new byte[24];
@@ -178,7 +179,7 @@ public final class Replies {
   }
 
   public void ok() {
-    simple("OK");
+    bytes.put(OK, 0, OK.length);
   }
 
   public void simple(String text) {
@@ -208,6 +209,7 @@ public final class Replies {
   }
 
   /** Writes a string, or a null. */
+  @Override
   public void bulk(byte @Nullable [] value) {
     if (value == null) {
       nil();
@@ -220,7 +222,8 @@ public final class Replies {
   }
 
   /** Writes a stored string, or a null. */
-  void string(@Nullable StringValue value) {
+  @Override
+  public void string(@Nullable StringValue value) {
     if (value == null) {
       nil();
     } else {

@@ -110,7 +110,7 @@ final class StringCommands {
   }
 
   private static void get(Call call) {
-    call.out.string(call.keys.string(call.key()));
+    call.keys.readString(call.key(), call.out);
   }
 
   private static void set(Call call) {

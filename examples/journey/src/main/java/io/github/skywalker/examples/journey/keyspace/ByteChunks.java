@@ -35,7 +35,9 @@ public final class ByteChunks {
   }
 
   public byte get(int index) {
-    return chunks.get(index >>> CHUNK_BITS)[index & (CHUNK_BYTES - 1)];
+    return index >= lastStart
+        ? last[index - lastStart]
+        : chunks.get(index >>> CHUNK_BITS)[index & (CHUNK_BYTES - 1)];
   }
 
   public void put(byte value) {
@@ -46,6 +48,11 @@ public final class ByteChunks {
   }
 
   public void put(byte[] array, int offset, int length) {
+    if (length <= last.length - (size - lastStart)) {
+      System.arraycopy(array, offset, last, size - lastStart, length);
+      size += length;
+      return;
+    }
     for (int done = 0; done < length; ) {
       if (size - lastStart == last.length) {
         grow(length - done);

@@ -162,6 +162,11 @@ public final class Keyspace {
     return databases.database;
   }
 
+  /** Returns whether every key belongs to this group. */
+  public boolean ownsAll() {
+    return groups == 1 && state.slots == null;
+  }
+
   /** Returns whether a key belongs to this group. */
   public boolean owns(byte[] key) {
     return state.slots == null
@@ -304,6 +309,19 @@ public final class Keyspace {
       return null;
     }
     return entry.hasBody ? (StringValue) use(entry) : newString(entry.payload);
+  }
+
+  /**
+   * Passes a string to the method of a reader that fits its form. A short string needs no
+   * container.
+   */
+  public void readString(byte[] key, StringValue.Reader reader) {
+    KeyEntry entry = live(key, ValueType.STRING);
+    if (entry != null && entry.hasBody) {
+      reader.string((StringValue) use(entry));
+    } else {
+      reader.bulk(entry == null ? null : entry.payload);
+    }
   }
 
   /** Returns a list, which is empty for a missing key. After a change, call {@link #update}. */

@@ -22,9 +22,13 @@ public final class Settings {
   /** A bit for each class that is published. Every command checks it. */
   private final int events;
 
+  /** The least time of a command for the slow log. Every command checks it. */
+  private final long slowMicros;
+
   private Settings(EnumMap<Setting, String> changed) {
     this.changed = changed;
     this.maxBytes = number(Setting.MAXMEMORY);
+    this.slowMicros = number(Setting.SLOWLOG_LOG_SLOWER_THAN);
     this.policy = EvictionPolicy.of(text(Setting.MAXMEMORY_POLICY));
     Set<EventClass> classes = EventClass.parse(text(Setting.NOTIFY_KEYSPACE_EVENTS));
     boolean hasChannels =
@@ -68,6 +72,11 @@ public final class Settings {
   /** Returns the value of a numeric setting. */
   public long number(Setting setting) {
     return Long.parseLong(text(setting));
+  }
+
+  /** Returns whether an execution of this duration belongs in the slow log. */
+  public boolean isSlow(long nanos) {
+    return slowMicros >= 0 && nanos / 1000 >= slowMicros;
   }
 
   /** Returns whether events of a class are published. */

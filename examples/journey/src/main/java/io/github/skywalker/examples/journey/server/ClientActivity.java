@@ -75,7 +75,7 @@ final class ClientActivity implements CommandClient {
   @Override
   public void executed(String name, byte[][] words, long nanos, boolean hasFailed) {
     statistics.executed(name, words, nanos, hasFailed);
-    if (services.slowLog.isSlow(nanos) && !name.equals("exec")) {
+    if (services.groups.settings().isSlow(nanos) && !name.equals("exec")) {
       services.slowLog.add(CommandReport.abridge(words), nanos, client.address(), client.name());
     }
   }

@@ -88,9 +88,7 @@ final class Services implements KeyspaceListener, AutoCloseable {
     clusterCommands = new ClusterCommands(groups, topology);
     connectionCommands = new ConnectionCommands(groups, clients);
     serverCommands = new ServerCommands(groups, clients, blocked, subscriptions, statistics, port);
-    slowLog =
-        new SlowLog(
-            () -> setting(Setting.SLOWLOG_LOG_SLOWER_THAN), () -> setting(Setting.SLOWLOG_MAX_LEN));
+    slowLog = new SlowLog(() -> groups.settings().number(Setting.SLOWLOG_MAX_LEN));
     configCommands = new ConfigCommands(groups, options, statistics, port);
   }
 
@@ -142,10 +140,6 @@ final class Services implements KeyspaceListener, AutoCloseable {
         monitor.scheduleWithFixedDelay(
             this::observe, MONITOR_MILLIS, MONITOR_MILLIS, TimeUnit.MILLISECONDS);
     return this;
-  }
-
-  private long setting(Setting setting) {
-    return groups.settings().number(setting);
   }
 
   private void observe() {

@@ -3,7 +3,6 @@ package io.github.skywalker.examples.journey.store;
 import io.github.skywalker.examples.journey.keyspace.ByteChunks;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.CommandClient;
-import io.github.skywalker.examples.journey.keyspace.Setting;
 import io.github.skywalker.examples.journey.keyspace.Settings;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -84,7 +83,7 @@ public final class CommandReport {
 
     @Override
     public void executed(String name, byte[][] words, long nanos, boolean hasFailed) {
-      boolean isSlow = slowMicros >= 0 && nanos / 1000 >= slowMicros;
+      boolean isSlow = settings.isSlow(nanos);
       if (bytes.size() >= (isSlow ? 2 * FULL_BYTES : FULL_BYTES)) {
         return;
       }
@@ -112,10 +111,10 @@ public final class CommandReport {
   }
 
   private final ByteChunks bytes = new ByteChunks();
-  private final long slowMicros;
+  private final Settings settings;
 
   CommandReport(Settings settings) {
-    slowMicros = settings.number(Setting.SLOWLOG_LOG_SLOWER_THAN);
+    this.settings = settings;
   }
 
   /** Returns the number that the ids of the clients of one server have in common. */

@@ -181,7 +181,7 @@ public final class Database implements StateMachine, AutoCloseable {
 
   /** Runs a query if it has to wait neither for the disk nor for another thread; otherwise null. */
   public <T> @Nullable T askWithoutWaiting(Query<T> query) throws IOException {
-    return lock.withoutWaiting(() -> query.ask(this));
+    return lock.withoutWaiting(query, this);
   }
 
   /**

@@ -35,15 +35,15 @@ final class DatabaseLock {
     lock.unlock();
   }
 
-  /** Runs a task if it has to wait neither for the disk nor for another thread; otherwise null. */
-  <T> @Nullable T withoutWaiting(Task<T> task) throws IOException {
+  /** Runs a query if it has to wait neither for the disk nor for another thread; otherwise null. */
+  <T> @Nullable T withoutWaiting(Database.Query<T> query, Database database) throws IOException {
     if (!lock.tryLock()
         && !Uninterruptibles.tryLockUninterruptibly(lock, LOCK_MICROS, TimeUnit.MICROSECONDS)) {
       return null;
     }
     try {
       workspace.allowWaiting(false);
-      return task.run();
+      return query.ask(database);
     } catch (Workspace.MustWait mustWait) {
       return null;
     } finally {

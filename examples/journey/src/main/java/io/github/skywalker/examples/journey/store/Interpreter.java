@@ -121,7 +121,7 @@ final class Interpreter implements Command.Handler<Object> {
         if (command == null) {
           throw unknown("the name " + Bytes.text(words[0]));
         }
-        String refusal = refusal(command.storedKeys(words));
+        String refusal = refusal(command, words);
         if (refusal != null) {
           return Replies.refused(refusal);
         }
@@ -194,7 +194,7 @@ final class Interpreter implements Command.Handler<Object> {
     if (!command.isReadOnly()) {
       throw new IllegalArgumentException(command.name() + " must be proposed");
     }
-    String refusal = refusal(command.storedKeys(words));
+    String refusal = refusal(command, words);
     if (refusal == null && !isFormat1()) {
       runner.begin(ThreadLocalRandom.current().nextLong());
       runner.run(command, words, resp3, out);
@@ -218,6 +218,10 @@ final class Interpreter implements Command.Handler<Object> {
 
   private byte @Nullable [] oldString(byte[] key) {
     return records.get(RecordKeys.data(key));
+  }
+
+  private @Nullable String refusal(CommandSpec command, byte[][] words) {
+    return refusal(keys.ownsAll() ? List.of() : command.storedKeys(words));
   }
 
   /**

@@ -1,13 +1,14 @@
 package io.github.skywalker.examples.journey.store;
 
 import com.google.common.collect.AbstractIterator;
-import com.google.common.collect.ImmutableList;
 import com.google.common.primitives.Longs;
 import io.github.skywalker.examples.journey.commands.CommandSpec;
 import io.github.skywalker.examples.journey.commands.DataCommands;
 import io.github.skywalker.examples.journey.keyspace.ByteChunks;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -169,6 +170,14 @@ public final class Proposal {
     return to.array();
   }
 
+  /** Removes all steps, and keeps at most one chunk of the buffer for further ones. */
+  public void clear() {
+    steps.truncate(0);
+    count = 0;
+    connection = ANONYMOUS;
+    database = 0;
+  }
+
   /** Changes the result of {@link #encode} to format 3. Leaves a {@link Command} as it is. */
   static void raiseFormat(byte[] value) {
     if (value[0] == FORMAT_2) {
@@ -181,17 +190,26 @@ public final class Proposal {
    * IllegalArgumentException} if it is incomplete.
    */
   static Iterable<Step> decode(ByteBuffer value) {
-    Iterable<Step> steps =
-        () ->
-            new AbstractIterator<Step>() {
-              private final ByteBuffer from = value.duplicate().position(value.position() + 1);
+    if (value.remaining() > DECODED_BYTES) {
+      return () ->
+          new AbstractIterator<Step>() {
+            private final ByteBuffer from = stepsOf(value);
 
-              @Override
-              protected @Nullable Step computeNext() {
-                return from.hasRemaining() ? nextStep(from) : endOfData();
-              }
-            };
-    return value.remaining() > DECODED_BYTES ? steps : ImmutableList.copyOf(steps);
+            @Override
+            protected @Nullable Step computeNext() {
+              return from.hasRemaining() ? nextStep(from) : endOfData();
+            }
+          };
+    }
+    List<Step> steps = new ArrayList<>();
+    for (ByteBuffer from = stepsOf(value); from.hasRemaining(); ) {
+      steps.add(nextStep(from));
+    }
+    return steps;
+  }
+
+  private static ByteBuffer stepsOf(ByteBuffer value) {
+    return value.duplicate().position(value.position() + 1);
   }
 
   private static Step nextStep(ByteBuffer from) {

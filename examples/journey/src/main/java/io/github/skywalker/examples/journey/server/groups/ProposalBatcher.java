@@ -99,7 +99,7 @@ public final class ProposalBatcher implements CommandSink {
   private void seal() {
     if (!receivers.isEmpty()) {
       complete.add(new Batch(open.encode(), receivers));
-      open = new Proposal();
+      open.clear();
       receivers = new ArrayList<>();
     }
   }
@@ -110,6 +110,9 @@ public final class ProposalBatcher implements CommandSink {
     if (refusal != null) {
       refuseWaiting(refusal);
       return;
+    }
+    if (undecided == 0 && receivers.isEmpty()) {
+      open = new Proposal(); // Only a busy group keeps its buffer.
     }
     if (undecided == 0 || open.size() > BATCH_BYTES) {
       seal();

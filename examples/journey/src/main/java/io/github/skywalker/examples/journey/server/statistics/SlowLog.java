@@ -40,7 +40,6 @@ public final class SlowLog {
     }
   }
 
-  private final LongSupplier leastMicros;
   private final LongSupplier maxEntries;
 
   /** The newest entry is the first. Guarded by {@code this}. */
@@ -49,20 +48,9 @@ public final class SlowLog {
   private long nextId;
   private int bytes;
 
-  /**
-   * Creates an empty log.
-   *
-   * @param leastMicros the setting slowlog-log-slower-than
-   * @param maxEntries the setting slowlog-max-len
-   */
-  public SlowLog(LongSupplier leastMicros, LongSupplier maxEntries) {
-    this.leastMicros = leastMicros;
+  /** Creates an empty log, with the setting slowlog-max-len. */
+  public SlowLog(LongSupplier maxEntries) {
     this.maxEntries = maxEntries;
-  }
-
-  public boolean isSlow(long nanos) {
-    long least = leastMicros.getAsLong();
-    return least >= 0 && nanos / 1000 >= least;
   }
 
   /**

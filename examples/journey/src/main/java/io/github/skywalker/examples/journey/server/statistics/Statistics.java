@@ -84,14 +84,20 @@ public final class Statistics {
 
   /** Returns the statistics of a known command, or of its subcommand if that is known too. */
   public CommandStatistics of(String command, byte[][] words) {
-    Set<String> subcommands = words.length > 1 ? SUBCOMMANDS.get(command) : null;
-    String name = command;
-    if (subcommands != null) {
-      String subcommand = new Request.Call(words).keyword(1);
-      name = subcommands.contains(subcommand) ? command + "|" + subcommand : command;
+    CommandStatistics whole = named(command);
+    if (words.length == 1 || whole.subcommands.isEmpty()) {
+      return whole;
     }
+    String subcommand = new Request.Call(words).keyword(1);
+    return whole.subcommands.contains(subcommand) ? named(command + "|" + subcommand) : whole;
+  }
+
+  private CommandStatistics named(String name) {
     CommandStatistics known = commands.get(name);
-    return known != null ? known : commands.computeIfAbsent(name, each -> new CommandStatistics());
+    return known != null
+        ? known
+        : commands.computeIfAbsent(
+            name, each -> new CommandStatistics(SUBCOMMANDS.getOrDefault(each, Set.of())));
   }
 
   public void lookedUp(int hits, int misses) {
@@ -152,7 +158,10 @@ public final class Statistics {
   }
 
   public List<String> describeCalls() {
-    return lines("cmdstat_", commands, CommandStatistics::describeCalls);
+    return lines(
+        "cmdstat_",
+        Maps.filterValues(commands, CommandStatistics::hasCounts),
+        CommandStatistics::describeCalls);
   }
 
   public List<String> describeErrors() {

@@ -34,6 +34,11 @@ public final class RequestParser {
   private static final int UNAUTHENTICATED_WORDS = 10;
   private static final int UNAUTHENTICATED_BULK_BYTES = 16 << 10;
 
+  /** With these limits, a command that {@link #shortCommand} decodes exceeds no other limit. */
+  private static final int SHORT_WORDS = 16;
+
+  private static final int SHORT_DIGITS = 4;
+
   private final Queue<byte[]> chunks = new ArrayDeque<>(2);
   private long queuedBytes;
   private byte[] chunk = EMPTY;
@@ -89,7 +94,7 @@ public final class RequestParser {
     while (hasInput()) {
       Request request =
           switch (state) {
-            case COMMAND -> readLine() ? startCommand(isAuthenticated) : null;
+            case COMMAND -> readCommand(isAuthenticated);
             case WORD_HEADER -> readLine() ? startWord(isAuthenticated) : null;
             case WORD -> readWord();
             case WORD_END -> endWord();
@@ -126,6 +131,60 @@ public final class RequestParser {
     chunk = chunks.remove();
     queuedBytes -= chunk.length + Limits.ARRAY_OVERHEAD;
     return true;
+  }
+
+  private @Nullable Request readCommand(boolean isAuthenticated) {
+    if (isAuthenticated && partialLine == null) {
+      int start = at;
+      Request whole = shortCommand();
+      if (whole != null) {
+        return whole;
+      }
+      at = start;
+    }
+    return readLine() ? startCommand(isAuthenticated) : null;
+  }
+
+  /**
+   * Decodes a short, valid command that lies within the present chunk, as most do. Returns null for
+   * any other input, which is then decoded state by state.
+   */
+  private @Nullable Request shortCommand() {
+    int count = shortHeader('*');
+    if (count < 1 || count > SHORT_WORDS) {
+      return null;
+    }
+    byte[][] all = new byte[count][];
+    for (int i = 0; i < count; i++) {
+      int length = shortHeader('$');
+      if (length < 0 || !isLineEnd(at + length)) {
+        return null;
+      }
+      all[i] = Arrays.copyOfRange(chunk, at, at + length);
+      at += length + 2;
+    }
+    return new Request.Call(all);
+  }
+
+  /** Reads a line with a type and a short number. Returns the number, or -1 for other input. */
+  private int shortHeader(char type) {
+    byte[] input = chunk;
+    int first = at + 1;
+    if (first >= input.length || input[at] != type) {
+      return -1;
+    }
+    int limit = Math.min(input.length, first + (input[first] == '0' ? 1 : SHORT_DIGITS));
+    int end = first;
+    int value = 0;
+    while (end < limit && input[end] >= '0' && input[end] <= '9') {
+      value = 10 * value + input[end++] - '0';
+    }
+    at = end + 2;
+    return end > first && isLineEnd(end) ? value : -1;
+  }
+
+  private boolean isLineEnd(int index) {
+    return index + 1 < chunk.length && chunk[index] == '\r' && chunk[index + 1] == '\n';
   }
 
   /** Returns true when a line is complete, or is too long already. */

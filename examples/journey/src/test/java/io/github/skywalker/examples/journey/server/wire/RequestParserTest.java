@@ -5,10 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.base.Splitter;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -92,7 +95,64 @@ class RequestParserTest {
     assertNull(parser.next(true));
   }
 
+  /** A command within one read takes a shorter path through the parser. */
+  @Test
+  void theDivisionOfTheInputIntoReadsDoesNotChangeTheRequests() {
+    Random random = new Random(1);
+    int calls = 0;
+    int refusals = 0;
+    for (int i = 0; i < 3000; i++) {
+      String input = damage(commands(random), random);
+      List<String> expected = requestsInPieces(input, 1);
+      assertEquals(expected, requestsInPieces(input, input.length()), input);
+      assertEquals(expected, requestsInPieces(input, 2 + random.nextInt(40)), input);
+      calls += Collections.frequency(expected, "[PING]");
+      refusals += expected.stream().anyMatch(each -> each.startsWith("ERR")) ? 1 : 0;
+    }
+    assertTrue(
+        calls > 500 && refusals > 500, calls + " complete inputs, " + refusals + " refused ones");
+  }
+
+  private static String commands(Random random) {
+    StringBuilder all = new StringBuilder();
+    for (int commands = 1 + random.nextInt(2); commands > 0; commands--) {
+      int words = random.nextInt(random.nextInt(10) == 0 ? 20 : 4);
+      all.append('*').append(words).append("\r\n");
+      for (int i = 0; i < words; i++) {
+        int length = random.nextInt(200) == 0 ? 9998 + random.nextInt(4) : random.nextInt(12);
+        all.append('$').append(length).append("\r\n").append("x".repeat(length)).append("\r\n");
+      }
+    }
+    return all + "*1\r\n$4\r\nPING\r\n";
+  }
+
+  /** Inserts, replaces or removes up to two characters. */
+  private static String damage(String input, Random random) {
+    String characters = "*$019-+ x\r\n";
+    StringBuilder damaged = new StringBuilder(input);
+    for (int changes = random.nextInt(3); changes > 0; changes--) {
+      int at = random.nextInt(damaged.length());
+      int which = random.nextInt(characters.length());
+      damaged.replace(
+          at, at + random.nextInt(2), characters.substring(which, which + random.nextInt(2)));
+    }
+    return damaged.toString();
+  }
+
+  private static List<String> requestsInPieces(String bytes, int length) {
+    RequestParser parser = new RequestParser();
+    List<String> all = new ArrayList<>();
+    for (String piece : Splitter.fixedLength(length).split(bytes)) {
+      all.addAll(requests(parser, piece));
+    }
+    return all;
+  }
+
   private List<String> requests(String bytes) {
+    return requests(parser, bytes);
+  }
+
+  private static List<String> requests(RequestParser parser, String bytes) {
     parser.add(bytes.getBytes(ISO_8859_1));
     List<String> requests = new ArrayList<>();
     for (Request next = parser.next(true); next != null; next = parser.next(true)) {
