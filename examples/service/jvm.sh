@@ -70,6 +70,12 @@ if [[ "${1:-}" == server && -n "${SERVICE_HEAP_PERCENT:-}" ]] && ! user_sets '-X
   common+=("-XX:InitialRAMPercentage=$SERVICE_HEAP_PERCENT" "-XX:MaxRAMPercentage=$SERVICE_HEAP_PERCENT")
 fi
 
+# Huge pages make journey about 5% faster. In this mode of Linux, a process gets them only if it asks.
+if [[ "$name:${1:-}" =~ ^journey:(server|cluster)$ ]] && ! user_sets 'HugePages|LargePages' \
+  && grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then
+  common+=(-XX:+UseTransparentHugePages)
+fi
+
 # By default, the malloc of glibc keeps hundreds of megabytes that RocksDB has freed.
 if [[ "$name" == journey ]]; then
   export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}" MALLOC_MMAP_THRESHOLD_="${MALLOC_MMAP_THRESHOLD_:-131072}"

@@ -98,7 +98,7 @@ class SpeedComparison {
     Column redis = startRedis();
     Column etcd = startEtcd();
     round(List.of(redis, etcd));
-    List<Column> journey = startJourney("journey", System.getProperty("java.class.path"));
+    List<Column> journey = startThisBuild("journey");
     List<Column> columns = new ArrayList<>(List.of(redis));
     columns.addAll(journey);
     for (int i = 0; i < WARM_UP_ROUNDS; i++) {
@@ -113,8 +113,8 @@ class SpeedComparison {
   void withTheLastRelease() throws Exception {
     List<Column> columns =
         List.of(
-            startJourney("last release", Releases.jar()).get(0),
-            startJourney("this build", System.getProperty("java.class.path")).get(0));
+            startJourney("last release", Releases.jar(), LAUNCHER_OPTIONS).get(0),
+            startThisBuild("this build").get(0));
     for (int i = 0; i < WARM_UP_ROUNDS; i++) {
       round(columns);
     }
@@ -172,9 +172,23 @@ class SpeedComparison {
     };
   }
 
-  private List<Column> startJourney(String name, String classPath) throws Exception {
+  private List<Column> startThisBuild(String name) throws Exception {
+    return startJourney(
+        name, System.getProperty("java.class.path"), LAUNCHER_OPTIONS + hugePages());
+  }
+
+  /** Returns the option that the launcher script adds since version 0.3.0, if Linux allows it. */
+  private static String hugePages() throws IOException {
+    Path mode = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
+    return Files.exists(mode) && Files.readString(mode).contains("[madvise]")
+        ? " -XX:+UseTransparentHugePages"
+        : "";
+  }
+
+  private List<Column> startJourney(String name, String classPath, String options)
+      throws Exception {
     RunningCluster cluster =
-        new RunningCluster(classPath, directory.resolve(name), LAUNCHER_OPTIONS, List.of());
+        new RunningCluster(classPath, directory.resolve(name), options, List.of());
     closer.register(cluster::close);
     List<Integer> masters = cluster.awaitMasters("");
     int group = Slots.groupOf(Slots.of("key:__rand_int__".getBytes(UTF_8)), masters.size());
