@@ -70,7 +70,7 @@ final class HiddenKeys {
   }
 
   void storePart(byte[] key, byte @Nullable [] value, long firstId) {
-    byte[] own = withId(key, firstId + Layout.numberOf(key));
+    byte[] own = own(key, firstId);
     if (value == null) {
       keys.records.delete(own);
     } else {
@@ -78,11 +78,14 @@ final class HiddenKeys {
     }
   }
 
-  /** Deletes the parts of the containers from one id up to another, which is excluded. */
-  void deleteParts(long from, long to) {
-    keys.records.deleteRange(
-        Layout.numbered(Layout.PART, from, Bytes.EMPTY),
-        Layout.numbered(Layout.PART, to, Bytes.EMPTY));
+  /** Deletes the parts from one key up to another, which is excluded. */
+  void deleteParts(byte[] from, byte[] to, long firstId) {
+    keys.records.deleteRange(own(from, firstId), own(to, firstId));
+  }
+
+  /** Returns the key of a part with the local id of its container instead of the number. */
+  private static byte[] own(byte[] key, long firstId) {
+    return withId(key, firstId + Layout.numberOf(key));
   }
 
   private KeyEntry loaded(KeyEntry entry) {

@@ -180,7 +180,8 @@ final class Parts {
     records.deleteRange(start(id), start(id + 1));
   }
 
-  private static byte[] start(long id) {
+  /** Returns the lowest key of the parts of a container. */
+  static byte[] start(long id) {
     return Layout.numbered(Layout.PART, id, Bytes.EMPTY);
   }
 

@@ -66,4 +66,13 @@ public interface Records {
           return true;
         });
   }
+
+  /** Receives the changes of records. */
+  interface Observer {
+    /** A record was written or deleted. */
+    void changed(byte[] key);
+
+    /** A range was deleted, and its records are not reported one by one. */
+    void deleted(byte[] from, byte[] to);
+  }
 }

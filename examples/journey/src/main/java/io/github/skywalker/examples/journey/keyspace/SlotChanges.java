@@ -195,7 +195,8 @@ public final class SlotChanges {
       if (!new HiddenKeys(keys).deleteSome(earlier, false)) {
         return;
       }
-      new HiddenKeys(keys).deleteParts(earlier.firstId(), earlier.firstId() + (1L << Integer.SIZE));
+      new HiddenKeys(keys)
+          .deleteParts(Parts.start(0), Parts.start(1L << Integer.SIZE), earlier.firstId());
     }
     next.incoming.put(
         attempt.source(),
@@ -224,8 +225,8 @@ public final class SlotChanges {
       }
 
       @Override
-      public void unusedContainer(long number) {
-        hidden.deleteParts(move.firstId() + number, move.firstId() + number + 1);
+      public void deletedParts(byte[] from, byte[] to) {
+        hidden.deleteParts(from, to, move.firstId());
       }
 
       @Override

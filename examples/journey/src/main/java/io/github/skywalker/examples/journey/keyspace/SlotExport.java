@@ -4,12 +4,14 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.primitives.Ints;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * 1. The progress is only in memory: after a crash, the move begins again. Guarded by the
  * database's lock.
  */
-public final class SlotExport {
+public final class SlotExport implements Records.Observer {
 
   /** The limits of the slots that move together. One slot can exceed them. */
   private static final int RANGE_SLOTS = 1024;
@@ -48,14 +50,16 @@ public final class SlotExport {
 
     void part(byte[] key, byte @Nullable [] value);
 
-    /** No key has the container with this number any more. */
-    void unusedContainer(long number);
+    /** The parts from one key up to another, which is excluded, do not exist any more. */
+    void deletedParts(byte[] from, byte[] to);
 
     void script(byte[] sha, byte[] text);
 
     /** The copy is complete. */
     void seal(byte[] source);
   }
+
+  private record Range(byte[] from, byte[] to) {}
 
   private final SlotMove move;
   private final Records observed;
@@ -72,6 +76,7 @@ public final class SlotExport {
 
   private final Set<Bytes> changedKeys = new LinkedHashSet<>();
   private final Set<Bytes> changedParts = new LinkedHashSet<>();
+  private final List<Range> deletedRanges = new ArrayList<>();
   private byte @Nullable [] scriptCursor = Layout.start(Layout.SCRIPT);
   private byte @Nullable [] keyCursor;
   private long frozenFence = -1;
@@ -83,7 +88,7 @@ public final class SlotExport {
   private boolean isSealed;
 
   /**
-   * Begins an export. The caller must pass each later change of a record to {@link #changed}.
+   * Begins an export. The caller must pass each later change of a record to this observer.
    *
    * @param sentScripts the scripts that the target has; the export adds those that it sends
    */
@@ -125,7 +130,7 @@ public final class SlotExport {
     return keys.databases.ofDatabase(0).records;
   }
 
-  /** Notes that a stored record was written or deleted. */
+  @Override
   public void changed(byte[] stored) {
     byte[] record =
         stored[0] == Layout.SPACE ? Arrays.copyOfRange(stored, 2, stored.length) : stored;
@@ -136,6 +141,17 @@ public final class SlotExport {
       if (keyCursor == null || Arrays.compareUnsigned(record, keyCursor) < 0) {
         note(changedKeys, Layout.keyOf(record));
       }
+    }
+  }
+
+  @Override
+  public void deleted(byte[] from, byte[] to) {
+    // Whole containers are deleted with the seal.
+    if (from[0] == Layout.PART
+        && to[0] == Layout.PART
+        && Layout.numberOf(from) == Layout.numberOf(to)
+        && numbers.containsKey(Layout.numberOf(from))) {
+      deletedRanges.add(new Range(from, to));
     }
   }
 
@@ -188,6 +204,9 @@ public final class SlotExport {
     keys.parts.writeBack();
     room = BATCH_BYTES;
     batchesLeft += keyCursor != null || !partCursors.isEmpty() ? 1 : -1;
+    // These come first, because the other records are read in their present state.
+    deletedRanges.forEach(range -> to.deletedParts(numbered(range.from()), numbered(range.to())));
+    deletedRanges.clear();
     sendScripts(keys, to);
     if (changedBytes > MAX_CHANGED_BYTES / 2) {
       sendChanges(keys, to);
@@ -201,7 +220,7 @@ public final class SlotExport {
       numbers.forEach(
           (id, number) -> {
             if (!used.contains(id)) {
-              to.unusedContainer(number);
+              to.deletedParts(Parts.start(number), Parts.start(number + 1));
             }
           });
       to.seal(SlotChanges.sealOf(keys));
@@ -242,7 +261,7 @@ public final class SlotExport {
           send(
               keys.records,
               from,
-              Layout.numbered(Layout.PART, Layout.numberOf(from) + 1, Bytes.EMPTY),
+              Parts.start(Layout.numberOf(from) + 1),
               row -> sendPart(row.key(), row.value(), to));
       if (rest != null) {
         partCursors.addFirst(rest);
@@ -288,7 +307,7 @@ public final class SlotExport {
       long id = HiddenKeys.idOf(body);
       containers.put(new Bytes(key), id);
       if (numbers.putIfAbsent(id, numbers.size() + 1L) == null) {
-        partCursors.add(Layout.numbered(Layout.PART, id, Bytes.EMPTY));
+        partCursors.add(Parts.start(id));
       }
       body = HiddenKeys.withId(body, requireNonNull(numbers.get(id)));
     }
@@ -299,7 +318,12 @@ public final class SlotExport {
 
   private void sendPart(byte[] key, byte @Nullable [] value, Receiver to) {
     use(key, value);
-    to.part(HiddenKeys.withId(key, requireNonNull(numbers.get(Layout.numberOf(key)))), value);
+    to.part(numbered(key), value);
+  }
+
+  /** Returns the key of a part with the number of its container instead of the id. */
+  private byte[] numbered(byte[] key) {
+    return HiddenKeys.withId(key, requireNonNull(numbers.get(Layout.numberOf(key))));
   }
 
   private void use(byte[] key, byte @Nullable [] value) {

@@ -13,6 +13,7 @@ import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.Distribution;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.KeyspaceListener;
+import io.github.skywalker.examples.journey.keyspace.Records;
 import io.github.skywalker.examples.journey.keyspace.Settings;
 import io.github.skywalker.examples.journey.keyspace.Usage;
 import io.github.skywalker.examples.journey.keyspace.Watches;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -273,8 +273,8 @@ public final class Database implements StateMachine, AutoCloseable {
     return withKeys(function);
   }
 
-  /** Sets the receiver of the keys of changed records, until a checkpoint is loaded. */
-  void observe(@Nullable Consumer<byte[]> observer) {
+  /** Sets the observer of the records, until a checkpoint is loaded. */
+  void observe(Records.@Nullable Observer observer) {
     records.observer = observer;
   }
 

@@ -155,7 +155,7 @@ public final class ManagedReplica implements QueryMachine {
     return database.withKeys(
         keys -> {
           SlotExport records = new SlotExport(keys, steps.move(), sentScripts);
-          database.observe(records::changed);
+          database.observe(records);
           return new Export(steps, records);
         });
   }

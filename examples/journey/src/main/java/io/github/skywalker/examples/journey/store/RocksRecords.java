@@ -15,7 +15,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -68,8 +67,7 @@ final class RocksRecords implements Records {
   private volatile boolean closed;
   private volatile @Nullable String broken;
 
-  /** Receives the key of each record that is written or deleted, but no deleted range. */
-  volatile @Nullable Consumer<byte[]> observer;
+  volatile @Nullable Observer observer;
 
   RocksRecords(
       DatabaseFiles files, RocksFiles db, Workspace workspace, LongSupplier maxPendingBytes)
@@ -121,9 +119,9 @@ final class RocksRecords implements Records {
 
   private void change(byte[] key, byte @Nullable [] value) {
     pending.put(key, value);
-    Consumer<byte[]> present = observer;
+    Observer present = observer;
     if (present != null) {
-      present.accept(key);
+      present.changed(key);
     }
     limitPending();
   }
@@ -135,6 +133,10 @@ final class RocksRecords implements Records {
         || first.stream().mapToLong(row -> (long) row.key().length + row.value().length).sum()
             > SINGLE_DELETION_BYTES) {
       pending.deleteRange(from, to);
+      Observer present = observer;
+      if (present != null) {
+        present.deleted(from, to);
+      }
       limitPending();
     } else {
       first.forEach(row -> delete(row.key()));

@@ -43,7 +43,7 @@ public final class SlotSteps {
 
   private static final byte KEY = 12;
   private static final byte PART = 13;
-  private static final byte UNUSED_CONTAINER = 14;
+  private static final byte DELETED_PARTS = 14;
   private static final byte SCRIPT = 15;
   private static final byte SEAL = 16;
 
@@ -75,8 +75,8 @@ public final class SlotSteps {
     }
 
     @Override
-    public void unusedContainer(long number) {
-      steps.step(UNUSED_CONTAINER, numbers(number));
+    public void deletedParts(byte[] from, byte[] to) {
+      steps.step(DELETED_PARTS, from, to);
     }
 
     @Override
@@ -216,7 +216,7 @@ public final class SlotSteps {
     switch (step.kind()) {
       case KEY -> receiver.key(words[0], second, words.length > 2 ? words[2] : null);
       case PART -> receiver.part(words[0], second);
-      case UNUSED_CONTAINER -> receiver.unusedContainer(Longs.fromByteArray(words[0]));
+      case DELETED_PARTS -> receiver.deletedParts(words[0], words[1]);
       case SCRIPT -> receiver.script(words[0], words[1]);
       case SEAL -> receiver.seal(words[0]);
       default -> throw Interpreter.unknown("kind " + step.kind());

@@ -143,6 +143,28 @@ class SlotMoveTest {
   }
 
   @Test
+  void longEntriesThatAreTrimmedDuringTheCopyLeaveNoRecords() throws IOException {
+    String words = " field " + "v".repeat(600);
+    for (int id = 1; id <= 2500; id++) {
+      first.run("XADD " + MOVING + " " + id + words);
+    }
+    Mover mover = grow();
+    mover.until(SlotMove.Phase.FROZEN);
+    first.step(mover.steps.thaw());
+    assertEquals("2500", first.run("XTRIM " + MOVING + " MAXLEN 0"));
+    // This entry lies within the deleted range.
+    assertEquals("OK", first.run("XSETID " + MOVING + " 1"));
+    first.run("XADD " + MOVING + " 2000" + words);
+    String entries = first.run("XRANGE " + MOVING + " - +");
+    long parts = first.parts();
+    mover.finish();
+
+    assertEquals(entries, second.run("XRANGE " + MOVING + " - +"));
+    assertEquals(parts, second.parts());
+    second.assertEqualReplicas();
+  }
+
+  @Test
   void aLargeCollectionThatChangesIsFrozenOnlyForItsLastChanges() throws IOException {
     for (int i = 0; i < 10; i++) {
       first.run("RPUSH " + MOVING + (" " + "x".repeat(100)).repeat(2000));
