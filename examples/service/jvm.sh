@@ -19,7 +19,9 @@ user_sets() { [[ "${!variable:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-} ${
 common=(-Dsun.misc.unsafe.memory.access=allow)
 
 # Less inlining shortens compilation, so a node reaches its speed sooner.
-user_sets Inline || common+=(-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6)
+# With the lower limit, journey answers about 10% fewer pipelined reads.
+[[ "$name" == journey ]] && inline_size=100 || inline_size=50
+user_sets Inline || common+=("-XX:FreqInlineSize=$inline_size" -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6)
 
 # The archive for class data sharing fits one jar and one JDK. The JVM checks that, too, and ignores another archive.
 jdk="$(readlink -f "$java")"

@@ -39,8 +39,8 @@ class SpeedComparison {
   private static final int ROUNDS = Integer.getInteger("rounds", 3);
   private static final int WARM_UP_ROUNDS = Integer.getInteger("warmup", 12);
 
-  /** The options for the compiler that the launcher script sets. */
-  private static final String LAUNCHER_OPTIONS =
+  /** The options for the compiler that the launcher script of the last release sets. */
+  private static final String RELEASED_OPTIONS =
       "-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6";
 
   /** A load, which is a row of the table. */
@@ -113,7 +113,7 @@ class SpeedComparison {
   void withTheLastRelease() throws Exception {
     List<Column> columns =
         List.of(
-            startJourney("last release", Releases.jar(), LAUNCHER_OPTIONS).get(0),
+            startJourney("last release", Releases.jar(), RELEASED_OPTIONS).get(0),
             startThisBuild("this build").get(0));
     for (int i = 0; i < WARM_UP_ROUNDS; i++) {
       round(columns);
@@ -173,16 +173,15 @@ class SpeedComparison {
   }
 
   private List<Column> startThisBuild(String name) throws Exception {
-    return startJourney(
-        name, System.getProperty("java.class.path"), LAUNCHER_OPTIONS + hugePages());
+    return startJourney(name, System.getProperty("java.class.path"), launcherOptions());
   }
 
-  /** Returns the option that the launcher script adds since version 0.3.0, if Linux allows it. */
-  private static String hugePages() throws IOException {
+  /** Returns the options of jvm.sh that affect the speed. */
+  private static String launcherOptions() throws IOException {
     Path mode = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
-    return Files.exists(mode) && Files.readString(mode).contains("[madvise]")
-        ? " -XX:+UseTransparentHugePages"
-        : "";
+    boolean asksForHugePages = Files.exists(mode) && Files.readString(mode).contains("[madvise]");
+    return "-XX:FreqInlineSize=100 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6"
+        + (asksForHugePages ? " -XX:+UseTransparentHugePages" : "");
   }
 
   private List<Column> startJourney(String name, String classPath, String options)
