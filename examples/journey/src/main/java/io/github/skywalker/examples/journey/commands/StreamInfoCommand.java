@@ -39,6 +39,7 @@ final class StreamInfoCommand {
         .local()
         .noKeys()
         .moreKeys(StreamGroupCommand::keyAfterSubcommand)
+        .readsFirst()
         .format3();
   }
 

@@ -98,6 +98,13 @@ class StatisticsTest {
   }
 
   @Test
+  void xinfoCountsAHitOrAMiss() throws IOException {
+    run("XINFO STREAM s", "XINFO GROUPS s", "XINFO HELP", "XADD s 1 a b", "XINFO GROUPS s");
+    assertEquals(1, client.info("keyspace_hits"));
+    assertEquals(2, client.info("keyspace_misses"));
+  }
+
+  @Test
   void setCountsAHitOrAMissOnlyWithGet() throws IOException {
     run("SET a 1 GET", "SET a 2 NX GET", "SET a 3 get", "SET a 4 XX", "SET a GET", "SET a 5 GET x");
     run("EVAL \"return redis.call('set','{a}2',1,'get')\" 1 a");
