@@ -106,13 +106,13 @@ public final class ProposalBatcher implements CommandSink {
 
   /** Proposes the batches that are due, or refuses them if the group has no majority. */
   void flush() {
+    if (undecided == 0 && receivers.isEmpty()) {
+      open = new Proposal(); // Only a busy group keeps its buffer.
+    }
     String refusal = groups.availability().refusal(group);
     if (refusal != null) {
       refuseWaiting(refusal);
       return;
-    }
-    if (undecided == 0 && receivers.isEmpty()) {
-      open = new Proposal(); // Only a busy group keeps its buffer.
     }
     if (undecided == 0 || open.size() > BATCH_BYTES) {
       seal();
