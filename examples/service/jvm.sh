@@ -19,7 +19,7 @@ user_sets() { [[ "${!variable:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-} ${
 common=(-Dsun.misc.unsafe.memory.access=allow)
 
 # Less inlining shortens compilation, so a node reaches its speed sooner.
-# With the lower limit, journey answers about 10% fewer pipelined reads.
+# With the lower limit, journey answers fewer pipelined reads.
 [[ "$name" == journey ]] && inline_size=100 || inline_size=50
 user_sets Inline || common+=("-XX:FreqInlineSize=$inline_size" -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6)
 
@@ -72,7 +72,7 @@ if [[ "${1:-}" == server && -n "${SERVICE_HEAP_PERCENT:-}" ]] && ! user_sets '-X
   common+=("-XX:InitialRAMPercentage=$SERVICE_HEAP_PERCENT" "-XX:MaxRAMPercentage=$SERVICE_HEAP_PERCENT")
 fi
 
-# Huge pages make journey about 5% faster. In this mode of Linux, a process gets them only if it asks.
+# Huge pages make journey faster. In this mode of Linux, a process gets them only if it asks.
 if [[ "$name:${1:-}" =~ ^journey:(server|cluster)$ ]] && ! user_sets 'HugePages|LargePages' \
   && grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then
   common+=(-XX:+UseTransparentHugePages)
