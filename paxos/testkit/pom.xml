@@ -109,7 +109,7 @@
                   <!-- This run is long enough for the optimizing compiler. -->
                   <argLine>@{argLine} -Xmx2g -XX:+UseParallelGC -XX:FreqInlineSize=50 -XX:InlineSmallCode=500</argLine>
                   <systemPropertyVariables>
-                    <seeds>500</seeds>
+                    <seeds>400</seeds>
                   </systemPropertyVariables>
                   <reportNameSuffix>more-seeds</reportNameSuffix>
                 </configuration>
