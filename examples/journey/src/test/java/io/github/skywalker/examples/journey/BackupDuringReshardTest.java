@@ -35,12 +35,14 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a backup has every key or fails, while the keys of version 0.1.0 move to slots. */
+@Tag("extended")
 class BackupDuringReshardTest {
 
   private static final Path RELEASED = Path.of("src/test/resources/released-store/0.1.0.zip");

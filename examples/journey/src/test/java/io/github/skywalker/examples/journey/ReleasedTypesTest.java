@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -70,6 +71,7 @@ class ReleasedTypesTest {
   /** The commands in the log must have the same effects as in the released version. */
   @ParameterizedTest
   @MethodSource("releases")
+  @Tag("extended")
   void deletedDatabasesAreRebuiltFromCheckpointsAndLog(Path release) throws Exception {
     Releases.unpack(release, directory);
     MoreFiles.deleteRecursively(directory.resolve(DATA).resolve("journey"));
@@ -82,6 +84,7 @@ class ReleasedTypesTest {
 
   @ParameterizedTest
   @MethodSource("releases")
+  @Tag("extended")
   void aRestoredBackupHoldsEveryKeyAlsoAfterResharding(Path release) throws Exception {
     Releases.unpack(release, directory);
     createCluster(BACKUP, "restore");
@@ -98,6 +101,7 @@ class ReleasedTypesTest {
 
   @ParameterizedTest
   @MethodSource("releases")
+  @Tag("extended")
   void aNewClusterThatIsMadeFromTheDirectoryHoldsEveryKey(Path release) throws Exception {
     Releases.unpack(release, directory);
     createCluster(DATA, "recover", "--accept-data-loss");
