@@ -16,7 +16,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The replies of consecutive commands, encoded in RESP2 or RESP3. Not thread-safe. */
-public final class Replies implements StringValue.Reader {
+public final class Replies {
 
   /** A reply of this size is allowed even if earlier ones have used up the limit. */
   private static final int SMALL_BYTES = 512;
@@ -209,7 +209,6 @@ public final class Replies implements StringValue.Reader {
   }
 
   /** Writes a string, or a null. */
-  @Override
   public void bulk(byte @Nullable [] value) {
     if (value == null) {
       nil();
@@ -222,8 +221,7 @@ public final class Replies implements StringValue.Reader {
   }
 
   /** Writes a stored string, or a null. */
-  @Override
-  public void string(@Nullable StringValue value) {
+  void string(@Nullable StringValue value) {
     if (value == null) {
       nil();
     } else {

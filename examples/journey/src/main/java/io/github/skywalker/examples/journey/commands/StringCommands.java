@@ -110,7 +110,7 @@ final class StringCommands {
   }
 
   private static void get(Call call) {
-    call.keys.readString(call.key(), call.out);
+    call.out.string(call.keys.string(call.key()));
   }
 
   private static void set(Call call) {

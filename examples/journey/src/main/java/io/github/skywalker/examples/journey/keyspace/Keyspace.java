@@ -311,19 +311,6 @@ public final class Keyspace {
     return entry.hasBody ? (StringValue) use(entry) : newString(entry.payload);
   }
 
-  /**
-   * Passes a string to the method of a reader that fits its form. A short string needs no
-   * container.
-   */
-  public void readString(byte[] key, StringValue.Reader reader) {
-    KeyEntry entry = live(key, ValueType.STRING);
-    if (entry != null && entry.hasBody) {
-      reader.string((StringValue) use(entry));
-    } else {
-      reader.bulk(entry == null ? null : entry.payload);
-    }
-  }
-
   /** Returns a list, which is empty for a missing key. After a change, call {@link #update}. */
   public ListValue list(byte[] key) {
     KeyEntry entry = live(key, ValueType.LIST);

@@ -16,15 +16,6 @@ public final class StringValue extends Container {
   private static final int PIECE_BYTES = 8 << 10;
   private static final byte[] ZEROS = new byte[PIECE_BYTES];
 
-  /** Receives the result of {@link Keyspace#readString}. */
-  public interface Reader {
-    /** Takes a short string, or null for a missing key. The array must not be changed. */
-    void bulk(byte @Nullable [] value);
-
-    /** Takes a long string. */
-    void string(StringValue value);
-  }
-
   /** Null for a long string. */
   private byte @Nullable [] whole;
 
