@@ -84,6 +84,7 @@ public final class Applier {
   public Applier(
       int group,
       List<StateMachine> machines,
+      StoredResults results,
       Executor loop,
       Clock clock,
       ValueReader log,
@@ -92,7 +93,7 @@ public final class Applier {
     this.log = log;
     this.loop = loop;
     this.queue = new ApplyQueue(loop, new BacklogSteps());
-    this.machines = new StateMachines(group, machines, clock, () -> stopped);
+    this.machines = new StateMachines(group, machines, results, clock, () -> stopped);
     this.listener = listener;
   }
 

@@ -23,7 +23,8 @@ public final class OfflineExecution {
   public OfflineExecution(
       int group, StateMachine machine, BuiltInState state, byte @Nullable [] requests)
       throws IOException {
-    this.machines = new StateMachines(group, List.of(machine), () -> 0, () -> false);
+    this.machines =
+        new StateMachines(group, List.of(machine), new StoredResults(), () -> 0, () -> false);
     this.state = state;
     try {
       machines.restore(state.executedUpTo(), state.time(), new OnlyRequests(requests), false);

@@ -12,7 +12,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
 import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -33,11 +33,8 @@ final class SessionTable {
   /** The most sessions. A further one ends a session of the owner that has the most. */
   static final int MAX_SESSIONS = 10_000;
 
-  /** The most memory for the results that senders may not have received. */
-  static final int MAX_RESULT_BYTES = 16 << 20;
-
-  /** The approximate memory of a result without its output. */
-  private static final int RESULT_OVERHEAD_BYTES = 64;
+  /** The largest output that is stored. */
+  static final int MAX_OUTPUT_BYTES = StoredResults.MAX_LARGE_BYTES / 2;
 
   /** Spreads the ids of sessions with the same random number over all values. */
   private static final long ID_STEP = 0x9E3779B97F4A7C15L;
@@ -51,16 +48,23 @@ final class SessionTable {
     long lastSequence;
     long usedAt;
 
-    /** The results by sequence number. */
-    final TreeMap<Long, SessionResult> results = new TreeMap<>();
+    final StoredResults.OfSession results;
+
+    Session(StoredResults store) {
+      this.results = store.new OfSession();
+    }
   }
 
   /** The sessions in the order of their last use. */
   private final Map<Long, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
 
   private final SessionOwners owners = new SessionOwners();
+  private final StoredResults store;
   private long opened;
-  private long resultBytes;
+
+  SessionTable(StoredResults store) {
+    this.store = store;
+  }
 
   /** The entries of one value, while the machines execute them. */
   final class Pass {
@@ -139,15 +143,15 @@ final class SessionTable {
           if (verdicts.get(i) == Verdict.EXECUTE) {
             result = resultOf(outputs[i], hasExecuted.test(step.machine()));
           }
+          session.results.forgetUpTo(step.answeredUpTo());
           if (result == null) { // The sequence number was used before.
             result =
                 copyOf(
-                    session.results.getOrDefault(
-                        step.sequence(), SessionResult.of(Kind.FORGOTTEN)));
+                    Objects.requireNonNullElse(
+                        session.results.get(step.sequence()), SessionResult.of(Kind.FORGOTTEN)));
           } else if (result.kind() != Kind.EARLY && sessions.containsKey(step.session())) {
-            store(session, step.sequence(), copyOf(result));
+            session.results.put(step.sequence(), copyOf(result));
           }
-          forget(session, step.answeredUpTo());
         }
         if (step != null) {
           outputs[i] = result;
@@ -173,10 +177,6 @@ final class SessionTable {
       while (sessions.size() > MAX_SESSIONS) {
         endOldest(owners.largest());
       }
-      Iterator<Session> oldest = sessions.values().iterator();
-      while (oldest.hasNext() && resultBytes > MAX_RESULT_BYTES) {
-        forget(oldest.next(), Long.MAX_VALUE);
-      }
     }
   }
 
@@ -193,7 +193,7 @@ final class SessionTable {
 
   /** Frees the results and the share of a session that ends. */
   private void release(Session session) {
-    forget(session, Long.MAX_VALUE);
+    session.results.forgetUpTo(Long.MAX_VALUE);
     owners.remove(session.owner);
   }
 
@@ -213,7 +213,7 @@ final class SessionTable {
   }
 
   private long open(SessionStep step, long time) {
-    Session session = new Session();
+    Session session = new Session(store);
     session.owner = step.owner();
     session.usedAt = time;
     long id = step.session() + ++opened * ID_STEP;
@@ -228,24 +228,9 @@ final class SessionTable {
     if (result.output() == null) {
       return result;
     }
-    return result.output() instanceof byte[] bytes && bytes.length <= MAX_RESULT_BYTES / 2
+    return result.output() instanceof byte[] bytes && bytes.length <= MAX_OUTPUT_BYTES
         ? new SessionResult(result.kind(), result.number(), bytes.clone())
         : new SessionResult(Kind.OUTPUT_LOST, result.number(), null);
-  }
-
-  private void store(Session session, long sequence, SessionResult result) {
-    session.results.put(sequence, result);
-    resultBytes += bytesOf(result);
-  }
-
-  private void forget(Session session, long upTo) {
-    while (!session.results.isEmpty() && session.results.firstKey() <= upTo) {
-      resultBytes -= bytesOf(session.results.pollFirstEntry().getValue());
-    }
-  }
-
-  private static int bytesOf(SessionResult result) {
-    return RESULT_OVERHEAD_BYTES + (result.output() instanceof byte[] bytes ? bytes.length : 0);
   }
 
   /* Checkpoints. */
@@ -263,8 +248,9 @@ final class SessionTable {
       out.writeLong(each.getKey());
       out.writeLong(session.lastSequence);
       out.writeLong(session.usedAt);
-      out.writeInt(session.results.size());
-      for (Map.Entry<Long, SessionResult> result : session.results.entrySet()) {
+      Map<Long, SessionResult> results = session.results.copy();
+      out.writeInt(results.size());
+      for (Map.Entry<Long, SessionResult> result : results.entrySet()) {
         out.writeLong(result.getKey());
         out.writeByte(STORED.indexOf(result.getValue().kind()));
         out.writeLong(result.getValue().number());
@@ -283,9 +269,9 @@ final class SessionTable {
 
   /** Replaces the content by that of a checkpoint. */
   void restore(byte[] encoded) throws IOException {
+    sessions.values().forEach(session -> session.results.forgetUpTo(Long.MAX_VALUE));
     sessions.clear();
     owners.clear();
-    resultBytes = 0;
     opened = 0;
     if (encoded.length == 0) {
       return;
@@ -293,7 +279,7 @@ final class SessionTable {
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(encoded));
     opened = in.readLong();
     for (int left = in.readInt(); left > 0; left--) {
-      Session session = new Session();
+      Session session = new Session(store);
       sessions.put(in.readLong(), session);
       session.lastSequence = in.readLong();
       session.usedAt = in.readLong();
@@ -302,10 +288,8 @@ final class SessionTable {
         Kind kind = STORED.get(in.readByte());
         long instance = in.readLong();
         int length = in.readInt();
-        store(
-            session,
-            sequence,
-            new SessionResult(kind, instance, length < 0 ? null : in.readNBytes(length)));
+        session.results.put(
+            sequence, new SessionResult(kind, instance, length < 0 ? null : in.readNBytes(length)));
       }
     }
     boolean hasOwners = in.available() > 0;

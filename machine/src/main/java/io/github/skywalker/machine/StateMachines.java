@@ -55,7 +55,7 @@ final class StateMachines {
   private final List<StateMachine> timed;
 
   private final RequestTable requests = new RequestTable();
-  private final SessionTable sessions = new SessionTable();
+  private final SessionTable sessions;
 
   /**
    * The machines that have executed a value. Others are not asked for a time, because a new machine
@@ -86,7 +86,13 @@ final class StateMachines {
    *
    * @param stopped whether no machine may be called any more; checked before each call
    */
-  StateMachines(int group, List<StateMachine> machines, Clock clock, BooleanSupplier stopped) {
+  StateMachines(
+      int group,
+      List<StateMachine> machines,
+      StoredResults results,
+      Clock clock,
+      BooleanSupplier stopped) {
+    this.sessions = new SessionTable(results);
     this.group = group;
     this.calls = new MachineCalls(group, clock);
     this.stopped = stopped;

@@ -204,7 +204,8 @@ class ApplierTest {
   private Applier applier = newApplier();
 
   private Applier newApplier() {
-    return new Applier(0, List.of(machine), loop, () -> 0, this::read, listener);
+    return new Applier(
+        0, List.of(machine), new StoredResults(), loop, () -> 0, this::read, listener);
   }
 
   private void interrupt() {
@@ -587,7 +588,9 @@ class ApplierTest {
   void closingWhileACheckpointIsLoadedIsNoFailureOfAMachine() {
     StateMachine closing = new LoadingMachine(MACHINE, () -> applier.close());
     StateMachine next = new LoadingMachine(MACHINE + 1, () -> {});
-    applier = new Applier(0, List.of(closing, next), loop, () -> 0, this::read, listener);
+    applier =
+        new Applier(
+            0, List.of(closing, next), new StoredResults(), loop, () -> 0, this::read, listener);
     applier.restore(5, 0, source, true);
     run();
 

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +19,8 @@ import org.junit.jupiter.api.Test;
 final class SessionTableTest {
   private static final int MACHINE = 1001;
 
-  private SessionTable table = new SessionTable();
+  private final StoredResults store = new StoredResults();
+  private SessionTable table = new SessionTable(store);
   private long instance;
   private long time = 1;
   private int executed;
@@ -88,7 +90,7 @@ final class SessionTableTest {
     long id = open();
     execute(proposal(id, 1), proposal(id, 2), new SessionStep(id, 3, 1, MACHINE));
     byte[] checkpoint = table.encode();
-    table = new SessionTable();
+    table = new SessionTable(store);
     table.restore(checkpoint);
 
     assertEquals(List.of(Kind.FORGOTTEN), kinds(proposal(id, 1)));
@@ -126,7 +128,7 @@ final class SessionTableTest {
       open(1, 2);
     }
     byte[] checkpoint = table.encode();
-    table = new SessionTable();
+    table = new SessionTable(store);
     table.restore(checkpoint);
     long ofNewcomer = open(2, 1);
 
@@ -154,7 +156,7 @@ final class SessionTableTest {
 
   @Test
   void resultsBeyondTheLimitAreForgottenAndNotExecutedAgain() {
-    outputBytes = SessionTable.MAX_RESULT_BYTES / 2;
+    outputBytes = SessionTable.MAX_OUTPUT_BYTES;
     long first = open();
     long second = open();
     execute(proposal(first, 1));
@@ -162,6 +164,57 @@ final class SessionTableTest {
     assertEquals(
         List.of(Kind.FORGOTTEN, Kind.EXECUTED), kinds(proposal(first, 1), proposal(second, 1)));
     assertEquals(2, executed);
+  }
+
+  /** Executes a proposal in a new group of the same node. Returns the result of a repetition. */
+  private Supplier<Kind> proposeInNewGroup(int bytes) {
+    SessionTable group = new SessionTable(store);
+    table = group;
+    outputBytes = bytes;
+    long id = open();
+    execute(proposal(id, 1));
+    return () -> {
+      table = group;
+      return kinds(proposal(id, 1)).get(0);
+    };
+  }
+
+  @Test
+  void allGroupsOfANodeShareOneBoundAndTheNewestOutputsStay() {
+    List<Supplier<Kind>> groups =
+        Stream.generate(() -> proposeInNewGroup(1 << 20)).limit(100).toList();
+    List<Kind> repeated = groups.stream().map(Supplier::get).toList();
+
+    assertEquals(Collections.nCopies(85, Kind.FORGOTTEN), repeated.subList(0, 85));
+    assertEquals(Collections.nCopies(15, Kind.EXECUTED), repeated.subList(85, 100));
+    assertEquals(100, executed);
+  }
+
+  @Test
+  void smallResultsAreDisplacedOnlyBySmallOnes() {
+    Supplier<Kind> small = proposeInNewGroup(1);
+    for (int i = 0; i < 5; i++) {
+      proposeInNewGroup(SessionTable.MAX_OUTPUT_BYTES);
+    }
+    assertEquals(Kind.EXECUTED, small.get());
+
+    for (int i = 0; i < StoredResults.MAX_SMALL_BYTES / 1_000; i++) {
+      proposeInNewGroup(1_000);
+    }
+    assertEquals(Kind.FORGOTTEN, small.get());
+  }
+
+  @Test
+  void confirmedAndReplacedResultsDisplaceNoOthers() throws IOException {
+    Supplier<Kind> idle = proposeInNewGroup(1 << 20);
+    table = new SessionTable(store);
+    outputBytes = SessionTable.MAX_OUTPUT_BYTES;
+    long busy = open();
+    for (int sequence = 1; sequence <= 3; sequence++) {
+      execute(new SessionStep(busy, sequence, sequence - 1, MACHINE));
+      table.restore(table.encode());
+    }
+    assertEquals(Kind.EXECUTED, idle.get());
   }
 
   /** A backup was restored, or a group was recovered from a replica that lagged. */

@@ -96,7 +96,8 @@ final class WakeUpTest {
   void aNewMachineIsCalledAtTheSameInstancesOnAllNodes() throws Exception {
     for (long restored : new long[] {40, 57}) {
       Job job = new Job();
-      StateMachines machines = new StateMachines(0, List.of(job), Clock.SYSTEM, () -> false);
+      StateMachines machines =
+          new StateMachines(0, List.of(job), new StoredResults(), Clock.SYSTEM, () -> false);
       machines.restore(restored, NOW + restored * 1_000, new Used(Set.of()), true);
       run(machines, restored + 1, Set.of(90L));
       assertEquals(List.of(91L, 151L), job.calls);
@@ -106,7 +107,8 @@ final class WakeUpTest {
   @Test
   void aMachineThatWasUsedBeforeTheCheckpointIsCalled() throws Exception {
     Job job = new Job();
-    StateMachines machines = new StateMachines(0, List.of(job), Clock.SYSTEM, () -> false);
+    StateMachines machines =
+        new StateMachines(0, List.of(job), new StoredResults(), Clock.SYSTEM, () -> false);
     machines.restore(10, NOW + 10_000, new Used(Set.of(1001)), true);
     run(machines, 11, Set.of());
     assertEquals(List.of(11L, 71L, 131L, 191L), job.calls);
@@ -116,7 +118,8 @@ final class WakeUpTest {
   void noMachineIsAskedAfterTheEnd() throws Exception {
     Job job = new Job();
     boolean[] stopped = new boolean[1];
-    StateMachines machines = new StateMachines(0, List.of(job), Clock.SYSTEM, () -> stopped[0]);
+    StateMachines machines =
+        new StateMachines(0, List.of(job), new StoredResults(), Clock.SYSTEM, () -> stopped[0]);
     run(machines, 190, Set.of(190L));
     int before = job.asked;
     stopped[0] = true;
@@ -139,7 +142,14 @@ final class WakeUpTest {
                   return null;
                 });
     Applier applier =
-        new Applier(0, List.of(new Job()), Runnable::run, Clock.SYSTEM, instance -> null, listener);
+        new Applier(
+            0,
+            List.of(new Job()),
+            new StoredResults(),
+            Runnable::run,
+            Clock.SYSTEM,
+            instance -> null,
+            listener);
     for (long instance = 1; instance <= 4; instance++) {
       Entry entry = new Entry(1, 1, instance, 1001, 0, new byte[1], 0, 1);
       Value value = Value.batch(List.of(entry));

@@ -77,6 +77,7 @@ public final class Group {
         new Applier(
             id,
             options.machines(),
+            resources.storedResults(),
             resources.loops().ofMachines(id),
             context.clock(),
             this::readFromLog,
@@ -177,6 +178,10 @@ public final class Group {
 
   public int id() {
     return context.options().id();
+  }
+
+  public GroupOptions options() {
+    return context.options();
   }
 
   /** Whether a member that is not master takes proposals. */

@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.runtime;
 
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.machine.StoredResults;
 import io.github.skywalker.network.BoundAddress;
 import io.github.skywalker.storage.LogWriter;
 import io.github.skywalker.util.Clock;
@@ -28,6 +29,7 @@ public final class NodeResources {
   private final BoundAddress address;
   private final NodeStorage storage;
   private final LogWriter writer;
+  private final StoredResults storedResults = new StoredResults();
 
   /**
    * Starts the threads, binds the address, and opens the data directory.
@@ -92,6 +94,11 @@ public final class NodeResources {
 
   public LogWriter writer() {
     return writer;
+  }
+
+  /** The results that the sessions of all groups keep. */
+  public StoredResults storedResults() {
+    return storedResults;
   }
 
   /** The totals of the log writer, and its failure. */

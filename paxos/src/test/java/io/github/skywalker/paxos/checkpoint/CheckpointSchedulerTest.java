@@ -15,6 +15,7 @@ import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.Caller;
 import io.github.skywalker.machine.Callers;
+import io.github.skywalker.machine.StoredResults;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.core.ElectionLimit;
 import io.github.skywalker.paxos.core.Replica;
@@ -71,6 +72,7 @@ final class CheckpointSchedulerTest {
         new Applier(
             GROUP,
             options.machines(),
+            new StoredResults(),
             applyLoop::add,
             () -> 0,
             instance -> Value.NOOP,

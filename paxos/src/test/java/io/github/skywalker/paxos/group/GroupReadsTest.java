@@ -12,6 +12,7 @@ import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Applier;
+import io.github.skywalker.machine.StoredResults;
 import io.github.skywalker.paxos.TestCluster;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.WaitingReads;
@@ -68,7 +69,8 @@ class GroupReadsTest {
           .proposeTimeout(LONG)
           .build();
   private final Applier applier =
-      new Applier(7, options.machines(), machineTasks::add, () -> now, null, null);
+      new Applier(
+          7, options.machines(), new StoredResults(), machineTasks::add, () -> now, null, null);
   private final GroupReads reads =
       new GroupReads(
           new GroupContext(

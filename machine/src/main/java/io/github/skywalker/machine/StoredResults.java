@@ -1,0 +1,119 @@
+package io.github.skywalker.machine;
+
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The results that the sessions of all groups of a node keep for repetitions. Rule E11.
+ *
+ * <p>A sender confirms its results only with its next proposal, so the last results of an idle
+ * session stay here until newer results displace them. Large outputs have their own bound, so that
+ * they displace no small results.
+ *
+ * <p>Thread: any.
+ */
+public final class StoredResults {
+  /** The most memory for results with large outputs. */
+  static final int MAX_LARGE_BYTES = 16 << 20;
+
+  /** The most memory for the other results. */
+  static final int MAX_SMALL_BYTES = 8 << 20;
+
+  /** The largest output of a small result. */
+  private static final int SMALL_OUTPUT_BYTES = 1 << 10;
+
+  /** The approximate memory of a result without its output. */
+  private static final int OVERHEAD_BYTES = 64;
+
+  private final Pool large = new Pool(MAX_LARGE_BYTES);
+  private final Pool small = new Pool(MAX_SMALL_BYTES);
+
+  /** Creates an empty store. */
+  public StoredResults() {}
+
+  /** The results of one session, by sequence number. Any of them may disappear at any time. */
+  final class OfSession {
+    private final Share ofLarge = new Share();
+    private final Share ofSmall = new Share();
+
+    void put(long sequence, SessionResult result) {
+      synchronized (StoredResults.this) {
+        if (outputBytes(result) > SMALL_OUTPUT_BYTES) {
+          large.put(ofLarge, sequence, result);
+        } else {
+          small.put(ofSmall, sequence, result);
+        }
+      }
+    }
+
+    @Nullable SessionResult get(long sequence) {
+      synchronized (StoredResults.this) {
+        SessionResult found = ofSmall.results.get(sequence);
+        return found != null ? found : ofLarge.results.get(sequence);
+      }
+    }
+
+    void forgetUpTo(long sequence) {
+      synchronized (StoredResults.this) {
+        large.forgetUpTo(ofLarge, sequence);
+        small.forgetUpTo(ofSmall, sequence);
+      }
+    }
+
+    SortedMap<Long, SessionResult> copy() {
+      synchronized (StoredResults.this) {
+        SortedMap<Long, SessionResult> all = new TreeMap<>(ofSmall.results);
+        all.putAll(ofLarge.results);
+        return all;
+      }
+    }
+  }
+
+  /** The results of one session in one pool. */
+  private static final class Share {
+    final TreeMap<Long, SessionResult> results = new TreeMap<>();
+  }
+
+  /** Results with a common bound. Guarded by the store. */
+  private static final class Pool {
+    private final int maxBytes;
+
+    /** The shares that hold results, in the order of their newest ones. */
+    private final Set<Share> shares = new LinkedHashSet<>();
+
+    private long bytes;
+
+    Pool(int maxBytes) {
+      this.maxBytes = maxBytes;
+    }
+
+    void put(Share share, long sequence, SessionResult result) {
+      share.results.put(sequence, result);
+      bytes += OVERHEAD_BYTES + outputBytes(result);
+      shares.remove(share);
+      shares.add(share);
+      while (bytes > maxBytes) {
+        Share oldest = shares.iterator().next();
+        forgetUpTo(oldest, oldest.results.firstKey());
+      }
+    }
+
+    void forgetUpTo(Share share, long sequence) {
+      while (!share.results.isEmpty() && share.results.firstKey() <= sequence) {
+        Map.Entry<Long, SessionResult> first = share.results.pollFirstEntry();
+        bytes -= OVERHEAD_BYTES + outputBytes(first.getValue());
+        if (share.results.isEmpty()) {
+          shares.remove(share);
+        }
+      }
+    }
+  }
+
+  private static int outputBytes(SessionResult result) {
+    return result.output() instanceof byte[] bytes ? bytes.length : 0;
+  }
+}
