@@ -3,11 +3,14 @@ package io.github.skywalker.network;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.network.requests.Batcher;
 import io.github.skywalker.network.requests.Batches;
+import io.github.skywalker.network.requests.ClientBacklog;
+import io.github.skywalker.network.requests.ClientTransport;
 import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.proto.GroupReplies;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.util.Clock;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
@@ -17,23 +20,22 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The connection of one client to this node. It reads no further requests while many wait, or while
  * the client does not read its replies. Thread: network loop, unless a method says otherwise.
  */
 final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
-  private static final int MAX_WAITING = 8_192;
-  private static final int MAX_WAITING_BYTES = 8 << 20;
+  /** The period of the checks whether requests have become overdue, while the backlog is full. */
+  private static final long RECHECK_NANOS = ClientBacklog.OVERDUE_NANOS / 5;
 
-  /** The sender of the requests of one frame, whose bytes count until all of them are answered. */
+  /** The sender of the requests of one frame. */
   private final class Frame implements Requester {
-    final int bytes;
-    int unanswered;
+    final ClientBacklog.Frame counted;
 
-    Frame(int bytes, int requests) {
-      this.bytes = bytes;
-      this.unanswered = requests;
+    Frame(ClientBacklog.Frame counted) {
+      this.counted = counted;
     }
 
     @Override
@@ -62,15 +64,17 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
   private final int maxValueBytes;
   private final long maxOutgoingBytes;
   private final Batcher<Answer> replies;
+  private final ClientBacklog backlog = new ClientBacklog();
+  private final Clock clock;
 
-  private int waiting;
-  private long waitingBytes;
+  private boolean isRecheckDue;
 
   ClientConnection(
       Channel channel,
       String name,
       Visitors visitors,
       Reporter reporter,
+      Clock clock,
       int maxValueBytes,
       long maxOutgoingBytes) {
     this.channel = channel;
@@ -78,6 +82,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
     this.owner = ownerOf(channel);
     this.visitors = visitors;
     this.reporter = reporter;
+    this.clock = clock;
     this.maxValueBytes = maxValueBytes;
     this.maxOutgoingBytes = maxOutgoingBytes;
     this.replies =
@@ -109,12 +114,13 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
           }
           requests.add(GroupRequest.parser().parseFrom(bytes, offset, length));
         });
-    waiting += requests.size();
-    waitingBytes += requests.isEmpty() ? 0 : frame.length;
-    Frame sender = new Frame(frame.length, requests.size());
+    if (requests.isEmpty()) {
+      return;
+    }
+    Frame sender = new Frame(backlog.add(requests.size(), frame.length, clock.nanos()));
     List<GroupRequest> accepted = new ArrayList<>(requests.size());
     for (GroupRequest request : requests) {
-      GroupReply refusal = Replies.tooLarge(request, maxValueBytes, Dialer.VALUE_OPTION);
+      GroupReply refusal = Replies.tooLarge(request, maxValueBytes, ClientTransport.VALUE_OPTION);
       if (refusal == null) {
         accepted.add(request);
       } else {
@@ -129,11 +135,8 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
     List<GroupReply> all = new ArrayList<>(answers.size());
     for (Answer answer : answers) {
       all.add(answer.reply());
-      if (--answer.frame().unanswered == 0) {
-        waitingBytes -= answer.frame().bytes;
-      }
+      backlog.answered(answer.frame().counted);
     }
-    waiting -= all.size();
     Batches.split(
         all,
         part -> {
@@ -157,10 +160,17 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
   }
 
   private void considerReading() {
-    channel
-        .config()
-        .setAutoRead(
-            channel.isWritable() && waiting < MAX_WAITING && waitingBytes < MAX_WAITING_BYTES);
+    boolean hasRoom = backlog.hasRoom(clock.nanos());
+    channel.config().setAutoRead(channel.isWritable() && hasRoom);
+    if (!hasRoom && !isRecheckDue && channel.isActive()) {
+      isRecheckDue = true;
+      var unused = channel.eventLoop().schedule(this::recheck, RECHECK_NANOS, TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private void recheck() {
+    isRecheckDue = false;
+    considerReading();
   }
 
   /** Called if the rest of a frame has not arrived for long. */

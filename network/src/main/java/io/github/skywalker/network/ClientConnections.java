@@ -3,6 +3,7 @@ package io.github.skywalker.network;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.requests.Batches;
+import io.github.skywalker.util.Clock;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import java.util.LinkedHashSet;
@@ -44,7 +45,8 @@ final class ClientConnections {
   /** Takes over a connection whose handshake is complete. */
   void add(Channel channel, ChannelHandler greeter, String name, Visitors visitors) {
     ClientConnection client =
-        new ClientConnection(channel, name, visitors, reporter, maxValueBytes, maxOutgoingBytes);
+        new ClientConnection(
+            channel, name, visitors, reporter, Clock.SYSTEM, maxValueBytes, maxOutgoingBytes);
     channel.pipeline().replace(greeter, "client", client);
     FrameDecoder frames = channel.pipeline().get(FrameDecoder.class);
     frames.limit(maxValueBytes + 2 * Batches.MAX_BYTES);

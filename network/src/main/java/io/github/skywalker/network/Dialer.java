@@ -5,6 +5,7 @@ import com.google.protobuf.MessageLite;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.network.requests.Batches;
+import io.github.skywalker.network.requests.ClientTransport;
 import io.github.skywalker.proto.GroupReplies;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
@@ -36,29 +37,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread: the loop, unless a method says otherwise.
  */
-public final class Dialer implements AutoCloseable {
-  /** The option of a node that limits the values of clients. */
-  public static final String VALUE_OPTION = "ManagedOptions.maxClientValueBytes";
-
+public final class Dialer implements ClientTransport, AutoCloseable {
   /** The largest frame that a node can be configured to send. */
   private static final int MAX_REPLY_BYTES = 256 << 20;
-
-  /** Receives the events of one connection. The last call is that of {@link #closed}. */
-  public interface Listener {
-    /** Called when the node has accepted the connection. */
-    void opened(Hello answer);
-
-    void received(List<GroupReply> replies);
-
-    void closed(String reason);
-  }
 
   private final Transport transport;
   private final Resolver resolver;
   private final @Nullable Tls tls;
   private final String clusterName;
   private final Timeouts timeouts;
-  private final Set<Line> lines = new LinkedHashSet<>();
+  private final Set<SocketLine> lines = new LinkedHashSet<>();
 
   Dialer(
       Transport transport,
@@ -92,7 +80,7 @@ public final class Dialer implements AutoCloseable {
         Timeouts.DEFAULT);
   }
 
-  /** Connects as a client. The listener is not called before the method returns. */
+  @Override
   public Line connect(Address node, Listener listener) {
     return dial(node, hello().setClient(true).build(), listener);
   }
@@ -127,8 +115,8 @@ public final class Dialer implements AutoCloseable {
         .setClusterName(clusterName);
   }
 
-  private Line dial(Address node, Hello hello, Listener listener) {
-    Line line = new Line(hello, listener);
+  private SocketLine dial(Address node, Hello hello, Listener listener) {
+    SocketLine line = new SocketLine(hello, listener);
     lines.add(line);
     executeUnlessClosed(
         transport.loop(),
@@ -156,14 +144,14 @@ public final class Dialer implements AutoCloseable {
   }
 
   /** One connection. */
-  public final class Line {
+  private final class SocketLine implements Line {
     private final Hello hello;
     private final Listener listener;
     private final Future<?> timeout;
     private @Nullable Channel channel;
     private boolean isOpen;
 
-    private Line(Hello hello, Listener listener) {
+    private SocketLine(Hello hello, Listener listener) {
       this.hello = hello;
       this.listener = listener;
       this.timeout =
@@ -206,13 +194,13 @@ public final class Dialer implements AutoCloseable {
           });
     }
 
-    /** Sends requests. Call it only after {@link Listener#opened}. */
+    @Override
     public void send(List<GroupRequest> requests) {
       Batches.split(
           requests, part -> write(GroupRequests.newBuilder().addAllRequests(part).build()));
     }
 
-    /** Whether the connection takes more requests without a long queue. */
+    @Override
     public boolean hasRoom(long maxBytes) {
       return channel != null && channel.bytesBeforeWritable() < maxBytes;
     }
@@ -224,7 +212,7 @@ public final class Dialer implements AutoCloseable {
       }
     }
 
-    /** Closes the connection, and tells the listener. Repeated calls have no effect. */
+    @Override
     public void close(String reason) {
       if (lines.remove(this)) {
         timeout.cancel(false);
@@ -273,9 +261,9 @@ public final class Dialer implements AutoCloseable {
       @Override
       protected void channelRead0(ChannelHandlerContext context, ByteBuf payload)
           throws InvalidProtocolBufferException {
-        if (lines.contains(Line.this) && isOpen) {
+        if (lines.contains(SocketLine.this) && isOpen) {
           listener.received(GroupReplies.parseFrom(payload.nioBuffer()).getRepliesList());
-        } else if (lines.contains(Line.this)) {
+        } else if (lines.contains(SocketLine.this)) {
           greeted(context.channel(), Hello.parseFrom(payload.nioBuffer()));
         }
       }

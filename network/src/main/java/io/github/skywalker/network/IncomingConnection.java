@@ -113,6 +113,7 @@ final class IncomingConnection extends Connection {
         Hello.newBuilder()
             .setCard(visitors.card())
             .setMaxValueBytes(clients.maxValueBytes())
+            .setNamesNodes(hello.getClient())
             .build();
     ChannelFuture written = channel().writeAndFlush(Frames.of(channel().alloc(), answer));
     if (hello.getClient()) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.github.skywalker.api.NodeObserver;
+import io.github.skywalker.network.requests.ClientBacklog;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
@@ -16,10 +17,16 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class ClientConnectionTest {
   private final EmbeddedChannel channel = new EmbeddedChannel();
+  private long now;
 
   /** The senders of the requests with a value. The others are answered at once. */
   private final List<Requester> waiting = new ArrayList<>();
@@ -55,13 +62,52 @@ final class ClientConnectionTest {
     channel.runPendingTasks();
   }
 
-  @Test
-  void repliesToSmallRequestsMakeNoRoomForLargeOnes() {
+  @BeforeEach
+  void connect() {
     channel
         .pipeline()
         .addLast(
             new ClientConnection(
-                channel, "a client", node, new Reporter(new NodeObserver() {}), 1 << 20, 1 << 20));
+                channel,
+                "a client",
+                node,
+                new Reporter(new NodeObserver() {}),
+                () -> now,
+                1 << 20,
+                1 << 20));
+  }
+
+  @AfterEach
+  void close() {
+    channel.finishAndReleaseAll();
+  }
+
+  private void letRequestsBecomeOverdue() {
+    now += ClientBacklog.OVERDUE_NANOS;
+    channel.advanceTimeBy(ClientBacklog.OVERDUE_NANOS, TimeUnit.NANOSECONDS);
+    channel.runPendingTasks();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1024, 1", "1, 1048576"})
+  void requestsWithoutAnswersStopTheReadingOnlyBrieflyUpToALargerBound(int count, int bytes) {
+    for (int round = 1; round <= 8; round++) {
+      for (int frame = 0; frame < 8; frame++) {
+        assertTrue(channel.config().isAutoRead());
+        receive(count, bytes);
+      }
+      assertFalse(channel.config().isAutoRead());
+      letRequestsBecomeOverdue();
+    }
+    assertFalse(channel.config().isAutoRead());
+
+    waiting.get(0).reply(GroupReply.getDefaultInstance());
+    channel.runPendingTasks();
+    assertTrue(channel.config().isAutoRead());
+  }
+
+  @Test
+  void repliesToSmallRequestsMakeNoRoomForLargeOnes() {
     for (int i = 0; i < 20 && channel.config().isAutoRead(); i++) {
       receive(1, 1 << 20);
       receive(100, 0);
@@ -73,6 +119,5 @@ final class ClientConnectionTest {
     waiting.get(0).reply(GroupReply.getDefaultInstance());
     channel.runPendingTasks();
     assertTrue(channel.config().isAutoRead());
-    channel.finishAndReleaseAll();
   }
 }

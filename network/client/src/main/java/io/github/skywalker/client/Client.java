@@ -5,14 +5,17 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.network.Dialer;
 import io.github.skywalker.network.SocketLoop;
+import io.github.skywalker.network.requests.ClientRoutes;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.RequestRouter;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ThreadLoop;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
+ * <p>A client stays with the cluster that it meets first, and sends no request to a node of another
+ * one. A restored backup and a recovered catalog are other clusters: see {@link #followCluster}.
+ *
  * <p>Thread: any. A program needs only one client. Its threads are daemons.
  */
 public final class Client implements AutoCloseable {
@@ -38,7 +44,7 @@ public final class Client implements AutoCloseable {
   private final Duration timeout;
   private final SocketLoop loop;
   private final ThreadLoop callbacks;
-  private final Connections connections;
+  private final ClientRoutes routes;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private Client(Builder options) throws IOException {
@@ -52,13 +58,18 @@ public final class Client implements AutoCloseable {
       throw failed;
     }
     this.callbacks = new ThreadLoop("skywalker-client-callbacks", Clock.SYSTEM);
-    this.connections =
-        new Connections(
+    this.routes =
+        new ClientRoutes(
             loop,
+            Clock.SYSTEM,
             dialer,
-            options.addresses,
             callbacks,
-            new RequestRouter.Limits(options.maxPendingRequests, options.maxPendingBytes));
+            new ClientRoutes.Options(
+                options.addresses,
+                options.clusterId,
+                new RequestRouter.Limits(options.maxPendingRequests, options.maxPendingBytes),
+                new SecureRandom().nextLong()));
+    loop.execute(routes::start);
   }
 
   /** Calls {@link Builder#connect} with the default options. */
@@ -83,7 +94,46 @@ public final class Client implements AutoCloseable {
    */
   public RemoteGroup group(String name) {
     return new RemoteGroup(
-        GroupKey.of(Catalog.checkName("the name of a group", name)), connections.router(), timeout);
+        GroupKey.of(Catalog.checkName("the name of a group", name)), routes.router(), timeout);
+  }
+
+  /**
+   * Returns the id of the client's cluster, as in {@link io.github.skywalker.api.Layout#clusterId};
+   * empty until the client has met a cluster.
+   */
+  public String clusterId() {
+    return routes.clusterId();
+  }
+
+  /**
+   * Returns the addresses whose last answer came from a node of another cluster, with the id of
+   * that cluster. The client also logs a warning for each of them. The map is an unmodifiable
+   * snapshot.
+   */
+  public Map<Address, String> otherClusters() {
+    return routes.otherClusters();
+  }
+
+  /**
+   * Changes to another cluster, such as a restored backup or a cluster with a recovered catalog.
+   * The client looks for it at the addresses that it knows. That cluster may lack changes that the
+   * former one has acknowledged.
+   *
+   * <p>Requests from before the call end as with {@link #close}, and none of them is sent to the
+   * new cluster. Requests after its return go only to the new cluster. Each {@link RemoteGroup}
+   * stays valid. The call does not block, and has no effect if the client is closed or already
+   * belongs to this cluster.
+   *
+   * @param clusterId the id that the restore or the recovery has printed
+   * @throws IllegalArgumentException if the id is blank
+   */
+  public void followCluster(String clusterId) {
+    routes.follow(checkClusterId(clusterId));
+  }
+
+  private static String checkClusterId(String id) {
+    Builder.check(!id.isBlank(), "clusterId must not be blank");
+    return id;
   }
 
   /**
@@ -94,11 +144,7 @@ public final class Client implements AutoCloseable {
   @Override
   public void close() {
     if (!closed.getAndSet(true)) {
-      connections
-          .router()
-          .close("the client was closed")
-          .thenRunAsync(connections::close, loop)
-          .join();
+      routes.router().close("the client was closed").thenRunAsync(routes::close, loop).join();
       loop.close();
       var unused = callbacks.close(CLOSE_NANOS);
     }
@@ -111,6 +157,7 @@ public final class Client implements AutoCloseable {
   public static final class Builder {
     private final List<Address> addresses;
     private String clusterName = "skywalker";
+    private String clusterId = "";
     private @Nullable TlsOptions tls;
     private Duration timeout = Duration.ofSeconds(10);
     private int maxPendingRequests = 1 << 16;
@@ -123,6 +170,15 @@ public final class Client implements AutoCloseable {
     /** Sets the name of the cluster, as on its nodes. Default: {@code skywalker}. */
     public Builder clusterName(String name) {
       this.clusterName = Objects.requireNonNull(name, "name");
+      return this;
+    }
+
+    /**
+     * Sets the id of the only cluster that the client may use: {@link
+     * io.github.skywalker.api.Layout#clusterId}. Default: the first cluster that it meets.
+     */
+    public Builder clusterId(String id) {
+      this.clusterId = checkClusterId(id);
       return this;
     }
 
@@ -149,7 +205,9 @@ public final class Client implements AutoCloseable {
 
     /**
      * Sets the number of proposals and queries that may wait for their results: at least 1. Further
-     * ones are refused with {@link io.github.skywalker.api.Status#OVERLOADED}. Default: 65,536.
+     * ones are refused with {@link io.github.skywalker.api.Status#OVERLOADED}. Groups that answer
+     * and have few waiting requests may exceed the number by a quarter in all, so that other groups
+     * cannot starve them. Default: 65,536.
      */
     public Builder maxPendingRequests(int count) {
       check(count >= 1, "maxPendingRequests must be at least 1; got " + count);
@@ -190,7 +248,7 @@ public final class Client implements AutoCloseable {
     public Client connect() throws IOException {
       Client client = start();
       try {
-        client.connections.connectWithin(timeout.toNanos()).get();
+        client.routes.connectWithin(timeout.toNanos()).get();
         return client;
       } catch (ExecutionException failed) {
         client.close();

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: the loop of the router.
  */
 final class Attempts<T> {
-  /** The shortest time without a reply after which a request is repeated. */
+  /** The shortest time without a reply after which a node is probed. */
   private static final long MIN_PATIENCE_NANOS = 200_000_000;
 
   private static final long MAX_PATIENCE_NANOS = 5_000_000_000L;
@@ -23,6 +23,12 @@ final class Attempts<T> {
   private static final long PAUSE_STEP_NANOS = 10_000_000;
 
   private static final long MAX_PAUSE_NANOS = 200_000_000;
+
+  /** The sequence number of a probe. Nodes of all versions return it, and execute nothing. */
+  private static final long PROBE_SEQUENCE = -1;
+
+  /** The probes that a node may leave unanswered after it has confirmed the attempt. */
+  private static final int PROBES_OF_A_WORKING_NODE = 3;
 
   /** The state that all attempts of a router share. */
   static final class Shared<T> {
@@ -57,7 +63,19 @@ final class Attempts<T> {
   private long waitingSince;
 
   /** Like {@link #waitingSince}, but also renewed by each attempt. */
+  private long progressAt;
+
+  /** Like {@link #progressAt}, but also renewed by each probe and its answer. */
   private long silentSince;
+
+  /** The probes since the last answer of the node. */
+  private int openProbes;
+
+  /** How often the node has confirmed, since {@link #progressAt}, that it works on the attempt. */
+  private int confirmations;
+
+  /** Whether any node has confirmed that since the last result. */
+  private boolean wasSlow;
 
   private String lastTrouble = "";
 
@@ -73,7 +91,7 @@ final class Attempts<T> {
     if (node == null && now - pausedUntil >= 0) {
       node = shared.routes.pick(group, shared.preferred.get(group), failed);
       id = shared.random.nextLong();
-      silentSince = now;
+      progressed(now);
       waitingSince = failures == 0 ? now : waitingSince;
     }
     return node != null;
@@ -104,11 +122,14 @@ final class Attempts<T> {
   /** Notes a reply with a result. Returns whether it names a better node than the present one. */
   boolean succeeded(T from, GroupReply reply, long now) {
     long waited = Math.min(now - waitingSince, 2 * patienceNanos());
-    if (waited > MIN_PATIENCE_NANOS / 100) { // Shorter waits are those within a batch of replies.
+    // Shorter waits are those within a batch of replies. A slow machine must not delay the
+    // repetitions in other groups.
+    if (waited > MIN_PATIENCE_NANOS / 100 && !wasSlow) {
       shared.waitNanos += (waited - shared.waitNanos) / 8;
     }
     waitingSince = now;
-    silentSince = now;
+    progressed(now);
+    wasSlow = false;
     failures = 0;
     silences = 0;
     failed = null;
@@ -144,20 +165,81 @@ final class Attempts<T> {
     failures++;
   }
 
-  /** Ends the attempt if its node has not replied for long. Returns whether it has. */
-  boolean endIfSilent(long now) {
-    if (node == null
-        || now - silentSince
-            < Math.min(MAX_PATIENCE_NANOS, patienceNanos() << Math.min(silences / 2, 3))) {
+  /**
+   * Probes a node that has not replied for long, and ends the attempt if the probe gets no answer
+   * either. Returns whether the attempt has ended. Rule E14.
+   *
+   * @param session the id by which the router finds the receiver of the answer
+   * @param timeoutNanos the timeout of the oldest request
+   */
+  boolean endIfSilent(long session, long timeoutNanos, long now) {
+    if (node == null || now - silentSince < silenceNanos()) {
+      return false;
+    }
+    if (confirmations > 0 && now - progressAt > timeoutNanos / 2) { // Its machines may hang.
+      fail("a node has worked on the request for half of the timeout", now);
+      return true;
+    }
+    if (openProbes >= (confirmations > 0 ? PROBES_OF_A_WORKING_NODE : 1)) {
+      silences += 2;
+      failSilently(now);
+      return true;
+    }
+    openProbes++;
+    silentSince = now;
+    send(
+        group
+            .request(GroupRequest.Kind.PROBE)
+            .setAttempt(id)
+            .setSession(session)
+            .setSequence(PROBE_SEQUENCE));
+    return false;
+  }
+
+  /** Returns the time after which the node gets a probe, or counts as silent. */
+  private long silenceNanos() {
+    int doublings =
+        confirmations > 0 && openProbes == 0
+            ? Math.min(confirmations, 2)
+            : Math.min(silences / 2, 3);
+    return Math.min(MAX_PATIENCE_NANOS, patienceNanos() << doublings);
+  }
+
+  static boolean answersProbe(GroupReply reply) {
+    return reply.getSequence() == PROBE_SEQUENCE;
+  }
+
+  /** Takes the answer to a probe. Returns whether the attempt has ended. */
+  boolean endUnlessWorking(GroupReply answer, long now) {
+    if (!isPresent(answer) || openProbes == 0) { // A result has arrived since the probe.
+      return false;
+    }
+    openProbes = 0;
+    if (answer.getKind() == GroupReply.Kind.WORKING) {
+      confirmations++;
+      wasSlow = true;
+      silentSince = now;
       return false;
     }
     if (silences++ == 0) { // The request or its reply may only be lost.
       node = null;
       failures++;
     } else {
-      fail(lastTrouble.isEmpty() ? "no node has replied" : lastTrouble, now);
+      failSilently(now);
     }
     return true;
+  }
+
+  private void failSilently(long now) {
+    fail(lastTrouble.isEmpty() ? "no node has replied" : lastTrouble, now);
+  }
+
+  /** Notes the begin of an attempt, or a result. */
+  private void progressed(long now) {
+    progressAt = now;
+    silentSince = now;
+    openProbes = 0;
+    confirmations = 0;
   }
 
   private long patienceNanos() {

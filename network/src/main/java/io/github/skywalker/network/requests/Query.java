@@ -18,6 +18,7 @@ final class Query<T> {
   private final byte[] question;
   private final ReadConsistency consistency;
   private final long deadline;
+  private final long timeoutNanos;
   private final Attempts<T> attempts;
 
   /** Completed on the loop. */
@@ -37,6 +38,7 @@ final class Query<T> {
     this.question = question;
     this.consistency = consistency;
     this.deadline = deadline;
+    this.timeoutNanos = deadline - now;
     this.attempts = new Attempts<>(shared, group, now);
   }
 
@@ -54,7 +56,7 @@ final class Query<T> {
       fail(Status.TIMEOUT, attempts.explain("The query to " + group + " was not answered in time"));
       return;
     }
-    isSent &= !attempts.endIfSilent(now);
+    isSent &= !attempts.endIfSilent(id, timeoutNanos, now);
     if (!isSent && attempts.begin(now)) {
       isSent = true;
       attempts.send(
@@ -68,7 +70,12 @@ final class Query<T> {
   }
 
   void received(T from, GroupReply reply, @Nullable Object output, long now) {
-    if (reply.getKind() == GroupReply.Kind.DONE && output instanceof byte[] bytes) {
+    if (Attempts.answersProbe(reply)) {
+      if (attempts.endUnlessWorking(reply, now)) {
+        isSent = false;
+        tick(now);
+      }
+    } else if (reply.getKind() == GroupReply.Kind.DONE && output instanceof byte[] bytes) {
       var unused = attempts.succeeded(from, reply, now);
       answer.complete(bytes);
     } else if (reply.getKind() == GroupReply.Kind.REFUSED) {

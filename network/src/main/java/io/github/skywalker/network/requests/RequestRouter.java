@@ -40,7 +40,10 @@ public final class RequestRouter<T> {
   private static final Logger log = LoggerFactory.getLogger(RequestRouter.class);
 
   /** The bounds of the proposals and queries that wait for their results. */
-  public record Limits(int requests, long bytes) {}
+  public record Limits(int requests, long bytes) {
+    /** No bounds. */
+    public static final Limits NONE = new Limits(Integer.MAX_VALUE, Long.MAX_VALUE);
+  }
 
   /**
    * A reply.
@@ -60,16 +63,14 @@ public final class RequestRouter<T> {
 
   private final RunLoop loop;
   private final Clock clock;
-  private final Limits limits;
   private final Attempts.Shared<T> shared;
-  private final Batcher<Proposal> submitted;
   private final Executor callbacks;
   private final Batcher<Runnable> results;
 
   /** The results that the executor of callbacks has taken, and not called yet. Thread: any. */
   private final Queue<Runnable> due = new ConcurrentLinkedQueue<>();
 
-  private final Map<GroupKey, Session<T>> sessions = new HashMap<>();
+  private final Map<GroupKey, Session<T>> sessions = new LinkedHashMap<>();
   private final Map<Long, Session<T>> sessionsById = new HashMap<>();
   private final Set<Session<T>> active = new LinkedHashSet<>();
   private final Map<Long, Query<T>> queries = new HashMap<>();
@@ -79,8 +80,8 @@ public final class RequestRouter<T> {
   private long sweptAt;
 
   // Guarded by `this`.
-  private int pending;
-  private long pendingBytes;
+  private final Places places;
+  private Batcher<Proposal> submitted;
   private @Nullable String closed;
 
   /**
@@ -93,7 +94,7 @@ public final class RequestRouter<T> {
       RunLoop loop, Clock clock, Routes<T> routes, Executor callbacks, Limits limits, long seed) {
     this.loop = loop;
     this.clock = clock;
-    this.limits = limits;
+    this.places = new Places(limits);
     this.shared = new Attempts.Shared<>(routes, seed);
     this.submitted = new Batcher<>(loop, this::begin);
     this.callbacks = callbacks;
@@ -114,9 +115,20 @@ public final class RequestRouter<T> {
       ProposeOptions how,
       Duration timeout,
       ProposeCallback callback) {
+    propose(group, value, how, timeout, Limits.NONE, callback);
+  }
+
+  /** Proposes a value to a group that has its own bounds for waiting proposals. Thread: any. */
+  public void propose(
+      GroupKey group,
+      byte[] value,
+      ProposeOptions how,
+      Duration timeout,
+      Limits ofGroup,
+      ProposeCallback callback) {
     Proposal proposal =
         new Proposal(group, value, how, how.timeout().orElse(timeout).toNanos(), callback);
-    ProposeResult refusal = admit(value.length, () -> submitted.add(proposal));
+    ProposeResult refusal = admit(group, value.length, ofGroup, () -> submitted.add(proposal));
     if (refusal != null) {
       call(() -> callback.done(refusal));
     }
@@ -130,7 +142,9 @@ public final class RequestRouter<T> {
     long deadline = clock.nanos() + timeout.toNanos();
     ProposeResult refusal =
         admit(
+            group,
             question.length,
+            null,
             () ->
                 loop.execute(
                     () ->
@@ -146,37 +160,24 @@ public final class RequestRouter<T> {
 
   /**
    * Counts a request and passes it to the loop, before any {@link #close}; or returns its refusal.
+   *
+   * @param ofProposals the bounds of the proposals of the group; null for a query
    */
-  private synchronized @Nullable ProposeResult admit(int bytes, Runnable pass) {
+  private synchronized @Nullable ProposeResult admit(
+      GroupKey group, int bytes, @Nullable Limits ofProposals, Runnable pass) {
     if (closed != null) {
       return ProposeResult.of(Status.INVALID_NODE, closed);
     }
-    if (bytes > limits.bytes()) {
-      return ProposeResult.of(
-          Status.TOO_LARGE,
-          "at most " + limits.bytes() + " bytes may wait (maxPendingBytes); got " + bytes);
+    ProposeResult refusal = places.take(group, bytes, ofProposals, clock.nanos());
+    if (refusal == null) {
+      pass.run();
     }
-    if (pending >= limits.requests() || pendingBytes + bytes > limits.bytes()) {
-      return ProposeResult.of(
-          Status.OVERLOADED,
-          pending
-              + " requests with "
-              + pendingBytes
-              + " bytes wait; at most "
-              + limits.requests()
-              + " with "
-              + limits.bytes()
-              + " bytes");
-    }
-    pending++;
-    pendingBytes += bytes;
-    pass.run();
-    return null;
+    return refusal;
   }
 
-  private synchronized void release(int bytes) {
-    pending--;
-    pendingBytes -= bytes;
+  private synchronized void release(
+      GroupKey group, int bytes, boolean isProposal, boolean hasSucceeded) {
+    places.release(group, bytes, isProposal, hasSucceeded, clock.nanos());
   }
 
   private void begin(List<Proposal> proposals) {
@@ -211,7 +212,7 @@ public final class RequestRouter<T> {
               }
               results.add(
                   () -> {
-                    release(bytes);
+                    release(key.group(), bytes, false, failure == null);
                     var unusedToo =
                         failure == null
                             ? answer.complete(found)
@@ -237,7 +238,8 @@ public final class RequestRouter<T> {
     ProposeResult result = Objects.requireNonNull(proposal.result);
     results.add(
         () -> {
-          release(proposal.bytes); // Before the callback, which may propose again.
+          // Before the callback, which may propose again.
+          release(proposal.group, proposal.bytes, true, result.status() == Status.OK);
           proposal.callback.done(result);
         });
   }
@@ -360,15 +362,27 @@ public final class RequestRouter<T> {
     synchronized (this) {
       closed = why;
     }
-    return CompletableFuture.runAsync(
-        () -> {
-          for (Session<T> session : List.copyOf(active)) {
-            session.end(
-                ProposeResult.of(Status.STOPPED, why), ProposeResult.of(Status.UNAVAILABLE, why));
-            pump(session, clock.nanos());
-          }
-          queues.values().forEach(queue -> queue.fail(Status.STOPPED, why));
-        },
-        loop);
+    return CompletableFuture.runAsync(() -> reset(why), loop);
+  }
+
+  /**
+   * Runs a task on the loop after all earlier requests have begun, and before any later one. Does
+   * nothing if the router is closed. Thread: any.
+   */
+  synchronized void betweenRequests(Runnable task) {
+    if (closed == null) {
+      loop.execute(task);
+      submitted = new Batcher<>(loop, this::begin); // A batch that waits must take no later one.
+    }
+  }
+
+  /** Ends the requests that the loop has taken, and forgets all sessions. */
+  void reset(String why) {
+    for (Session<T> session : List.copyOf(sessions.values())) {
+      session.end(ProposeResult.of(Status.STOPPED, why), ProposeResult.of(Status.UNAVAILABLE, why));
+      pump(session, clock.nanos());
+    }
+    queues.values().forEach(queue -> queue.fail(Status.STOPPED, why));
+    shared.preferred.clear();
   }
 }

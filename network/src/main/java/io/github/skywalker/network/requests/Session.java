@@ -184,6 +184,12 @@ final class Session<T> {
   /* Replies. */
 
   void received(T from, GroupReply reply, @Nullable Object output, long now) {
+    if (Attempts.answersProbe(reply)) {
+      if (attempts.endUnlessWorking(reply, now)) {
+        rewind();
+      }
+      return;
+    }
     switch (reply.getKind()) {
       case OPENED -> opened(from, reply, now);
       case DONE, OUTPUT_LOST, CANCELLED, FORGOTTEN, UNKNOWN -> answered(from, reply, output, now);
@@ -199,7 +205,7 @@ final class Session<T> {
               ProposeResult.of(Status.STOPPED, key + " was deleted"),
               ProposeResult.of(Status.INVALID_NODE, reply.getDetail()));
       case REFUSED -> refused(reply, now);
-      case RETRY, UNRECOGNIZED -> {
+      case RETRY, WORKING, NOT_WORKING, RUNNING_NODES, UNRECOGNIZED -> {
         if (attempts.isPresent(reply)) {
           attempts.refused(reply, now);
           rewind();
@@ -271,7 +277,8 @@ final class Session<T> {
 
   /** Repeats requests without replies, and cancels the proposals whose time is over. */
   void tick(long now) {
-    boolean repeats = attempts.endIfSilent(now);
+    Proposal first = oldest() != null ? oldest() : unnumbered.peek();
+    boolean repeats = first != null && attempts.endIfSilent(id, first.timeoutNanos, now);
     for (ArrayDeque<Proposal> numbered : List.of(sent, toRepeat)) {
       for (Proposal each : numbered) {
         if (each.deadline - now > 0 && each.ifCancelled == null) {

@@ -16,6 +16,7 @@ import io.github.skywalker.network.Network;
 import io.github.skywalker.network.Network.AddressSource;
 import io.github.skywalker.network.Visitors;
 import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.network.requests.RequestRouter;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
@@ -313,7 +314,18 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
 
   /** See {@link io.github.skywalker.api.Node#propose}. */
   public void propose(int group, byte[] value, ProposeOptions how, ProposeCallback callback) {
-    routes.router().propose(GroupKey.of(group), value, how, timeoutOf(group), callback);
+    routes
+        .router()
+        .propose(GroupKey.of(group), value, how, timeoutOf(group), limitsOf(group), callback);
+  }
+
+  /** Only a node with a replica has the options of a group. */
+  private RequestRouter.Limits limitsOf(int id) {
+    Group group = view.local(id);
+    return group == null
+        ? RequestRouter.Limits.NONE
+        : new RequestRouter.Limits(
+            group.options().maxPendingProposals(), group.options().maxPendingBytes());
   }
 
   /** See {@link io.github.skywalker.api.Node#query}. */

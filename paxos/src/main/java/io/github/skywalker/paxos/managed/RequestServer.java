@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.managed;
 import com.google.common.base.Enums;
 import com.google.protobuf.ByteString;
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeCallback;
@@ -25,8 +26,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the requests of clients, of other nodes and of this node to managed groups. It keeps no
- * state: the sessions are in the log of each group.
+ * Serves the requests of clients, of other nodes and of this node to managed groups. It keeps only
+ * a count of the requests in progress: the sessions are in the log of each group.
  *
  * <p>Thread: any.
  */
@@ -36,9 +37,13 @@ final class RequestServer {
     void reply(GroupReply reply, @Nullable Object output);
   }
 
+  /** The most nodes that a client is told of at once. */
+  private static final int MAX_NAMED_NODES = 32;
+
   private final ClusterView view;
   private final int maxOutputBytes;
   private final AtomicInteger turn = new AtomicInteger();
+  private final OpenAttempts attempts = new OpenAttempts();
 
   RequestServer(NodeOptions options, ClusterView view) {
     this.view = view;
@@ -49,6 +54,14 @@ final class RequestServer {
     // After a refusal, the later proposals of the session would only fill the log.
     AtomicReference<@Nullable GroupReply> refusal = new AtomicReference<>();
     for (GroupRequest request : requests) {
+      if (request.getKind() == GroupRequest.Kind.PROBE) {
+        from.reply(answerProbe(from, request));
+        continue;
+      }
+      if (request.getKind() == GroupRequest.Kind.NODES) {
+        from.reply(runningNodes(request));
+        continue;
+      }
       GroupReply last = refusal.get();
       if (last != null && last.getSession() == request.getSession()) {
         from.reply(Replies.to(request, GroupReply.Kind.RETRY).setDetail(last.getDetail()).build());
@@ -60,6 +73,38 @@ final class RequestServer {
         from.reply(Replies.refusal(request, Status.CONFLICT, String.valueOf(invalid.getMessage())));
       }
     }
+  }
+
+  /** Tells a sender whether it should keep waiting for this node. Rule E14. */
+  private GroupReply answerProbe(Requester from, GroupRequest probe) {
+    CatalogGroup row = find(from, probe);
+    Group group = row == null ? null : view.local(row.getId());
+    boolean works =
+        group != null && attempts.contains(probe.getAttempt()) && reachesMajority(group);
+    return Replies.to(probe, works ? GroupReply.Kind.WORKING : GroupReply.Kind.NOT_WORKING).build();
+  }
+
+  private GroupReply runningNodes(GroupRequest request) {
+    GroupReply.Builder reply = Replies.to(request, GroupReply.Kind.RUNNING_NODES);
+    view.runningNodes().limit(MAX_NAMED_NODES).forEach(node -> reply.addNodes(node.getMember()));
+    return reply.build();
+  }
+
+  private boolean reachesMajority(Group group) {
+    int lead = 0;
+    for (Member member : group.view().membership().members()) {
+      lead += view.isUp(member.nodeId()) ? 1 : -1;
+    }
+    return lead > 0;
+  }
+
+  /** Whether a request would only take the places of other groups until its timeout. Rule Q10. */
+  private boolean isFutile(GroupRequest request, CatalogGroup row, Group group) {
+    if (request.getConsistency().equals(ReadConsistency.LOCAL.name()) || reachesMajority(group)) {
+      return false;
+    }
+    int leader = view.leader(row);
+    return leader == 0 || leader == view.self();
   }
 
   private @Nullable CatalogGroup find(Requester from, GroupRequest request) {
@@ -82,6 +127,14 @@ final class RequestServer {
               request,
               row,
               "node " + view.self() + " does not serve " + GroupKey.of(request) + " at present");
+      refusal.set(reply);
+      from.reply(reply);
+    } else if (isFutile(request, row, group)) {
+      GroupReply reply =
+          retry(
+              request,
+              row,
+              "node " + view.self() + " reaches no majority of " + GroupKey.of(request));
       refusal.set(reply);
       from.reply(reply);
     } else if (request.getKind() == GroupRequest.Kind.QUERY) {
@@ -184,7 +237,9 @@ final class RequestServer {
               } else {
                 failed.done(result);
               }
+              attempts.answered(request);
             });
+    attempts.begun(request);
   }
 
   private static ProposeOptions optionsOf(GroupRequest request) {
@@ -260,6 +315,8 @@ final class RequestServer {
                         Replies.refusal(
                             request, Status.CONFLICT, String.valueOf(failure.getMessage())));
                   }
+                  attempts.answered(request);
                 });
+    attempts.begun(request);
   }
 }

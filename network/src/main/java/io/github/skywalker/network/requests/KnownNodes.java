@@ -1,0 +1,105 @@
+package io.github.skywalker.network.requests;
+
+import io.github.skywalker.api.Address;
+import io.github.skywalker.proto.Member;
+import io.github.skywalker.util.Clock;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The addresses that a client knows, and their last failures. Thread: the client's loop. */
+final class KnownNodes {
+  /** The time after a failure in which a node is not tried again. */
+  static final long PAUSE_NANOS = 200_000_000;
+
+  /** The most nodes, besides the configured ones, that are remembered. */
+  private static final int MAX_LEARNED = 64;
+
+  private record Failure(String reason, long atNanos) {}
+
+  private final Clock clock;
+  private final List<Address> configured;
+  private final Map<Address, Failure> failures = new HashMap<>();
+
+  /** The nodes that were named last, the newest at the end. */
+  private final Set<Address> learned = new LinkedHashSet<>();
+
+  KnownNodes(Clock clock, List<Address> configured) {
+    this.clock = clock;
+    this.configured = configured;
+  }
+
+  /** Returns the address of a node that a message names; null if it is invalid. */
+  static @Nullable Address addressOf(Member node) {
+    boolean isValid = !node.getHost().isBlank() && node.getPort() >= 1 && node.getPort() <= 65_535;
+    return isValid ? new Address(node.getHost(), node.getPort()) : null;
+  }
+
+  List<Address> configured() {
+    return configured;
+  }
+
+  Stream<Address> all() {
+    return Stream.concat(configured.stream(), learned.stream()).distinct();
+  }
+
+  boolean contains(Address node) {
+    return learned.contains(node) || configured.contains(node);
+  }
+
+  /** Remembers the nodes that a node of the client's cluster has named. */
+  void learn(List<Member> named) {
+    for (Member each : named) {
+      Address node = addressOf(each);
+      if (node != null) {
+        learn(node);
+      }
+    }
+  }
+
+  void learn(Address node) {
+    learned.remove(node);
+    learned.add(node);
+    if (learned.size() > MAX_LEARNED) {
+      learned.remove(learned.iterator().next());
+      failures.keySet().removeIf(failed -> !contains(failed));
+    }
+  }
+
+  void failed(Address node, String reason) {
+    failures.put(node, new Failure(reason, clock.nanos()));
+  }
+
+  void succeeded(Address node) {
+    failures.remove(node);
+  }
+
+  /** Whether the last connection to a node has failed, and no later one was opened. */
+  boolean hasFailed(Address node) {
+    return failures.containsKey(node);
+  }
+
+  boolean mayTry(Address node) {
+    Failure failure = failures.get(node);
+    return failure == null || clock.nanos() - failure.atNanos() > PAUSE_NANOS;
+  }
+
+  /** Describes the last failures of the configured nodes, and of some others. */
+  String reasons(Collection<Address> others) {
+    return Stream.concat(configured.stream(), others.stream())
+        .distinct()
+        .map(node -> node + ": " + reason(node))
+        .collect(Collectors.joining("; "));
+  }
+
+  private String reason(Address node) {
+    Failure failure = failures.get(node);
+    return failure == null ? "no answer yet" : failure.reason();
+  }
+}

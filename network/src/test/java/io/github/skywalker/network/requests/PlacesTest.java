@@ -1,0 +1,84 @@
+package io.github.skywalker.network.requests;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.network.requests.RequestRouter.Limits;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Rule Q9, with the default limits of a client. */
+final class PlacesTest {
+  private static final int REQUESTS = 1 << 16;
+  private static final int BYTES = 64 << 20;
+  private static final GroupKey HEALTHY = GroupKey.of("healthy");
+
+  private final Places places = new Places(new Limits(REQUESTS, BYTES));
+  private long now;
+
+  /** Takes places until one is refused, and returns their number. */
+  private int fill(GroupKey group, int bytes, Limits ofProposals) {
+    int taken = 0;
+    while (places.take(group, bytes, ofProposals, now) == null) {
+      taken++;
+    }
+    return taken;
+  }
+
+  private int fill(GroupKey group, int bytes) {
+    return fill(group, bytes, Limits.NONE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1 << 10, 1 << 20})
+  void oneGroupGetsExactlyTheLimits(int bytes) {
+    assertEquals(bytes == 0 ? REQUESTS : BYTES / bytes, fill(HEALTHY, bytes));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 16 << 10})
+  void twentyGroupsThatTakeAllTheyCanLeavePlacesForAnother(int bytes) {
+    for (int dead = 1; dead <= 20; dead++) {
+      assertTrue(fill(GroupKey.of(dead), bytes) > 0);
+    }
+    assertTrue(fill(HEALTHY, 1_000) >= 100);
+  }
+
+  @Test
+  void anyNumberOfStalledGroupsLeavesTheReserveToAGroupThatAnswers() {
+    for (int dead = 1; dead <= 1_000; dead++) {
+      assertNull(places.take(GroupKey.of(dead), 1, null, now));
+    }
+    assertNull(places.take(HEALTHY, 1, null, now));
+    assertNull(places.take(HEALTHY, 1, null, now));
+    now += Places.STALL_NANOS;
+    places.release(HEALTHY, 1, false, true, now);
+    for (int dead = 1; dead <= 1_000; dead++) {
+      fill(GroupKey.of(dead), 1);
+    }
+    assertTrue(fill(HEALTHY, 1) > 1_800);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 1 << 20})
+  void allGroupsTogetherExceedTheLimitsByAQuarterAtMost(int bytes) {
+    int taken = 0;
+    for (int group = 1; group <= 1_000; group++) {
+      taken += fill(GroupKey.of(group), bytes);
+    }
+    assertEquals(Math.min(REQUESTS, BYTES / bytes) * 5 / 4, taken);
+  }
+
+  @Test
+  void theBoundsOfAGroupCountItsProposalsOnly() {
+    assertNull(places.take(HEALTHY, 5_000, null, now));
+    assertEquals(100, fill(HEALTHY, 1, new Limits(100, 1_000)));
+    assertEquals(10, fill(GroupKey.of(1), 100, new Limits(100, 1_000)));
+    assertNull(places.take(HEALTHY, 1, null, now));
+
+    places.release(HEALTHY, 1, true, false, now);
+    assertEquals(1, fill(HEALTHY, 1, new Limits(100, 1_000)));
+  }
+}
