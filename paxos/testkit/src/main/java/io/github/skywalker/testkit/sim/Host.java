@@ -75,6 +75,9 @@ final class Host {
   /** The true time until which the disk does not answer. */
   private long hangsUntil;
 
+  /** The true time until which the apply loops run no task. */
+  private long occupiedUntil;
+
   /** Whether no process is started on this host any more. */
   private boolean givenUp;
 
@@ -109,7 +112,7 @@ final class Host {
             swarm.clockRate(clocks),
             origin(),
             swarm.setClockEveryNanos(),
-            swarm.experiment == null && !swarm.seed.scenario().placesMasters());
+            swarm.experiment == null && swarm.seed.scenario().hasWrongClocks());
     this.disk = newDisk(new CrashDisk(0));
     for (int group = 0; group < swarm.groups; group++) {
       groups.add(group);
@@ -487,6 +490,16 @@ final class Host {
   /** Returns how long the next task of the log must wait for the disk. */
   long hangsFor() {
     return fabric.conditions().isCalm() ? 0 : hangsUntil - fabric.scheduler().now();
+  }
+
+  /** Delays all calls of machines for a time, as one slow call does. */
+  void occupyMachines(long nanos) {
+    occupiedUntil = fabric.scheduler().now() + nanos;
+  }
+
+  /** Returns how long the next task of an apply loop must wait. */
+  long occupiedFor() {
+    return occupiedUntil - fabric.scheduler().now();
   }
 
   /** Returns the number of tasks that wait for the process to resume. */

@@ -63,6 +63,10 @@ enum Scenario {
 
   /** A member catches up over a slow link, with the default options; see {@link SlowLink}. */
   LINKS,
+
+  /** Clients and nodes send requests to a managed cluster; see {@link SendersRun}. */
+  SENDERS,
+
   /** A managed cluster whose nodes and groups come and go; see {@link ManagedRun}. */
   MANAGED,
   /** A managed cluster in which groups often return to nodes that have removed them. */
@@ -89,7 +93,11 @@ enum Scenario {
 
   /** Whether a {@link Script} drives the run, in place of random clients and faults. */
   boolean isScripted() {
-    return placesMasters() || this == FOUNDERS || this == FORKS || this == NAMESAKES;
+    return placesMasters()
+        || this == FOUNDERS
+        || this == FORKS
+        || this == NAMESAKES
+        || this == SENDERS;
   }
 
   /**
@@ -97,6 +105,11 @@ enum Scenario {
    */
   boolean placesMasters() {
     return this == BRIDGES || this == STRAGGLERS || this == LINKS;
+  }
+
+  /** Whether the time of day may jump. A jump ends sessions, which {@link #SENDERS} relies on. */
+  boolean hasWrongClocks() {
+    return !placesMasters() && this != SENDERS;
   }
 
   /** The random draws that differ from those of {@link #SWARM}. */
@@ -289,6 +302,23 @@ enum Scenario {
       case BRIDGES -> severalMasters();
       case STRAGGLERS -> severalMasters().part("lease", 0.75, 0.8).part("groups", 0.65, 1);
       case FORKS, NAMESAKES -> scripted().part("cluster", 0, 0.6);
+      case SENDERS ->
+          small()
+              .always(Fault.CHANGES)
+              .part("cluster", 0, 0)
+              .part("spares", 1, 1)
+              .part("lease", 0.68, 0.72)
+              .part("retry", 0, 0.2)
+              .part("delay", 0, 0.4)
+              .yes("fast failover")
+              .no("a node without fast failover")
+              .no("no forwarding")
+              .no("long ways")
+              .no("few pending")
+              .no("few pending bytes")
+              .no("few reads")
+              .no("little unapplied")
+              .yes("no checkpoints");
       case LINKS ->
           small()
               .without("many groups", "few", "lease", "retry", "election")
@@ -389,6 +419,7 @@ enum Scenario {
       case STRAGGLERS -> List.of("groups of a slow master");
       case FORKS -> List.of("acknowledged values lost");
       case NAMESAKES -> List.of("values in groups with one id");
+      case SENDERS -> List.of("steps of senders", "connections of clients");
       case LINKS -> List.of("kilobytes caught up over slow links");
       case MANAGED ->
           List.of("membership changes", "replicas dropped", "routed proposal: OK", "query: OK");

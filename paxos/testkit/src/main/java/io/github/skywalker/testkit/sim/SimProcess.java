@@ -239,6 +239,7 @@ final class SimProcess implements SimulatedNode.Surroundings {
           // Mostly up to the typical time, and sometimes up to twenty times as long.
           long most = own.nextInt(64) == 0 ? 20 * typical : typical;
           long delay = 1 + own.nextLong(most);
+          delay = name.contains("apply") ? Math.max(delay, host.occupiedFor()) : delay;
           return name.endsWith("-log") ? Math.max(delay, host.hangsFor()) : delay;
         });
   }

@@ -76,6 +76,9 @@ public final class SimulatedRun {
   /** Null unless the cluster is managed. */
   private final ManagedRun managed;
 
+  /** Null in all other scenarios. */
+  private final SendersRun senders;
+
   private SimulatedRun(Seed seed, boolean keepsLines, Reduction reduction, Experiment experiment) {
     draws = new Draws(seed.number());
     swarm = new Swarm(draws, seed, reduction, experiment);
@@ -97,6 +100,7 @@ public final class SimulatedRun {
       hosts.add(new Host(id, swarm, fabric, judge, draws, this::options, oracle::watch));
     }
     script = new Script(swarm, fabric, hosts, draws.of("script"), this::step);
+    senders = seed.scenario() == Scenario.SENDERS ? new SendersRun(script) : null;
     if (!seed.scenario().isScripted() && !seed.scenario().isManaged()) {
       hosts.forEach(oracle::watchDisk);
     }
@@ -192,6 +196,7 @@ public final class SimulatedRun {
       case STRAGGLERS -> new SlowMaster(script).play();
       case FORKS -> new Fork(script).play();
       case NAMESAKES -> new Namesakes(script).play();
+      case SENDERS -> senders.play();
       case LINKS -> new SlowLink(script).play();
       case MANAGED, RETURNS -> managed.play();
       default -> playRandomly();
@@ -296,6 +301,9 @@ public final class SimulatedRun {
             .diskReserveBytes(1 << 20);
     if (managed != null) {
       return node.managed(managed.options(process, this::limit)).build();
+    }
+    if (senders != null) {
+      return senders.options(process.host(), node, this::limit);
     }
     node.self(process.host().member()).seeds(seeds(process.host().id()));
     for (int group : process.host().groups()) {

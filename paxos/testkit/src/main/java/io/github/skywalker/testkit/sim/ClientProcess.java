@@ -1,0 +1,101 @@
+package io.github.skywalker.testkit.sim;
+
+import io.github.skywalker.api.Address;
+import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.network.requests.ClientRoutes;
+import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.network.requests.RequestRouter;
+import io.github.skywalker.util.RunLoop;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** A process that runs the code of a client, with simulated connections and the true time. */
+final class ClientProcess {
+
+  /** The number of the clients' host in the {@link NetworkConditions}. No node runs there. */
+  static final int HOST = 0;
+
+  static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private final Fabric fabric;
+  private final SimClientTransport transport;
+  private final ClientRoutes routes;
+
+  /** Starts a client that knows the address of one host. */
+  ClientProcess(Script script, Host first, RequestRouter.Limits limits) {
+    this.fabric = script.fabric;
+    Loop loop = new Loop();
+    this.transport = new SimClientTransport(fabric, loop);
+    Address address = new Address(first.member().host(), first.member().port());
+    this.routes =
+        new ClientRoutes(
+            loop,
+            fabric.scheduler()::now,
+            transport,
+            loop,
+            new ClientRoutes.Options(List.of(address), "", limits, script.random.nextLong()));
+    routes.start();
+    script.call("a connected client", () -> routes.connectWithin(TIMEOUT.toNanos()));
+  }
+
+  ClientRoutes routes() {
+    return routes;
+  }
+
+  SimClientTransport transport() {
+    return transport;
+  }
+
+  CompletableFuture<ProposeResult> propose(String group, byte[] value) {
+    CompletableFuture<ProposeResult> result = new CompletableFuture<>();
+    routes
+        .router()
+        .propose(GroupKey.of(group), value, ProposeOptions.DEFAULT, TIMEOUT, result::complete);
+    return result;
+  }
+
+  CompletableFuture<byte[]> query(String group) {
+    return routes
+        .router()
+        .query(GroupKey.of(group), new byte[0], ReadConsistency.LINEARIZABLE, TIMEOUT);
+  }
+
+  /** Runs each task as one event. */
+  private final class Loop implements RunLoop {
+    private boolean isRunning;
+
+    @Override
+    public void execute(Runnable task) {
+      fabric.scheduler().after(0, () -> run(task));
+    }
+
+    @Override
+    public Timer at(long nanos, Runnable task) {
+      boolean[] isCancelled = new boolean[1];
+      fabric.scheduler().at(nanos, () -> run(isCancelled[0] ? () -> {} : task));
+      return () -> isCancelled[0] = true;
+    }
+
+    private void run(Runnable task) {
+      fabric.trace().mix(fabric.scheduler().now());
+      isRunning = true;
+      try {
+        task.run();
+      } catch (RuntimeException | Error fault) {
+        fabric.judge().fail("no task throws", "a client: %s", fault);
+      }
+      isRunning = false;
+    }
+
+    @Override
+    public boolean inLoop() {
+      return isRunning;
+    }
+
+    @Override
+    public void close() {}
+  }
+}
