@@ -46,11 +46,16 @@ final class DatabaseFiles {
     try {
       return load();
     } catch (IOException unusable) {
-      if (RocksFiles.isDiskFull(unusable)) {
-        throw new IOException(
-            this + " cannot be opened, because its disk is full; free some space", unusable);
-      }
-      return rebuild(String.valueOf(unusable.getMessage()));
+      return switch (RocksFailure.kindOf(unusable)) {
+        case DISK_FULL ->
+            throw new IOException(
+                this + " cannot be opened, because its disk is full; free some space", unusable);
+        case IN_USE ->
+            throw new IOException(
+                this + " cannot be locked; stop the program that uses it: " + unusable.getMessage(),
+                unusable);
+        case BUSY, OTHER -> rebuild(String.valueOf(unusable.getMessage()));
+      };
     }
   }
 
@@ -120,6 +125,7 @@ final class DatabaseFiles {
   private RocksFiles load() throws IOException {
     RocksFiles db = new RocksFiles(directory, rocks, groups);
     try {
+      db.requireAllFiles();
       var unused = db.storedInstance();
       return db;
     } catch (IOException damaged) {

@@ -49,6 +49,10 @@ final class Rocks {
   final FlushOptions backgroundFlush =
       new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true);
 
+  /** Without the permission to stall writes, a flush would first wait for compactions. */
+  final FlushOptions waitingFlush =
+      new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true);
+
   private final Cache cache = new LRUCache(MemoryBudget.NATIVE_BYTES, 2, false, 0.5);
   private final Filter filter = new BloomFilter(10);
 
@@ -95,6 +99,7 @@ final class Rocks {
         .setMemtableMaxRangeDeletions(256)
         .setMaxOpenFiles(Math.max(32, 1024 / groups))
         .setAllowFAllocate(false)
+        .setAvoidFlushDuringShutdown(true) // That flush would wait for compactions.
         .setInfoLogLevel(InfoLogLevel.ERROR_LEVEL)
         .setKeepLogFileNum(1)
         .setMaxLogFileSize(1 << 20)

@@ -5,12 +5,15 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.primitives.Longs;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.Records.Row;
+import io.github.skywalker.examples.journey.store.RocksFailure.Kind;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -41,9 +44,6 @@ final class RocksFiles {
   private static final int PAGE_BYTES = 1 << 20;
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** A stall with less free space than this is attributed to the full disk. */
-  private static final long FULL_BYTES = 64 << 20;
-
   /** The key of the last instance whose changes are stored; 0 in the middle of a large change. */
   private static final byte[] APPLIED = {'a'};
 
@@ -67,12 +67,24 @@ final class RocksFiles {
       this.db = RocksDB.open(options, directory.toString());
     } catch (RocksDBException failure) {
       options.close();
-      throw translate(failure);
+      throw RocksFailure.translate(failure);
     }
   }
 
   private interface Use<T extends @Nullable Object> {
     T run() throws RocksDBException;
+  }
+
+  private interface Call {
+    void run() throws RocksDBException;
+  }
+
+  private void call(Call call) throws IOException {
+    use(
+        () -> {
+          call.run();
+          return true;
+        });
   }
 
   private <T extends @Nullable Object> T use(Use<T> action) throws IOException {
@@ -83,32 +95,33 @@ final class RocksFiles {
       }
       return action.run();
     } catch (RocksDBException failure) {
-      throw translate(failure);
+      throw RocksFailure.translate(failure);
     } finally {
       open.readLock().unlock();
     }
   }
 
-  private static IOException translate(RocksDBException failure) {
-    Status status = failure.getStatus();
-    boolean isDamage = status != null && status.getCode() == Status.Code.Corruption;
-    String message = String.valueOf(failure.getMessage());
-    IOException translated = isDamage ? new DamageException(message) : new IOException(message);
-    translated.initCause(failure);
-    return translated;
-  }
-
-  /** Returns whether a failure of this class was caused by a full disk. */
-  static boolean isDiskFull(IOException failure) {
-    return failure.getCause() instanceof RocksDBException cause
-        && cause.getStatus() != null
-        && cause.getStatus().getSubCode() == Status.SubCode.NoSpace;
-  }
-
-  private static boolean isStall(IOException failure) {
-    return failure.getCause() instanceof RocksDBException cause
-        && cause.getStatus() != null
-        && cause.getStatus().getCode() == Status.Code.Incomplete;
+  /**
+   * Checks that all table files exist. RocksDB opens most of them only for a read, and does not
+   * report a missing one as damage then.
+   */
+  void requireAllFiles() throws IOException {
+    Optional<String> missing =
+        use(
+            () -> {
+              db.disableFileDeletions(); // A compaction may be running.
+              try {
+                return db.getLiveFilesMetaData().stream()
+                    .map(table -> table.path() + table.fileName())
+                    .filter(file -> Files.notExists(Path.of(file)))
+                    .findFirst();
+              } finally {
+                db.enableFileDeletions();
+              }
+            });
+    if (missing.isPresent()) {
+      throw new DamageException("its file " + missing.get() + " is missing");
+    }
   }
 
   /** Returns the last stored instance; 0 for an empty database. */
@@ -203,28 +216,45 @@ final class RocksFiles {
 
   /** Writes changes and their last instance atomically. While the disk is full, the call waits. */
   void write(Changes changes, long instance) throws IOException {
+    try (WriteBatch batch = new WriteBatch()) {
+      changes.addTo(batch);
+      batch.put(APPLIED, Longs.toByteArray(instance));
+      repeat(() -> db.write(rocks.writes, batch), OnFullDisk.WAIT);
+    } catch (RocksDBException failure) {
+      throw RocksFailure.translate(failure);
+    }
+  }
+
+  private enum OnFullDisk {
+    /** Waits for space, until {@link RocksFiles#beginStop}. */
+    WAIT,
+    FAIL
+  }
+
+  /**
+   * Repeats a call while RocksDB is busy. A compaction that lacks space keeps RocksDB busy without
+   * end, even if much space is free. Only the rising count of background errors shows that.
+   */
+  private void repeat(Call call, OnFullDisk onFullDisk) throws IOException {
+    long firstErrors = Long.MAX_VALUE;
     boolean wasFull = false;
     while (true) {
       try {
-        use(
-            () -> {
-              try (WriteBatch batch = new WriteBatch()) {
-                changes.addTo(batch);
-                batch.put(APPLIED, Longs.toByteArray(instance));
-                db.write(rocks.writes, batch);
-              }
-              return true;
-            });
+        call(call);
         if (wasFull) {
           log.info("The database {} has disk space again", directory);
         }
         return;
-      } catch (IOException failure) {
-        boolean isStall = isStall(failure);
-        boolean isFull =
-            isDiskFull(failure) || (isStall && directory.toFile().getUsableSpace() < FULL_BYTES);
-        if (isFull ? isStopping : !isStall) {
+      } catch (RocksFailure failure) {
+        Kind kind = RocksFailure.kindOf(failure);
+        if (kind != Kind.BUSY && kind != Kind.DISK_FULL) {
           throw failure;
+        }
+        long errors = use(() -> db.getLongProperty("rocksdb.background-errors"));
+        firstErrors = Math.min(firstErrors, errors);
+        boolean isFull = kind == Kind.DISK_FULL || errors > firstErrors;
+        if (isFull && (onFullDisk == OnFullDisk.FAIL || isStopping)) {
+          throw new RocksFailure(Kind.DISK_FULL, "the disk is full", failure);
         }
         if (isFull && !wasFull) {
           wasFull = true;
@@ -232,51 +262,93 @@ final class RocksFiles {
               "The disk of the database {} is full. Free some space; the group then continues.",
               directory);
         }
-        LockSupport.parkNanos(RETRY_NANOS); // RocksDB recovers by itself when there is space.
+        LockSupport.parkNanos(RETRY_NANOS);
       }
     }
   }
 
-  /** From now on, {@link #write} fails on a full disk, and a snapshot cannot be scanned. */
+  /** From now on, no call waits for disk space, and a snapshot cannot be scanned. */
   void beginStop() {
     isStopping = true;
   }
 
-  /** Starts to write the buffers to files. On a full disk, RocksDB does so when there is space. */
+  /**
+   * Starts to write the buffers to files. On a full disk, RocksDB does so when there is space.
+   * While writes are stopped, RocksDB accepts only a flush that waits for its end.
+   */
   void startFlush() throws IOException {
     try {
-      use(
-          () -> {
-            db.flush(rocks.backgroundFlush);
-            return true;
-          });
-    } catch (IOException failure) {
-      if (!isDiskFull(failure)) {
+      if (!tryToStartFlush()) {
+        repeat(() -> flushBuffers(rocks.waitingFlush), OnFullDisk.FAIL);
+      }
+    } catch (RocksFailure failure) {
+      if (RocksFailure.kindOf(failure) != Kind.DISK_FULL) {
         throw failure;
       }
     }
   }
 
-  /** Writes the buffers to files, and waits until they are durable. */
-  void flush() throws IOException {
-    use(
-        () -> {
-          try (FlushOptions waiting = new FlushOptions().setWaitForFlush(true)) {
-            db.flush(waiting);
-          }
-          return true;
-        });
+  private boolean tryToStartFlush() throws IOException {
+    try {
+      call(() -> flushBuffers(rocks.backgroundFlush));
+      return true;
+    } catch (RocksFailure failure) {
+      if (RocksFailure.kindOf(failure) != Kind.BUSY) {
+        throw failure;
+      }
+      return false;
+    }
   }
 
-  /** Creates a directory with hard links to the files of the present state. */
+  /**
+   * Flushes, unless an error has stopped RocksDB. It would queue the flush even then, and each
+   * queued flush would hold up its recovery and the flushes of all databases for a second. An empty
+   * write reports such an error without that effect.
+   */
+  private void flushBuffers(FlushOptions how) throws RocksDBException {
+    try (WriteBatch empty = new WriteBatch()) {
+      db.write(rocks.writes, empty);
+    } catch (RocksDBException refused) {
+      if (RocksFailure.kindOf(RocksFailure.translate(refused)) != Kind.BUSY) {
+        throw refused;
+      }
+    }
+    db.flush(how);
+  }
+
+  /** Writes the buffers to files, and waits until they are durable, also on a full disk. */
+  void flush() throws IOException {
+    repeat(() -> flushBuffers(rocks.waitingFlush), OnFullDisk.WAIT);
+  }
+
+  /**
+   * Creates a directory with hard links to the files of the present state. It fails on a full disk.
+   * No write may run at the same time.
+   */
   void link(Path links) throws IOException {
-    use(
+    repeat(
         () -> {
+          flushBuffers(rocks.waitingFlush);
+          requireNoCompactionBacklog();
           try (Checkpoint checkpoint = Checkpoint.create(db)) {
             checkpoint.createCheckpoint(links.toString());
           }
-          return true;
-        });
+        },
+        OnFullDisk.FAIL);
+  }
+
+  /**
+   * A checkpoint of RocksDB waits until one more file would not delay writes. Nothing could end
+   * that wait if the compaction lacks space, so {@link #repeat} waits instead.
+   */
+  private void requireNoCompactionBacklog() throws RocksDBException {
+    int files = Integer.parseInt(db.getProperty("rocksdb.num-files-at-level0"));
+    long bytes = db.getLongProperty("rocksdb.estimate-pending-compaction-bytes");
+    if (files + 1 >= options.level0SlowdownWritesTrigger()
+        || bytes >= options.softPendingCompactionBytesLimit()) {
+      throw new RocksDBException(
+          new Status(Status.Code.TryAgain, Status.SubCode.None, "the compaction is behind"));
+    }
   }
 
   /** Verifies all checksums in a directory that {@link #link} has created. */
@@ -285,7 +357,7 @@ final class RocksFiles {
         RocksDB copy = RocksDB.openReadOnly(reading, links.toString())) {
       copy.verifyChecksum();
     } catch (RocksDBException failure) {
-      throw translate(failure);
+      throw RocksFailure.translate(failure);
     }
   }
 
@@ -316,11 +388,24 @@ final class RocksFiles {
       if (!closed) {
         closed = true;
         List.copyOf(snapshots).forEach(this::release);
-        db.close();
+        flushAndClose();
         options.close();
       }
     } finally {
       open.writeLock().unlock();
+    }
+  }
+
+  private void flushAndClose() {
+    try {
+      flushBuffers(rocks.waitingFlush);
+      db.closeE();
+    } catch (RocksDBException failure) {
+      log.warn(
+          "The database {} may lack its last changes, which the next start takes from the log: {}",
+          directory,
+          failure.getMessage());
+      db.close();
     }
   }
 }

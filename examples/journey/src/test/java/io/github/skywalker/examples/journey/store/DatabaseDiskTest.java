@@ -12,7 +12,6 @@ import io.github.skywalker.storage.disk.SmallMount;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Random;
@@ -107,7 +106,8 @@ class DatabaseDiskTest {
                 return count;
               });
       new Thread(writes).start();
-      Conditions.await("a write that waits for space", () -> writes.isDone() || waitsForSpace());
+      Conditions.await(
+          "a write that waits for space", () -> writes.isDone() || RocksFilesTest.isWaiting());
       isFull.set(false);
       Files.delete(filler);
       int count = writes.get();
@@ -115,11 +115,5 @@ class DatabaseDiskTest {
       assertEquals(count, replica.database.executedUpTo());
       assertEquals("" + count, replica.call("lrem", "list", "0", element));
     }
-  }
-
-  private static boolean waitsForSpace() {
-    return Thread.getAllStackTraces().values().stream()
-        .anyMatch(
-            stack -> Arrays.toString(stack).matches(".*parkNanos[^,]*, [^,]*RocksFiles.write.*"));
   }
 }

@@ -1,0 +1,258 @@
+package io.github.skywalker.examples.journey.store;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.io.MoreFiles;
+import com.google.common.primitives.Longs;
+import io.github.skywalker.examples.journey.keyspace.Bytes;
+import io.github.skywalker.examples.journey.server.Conditions;
+import io.github.skywalker.storage.disk.SmallMount;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteOptions;
+
+/** Tests the reaction to each status with which RocksDB refuses a call. */
+class RocksFilesTest {
+
+  /** With this number of files in level 0, RocksDB delays writes until it has compacted them. */
+  private static final int DELAYING_FILES = 20;
+
+  /** With this number, it stops them. */
+  private static final int STOPPING_FILES = 36;
+
+  /** More space than a flush needs, and less than the compaction of {@link #writeLevel0}. */
+  private static final long LITTLE_SPACE = 70 << 20;
+
+  @TempDir Path directory;
+
+  private final Random random = new Random(1);
+
+  private Path database() {
+    return directory.resolve("0");
+  }
+
+  private RocksFiles open() throws IOException {
+    return new DatabaseFiles(database(), Rocks.shared(null), 32).open();
+  }
+
+  private byte[] noise(int length) {
+    byte[] bytes = new byte[length];
+    random.nextBytes(bytes);
+    return bytes;
+  }
+
+  private Changes change(int length) {
+    Changes changes = new Changes();
+    changes.put(Bytes.of("key"), noise(length));
+    return changes;
+  }
+
+  /** RocksDB stops writes while two buffers wait for their flush. */
+  @Test
+  void aFlushCanBeStartedWhileWritesAreStopped() throws Exception {
+    RocksFiles db = open();
+    try {
+      for (int instance = 2; instance <= 6; instance += 2) {
+        db.write(change(4 << 20), instance - 1);
+        db.startFlush();
+        db.write(change(1), instance);
+        db.startFlush();
+        db.startFlush();
+      }
+    } finally {
+      db.close();
+    }
+    assertEquals(6, storedInstance());
+  }
+
+  @Test
+  void aDatabaseThatIsInUseIsNotReplaced() throws Exception {
+    RocksFiles db = open();
+    try {
+      db.write(change(1), 1);
+      IOException refused = assertThrows(IOException.class, () -> open().close());
+      assertTrue(refused.getMessage().contains("stop the program"), refused::getMessage);
+    } finally {
+      db.close();
+    }
+    assertEquals(1, storedInstance());
+  }
+
+  /** RocksDB itself opens only a few files at its start. */
+  @Test
+  void aDatabaseWithManyFilesIsRebuiltIfOneIsMissing() throws Exception {
+    try (Options options = Rocks.shared(null).options(1).setTargetFileSizeBase(1);
+        RocksDB db = RocksDB.open(options, database().toString());
+        CompactRangeOptions all =
+            new CompactRangeOptions()
+                .setBottommostLevelCompaction(
+                    CompactRangeOptions.BottommostLevelCompaction.kForce)) {
+      db.put(Bytes.of("a"), Longs.toByteArray(1));
+      for (int i = 10; i < 150; i++) {
+        db.put(Bytes.of("key" + i), noise(10_000));
+      }
+      db.compactRange(db.getDefaultColumnFamily(), null, null, all);
+    }
+    List<Path> tables =
+        MoreFiles.listFiles(database()).stream()
+            .filter(file -> file.toString().endsWith(".sst"))
+            .sorted()
+            .toList();
+    assertTrue(tables.size() >= 70, tables::toString);
+    assertEquals(1, storedInstance());
+    Files.delete(tables.get(tables.size() / 2));
+    assertEquals(0, storedInstance());
+  }
+
+  @Test
+  @Tag("extended")
+  void withoutSpaceForACompactionACheckpointFails() throws Exception {
+    withoutSpaceForACompaction(
+        DELAYING_FILES,
+        db -> {
+          db.write(change(1), 2); // RocksDB delays a write by the size of the previous one.
+          assertFails(start(() -> db.link(directory.resolve("links"))));
+        });
+  }
+
+  @Test
+  @Tag("extended")
+  void withoutSpaceForACompactionAWriteWaitsUntilTheStop() throws Exception {
+    withoutSpaceForACompaction(
+        STOPPING_FILES,
+        db -> {
+          db.startFlush();
+          Future<?> write = start(() -> db.write(change(1), 2));
+          Conditions.await("a write that waits", () -> write.isDone() || isWaiting());
+          assertFalse(write.isDone());
+          db.beginStop();
+          assertFails(write);
+        });
+  }
+
+  private interface Scenario {
+    void run(RocksFiles db) throws Exception;
+  }
+
+  /** Runs a scenario, and checks that the database can then be closed without a loss. */
+  private void withoutSpaceForACompaction(int files, Scenario scenario) throws Exception {
+    try (SmallMount disk = SmallMount.at(directory, 256)) {
+      writeLevel0(files);
+      Path filler = disk.fill(LITTLE_SPACE);
+      RocksFiles db = open();
+      try {
+        awaitFailedCompaction();
+        scenario.run(db);
+        long instance = db.storedInstance();
+        start(db::close).get(60, SECONDS);
+        assertEquals(instance, storedInstance());
+      } finally {
+        Files.delete(filler);
+        db.close();
+      }
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void theFlushOfAConversionWaitsWhileTheDiskIsFull() throws Exception {
+    try (SmallMount disk = SmallMount.at(directory, 160)) {
+      RocksFiles db = open();
+      try {
+        db.write(change(1 << 20), 1);
+        Path filler = disk.fill(100 << 10);
+        Future<?> flush = start(db::flush);
+        Conditions.await("a flush that waits", () -> flush.isDone() || isWaiting());
+        for (int i = 0; i < 200; i++) {
+          db.startFlush(); // If RocksDB queued these, each would delay its recovery by a second.
+        }
+        Files.delete(filler);
+        flush.get(60, SECONDS);
+        DatabaseFiles.copy(database(), Files.createDirectory(directory.resolve("killed")));
+      } finally {
+        db.close();
+      }
+      try (Replica killed = new Replica(directory.resolve("killed"), Replica.TINY_CACHE)) {
+        assertEquals(1, killed.database.executedUpTo());
+      }
+    }
+  }
+
+  private long storedInstance() throws IOException {
+    RocksFiles db = open();
+    try {
+      return db.storedInstance();
+    } finally {
+      db.close();
+    }
+  }
+
+  /** Writes 80 MiB to files whose keys overlap, so that one compaction needs all of them. */
+  private void writeLevel0(int files) throws IOException, RocksDBException {
+    try (Options options = Rocks.shared(null).options(1).setDisableAutoCompactions(true);
+        RocksDB db = RocksDB.open(options, database().toString());
+        WriteOptions writes = new WriteOptions().setDisableWAL(true);
+        FlushOptions flush = new FlushOptions()) {
+      byte[] value = noise((80 << 20) / files);
+      for (int i = 0; i < files; i++) {
+        db.put(writes, Bytes.of("a"), Longs.toByteArray(1));
+        db.put(writes, Bytes.of("key" + i), value);
+        db.flush(flush);
+      }
+    }
+  }
+
+  private void awaitFailedCompaction() throws Exception {
+    Conditions.await(
+        "a failed compaction and the deletion of its output",
+        () ->
+            Files.readString(database().resolve("LOG")).contains("Compaction too large")
+                && directory.toFile().getUsableSpace() > LITTLE_SPACE - (1 << 20));
+  }
+
+  private interface Call {
+    void run() throws IOException;
+  }
+
+  private static Future<?> start(Call call) {
+    FutureTask<Boolean> task =
+        new FutureTask<>(
+            () -> {
+              call.run();
+              return true;
+            });
+    new Thread(task).start();
+    return task;
+  }
+
+  private static void assertFails(Future<?> call) {
+    Throwable failure =
+        assertThrows(ExecutionException.class, () -> call.get(60, SECONDS)).getCause();
+    assertTrue(failure.getMessage().contains("disk is full"), failure::toString);
+  }
+
+  /** Returns whether a thread waits to repeat a call of {@link RocksFiles}. */
+  static boolean isWaiting() {
+    return Thread.getAllStackTraces().values().stream()
+        .anyMatch(stack -> Arrays.toString(stack).matches(".*parkNanos[^,]*, [^,]*RocksFiles.*"));
+  }
+}
