@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -114,6 +115,19 @@ public final class NodeOptions {
    */
   public List<Member> seeds() {
     return values.seeds;
+  }
+
+  /**
+   * Tells by a node id whether that node only follows groups. The only member of a group halts when
+   * a node calls that knows its id and address with another data directory, because it may have
+   * founded a second cluster. A known follower is only refused in that case: it cannot continue the
+   * earlier cluster. The predicate is asked at each such call, on the network thread, and must not
+   * block.
+   *
+   * <p>Default: true for no node.
+   */
+  public IntPredicate knownFollowers() {
+    return values.knownFollowers;
   }
 
   /**
@@ -491,6 +505,7 @@ public final class NodeOptions {
     private @Nullable Path dataDirectory;
     private String clusterName = "skywalker";
     private List<Member> seeds = List.of();
+    private IntPredicate knownFollowers = node -> false;
     private List<GroupOptions> groups = new ArrayList<>();
     private Storage storage = Storage.JOURNAL;
     private Duration lease = Duration.ofSeconds(2);
@@ -561,6 +576,12 @@ public final class NodeOptions {
     /** Sets {@link NodeOptions#seeds}. */
     public Builder seeds(List<Member> members) {
       this.seeds = List.copyOf(members);
+      return this;
+    }
+
+    /** Sets {@link NodeOptions#knownFollowers}. */
+    public Builder knownFollowers(IntPredicate isFollower) {
+      this.knownFollowers = isFollower;
       return this;
     }
 

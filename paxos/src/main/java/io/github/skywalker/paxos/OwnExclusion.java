@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +31,7 @@ final class OwnExclusion {
   private final Collection<Group> groups;
   private final Executor background;
   private final NodeObserver observer;
+  private final IntPredicate knownFollowers;
   private final AtomicReference<@Nullable String> reason = new AtomicReference<>();
   private final CompletableFuture<Void> excluded = new CompletableFuture<>();
 
@@ -48,6 +50,7 @@ final class OwnExclusion {
     this.groups = groups;
     this.background = background;
     this.observer = options.observer();
+    this.knownFollowers = options.knownFollowers();
     String stored = directory.exclusion();
     if (stored != null) {
       exclude(stored);
@@ -67,12 +70,15 @@ final class OwnExclusion {
   /**
    * Called when an unknown node has taken this one for its earlier directory. A node that has
    * peers, and needs them in all its groups, ignores that: the caller may be left over from an
-   * earlier cluster at the same addresses. Otherwise the reason is stored, because after a restart
-   * this node would again serve until that node calls.
+   * earlier cluster at the same addresses. Every node ignores a known follower. Otherwise the
+   * reason is stored, because after a restart this node would again serve until that node calls.
    */
   void replaced(int by) {
     if (directory.hasPeers()
         && groups.stream().noneMatch(group -> group.readOnly().isSoleMember())) {
+      return;
+    }
+    if (knownFollowers.test(by)) {
       return;
     }
     String why = ExclusionReasons.replaced(self, path, by);
