@@ -12,6 +12,7 @@ import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
@@ -56,6 +57,22 @@ public final class ServerLifetime {
       @Nullable AdminOptions page,
       AutoCloseable server)
       throws IOException, InterruptedException {
+    return run(node, id, clients, page, server, UnaryOperator.identity());
+  }
+
+  /**
+   * Like the other {@code run}, for a service with repairs of its own.
+   *
+   * @param advice is given the reason for which the node has halted, and returns the text to print
+   */
+  public int run(
+      Node node,
+      int id,
+      InetSocketAddress clients,
+      @Nullable AdminOptions page,
+      AutoCloseable server,
+      UnaryOperator<String> advice)
+      throws IOException, InterruptedException {
     Runtime.getRuntime().addShutdownHook(new Thread(() -> closeAtExit(server), "close"));
     System.out.println("node " + id + " listens for clients on " + Addresses.show(clients));
     if (page != null) {
@@ -69,7 +86,7 @@ public final class ServerLifetime {
     while (!stopRequested.await(CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
       String failure = findFailure(node);
       if (failure != null && stopRequested.getCount() > 0) {
-        return fail(server, failure);
+        return fail(server, advice.apply(failure));
       }
     }
     if (isExiting) {
