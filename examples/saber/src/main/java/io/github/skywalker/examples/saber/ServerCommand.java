@@ -144,7 +144,8 @@ final class ServerCommand implements Callable<Integer> {
         settings.self().id(),
         server.clientAddress(),
         page.get().orElse(null),
-        server);
+        server,
+        reason -> HaltAdvice.adapt(reason, settings));
   }
 
   /** Returns a warning if other machines can connect to the client port without a certificate. */

@@ -17,6 +17,8 @@ import java.util.Set;
  * @param members the members that its node knows
  * @param founderTokens the tokens of the processes that have founded the ensemble, if it was one
  * @param knownNodes the ids of the nodes that its node has ever admitted
+ * @param hasNewFile see {@link Identity#hasNewFile}; false for version 0.3.0, which does not show
+ *     it
  */
 record Card(
     Phase phase,
@@ -25,7 +27,8 @@ record Card(
     List<Member> listed,
     List<Member> members,
     Set<Long> founderTokens,
-    Set<Integer> knownNodes) {
+    Set<Integer> knownNodes,
+    boolean hasNewFile) {
 
   enum Phase {
     /** The server is empty, and must not found an ensemble now. */
@@ -46,10 +49,26 @@ record Card(
     return phase == Phase.STARTED || phase == Phase.READY;
   }
 
+  /** Whether this node shows the card. An empty server only names the id of a founder. */
+  boolean belongsTo(Member node) {
+    return hasNode() && nodeId == node.nodeId();
+  }
+
+  /** Whether the node is among the members that it knows. */
+  boolean isMember() {
+    return members.stream().anyMatch(this::belongsTo);
+  }
+
+  /** Whether the server is a participant in its own file. */
+  boolean listsItself() {
+    return Servers.find(listed, server()).isPresent();
+  }
+
   byte[] encode() {
     Encoder out = new Encoder().putString(phase.name()).putInt(nodeId).putLong(token);
     out.putString(Words.of(listed)).putString(Words.of(members));
-    return out.putString(Words.of(founderTokens)).putString(Words.of(knownNodes)).toArray();
+    out.putString(Words.of(founderTokens)).putString(Words.of(knownNodes));
+    return out.putBool(hasNewFile).toArray();
   }
 
   /** Ignores further fields, which later versions may add. */
@@ -63,7 +82,8 @@ record Card(
           Words.parse(in.readString("listed"), Member::parse),
           Words.parse(in.readString("members"), Member::parse),
           Set.copyOf(Words.parse(in.readString("founderTokens"), Long::valueOf)),
-          Set.copyOf(Words.parse(in.readString("knownNodes"), Integer::valueOf)));
+          Set.copyOf(Words.parse(in.readString("knownNodes"), Integer::valueOf)),
+          in.hasMore() && in.readBool("hasNewFile"));
     } catch (IllegalArgumentException malformed) {
       throw new IOException(malformed.getMessage(), malformed);
     }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.examples.saber.config.ServerLine;
 import io.github.skywalker.examples.saber.config.Settings;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The node of a server, and the facts that the server keeps beside the node's files. They are lost
@@ -46,6 +48,12 @@ public final class Identity {
   /** The participants in the file, when the membership did not have to follow it any further. */
   private static final String SETTLED = "settledServers";
 
+  /** The participants in the file at the last start. */
+  private static final String LISTED = "listedServers";
+
+  /** The participants before the last change of the file, until it is compared with the members. */
+  private static final String PREVIOUS = "previousServers";
+
   /** The line in the file, when it was last published. */
   private static final String PUBLISHED = "publishedLine";
 
@@ -58,10 +66,12 @@ public final class Identity {
   private final Properties facts;
   private final Member self;
   private final InetSocketAddress listen;
+  private final OldObservers oldObservers;
 
   private Identity(Settings settings, int nodeId, Properties facts) {
     this.settings = settings;
     this.facts = facts;
+    this.oldObservers = new OldObservers(settings);
     // A file without lines names no address, but the other members must agree to their removal.
     boolean keepsPort = settings.isStandalone() && nodes(MEMBERS).size() > 1;
     Member named = Servers.at(settings.self().member(), nodeId);
@@ -91,7 +101,10 @@ public final class Identity {
               + owner
               + ", not to server "
               + settings.self().id()
-              + ". Name the right directory, or give this server the id "
+              + ". If it is a copy and server "
+              + owner
+              + " still exists, empty it. Otherwise name the right directory, or give this server"
+              + " the id "
               + owner
               + " and a line server."
               + owner);
@@ -115,7 +128,7 @@ public final class Identity {
   private void checkFacts() {
     nodes(FOUNDERS);
     founderTokens();
-    settledServers();
+    List.of(SETTLED, LISTED, PREVIOUS).forEach(this::servers);
   }
 
   /**
@@ -164,7 +177,7 @@ public final class Identity {
         relocated(members).stream()
             .filter(member -> Servers.idOf(member) != Servers.idOf(self))
             .toList();
-    node.self(self).listen(listen);
+    node.self(self).listen(listen).knownFollowers(oldObservers::isObserver);
     if (founders.isEmpty()) {
       group.follow(peers.isEmpty() ? List.of(self) : peers);
     } else {
@@ -200,13 +213,44 @@ public final class Identity {
             MEMBERS, Words.of(members), ADDRESS, self.toString(), LISTEN, Addresses.show(listen)));
   }
 
-  /** Returns no servers if the file has never been compared with the membership. */
-  Set<Integer> settledServers() {
-    return Set.copyOf(Words.parse(facts.getProperty(SETTLED, ""), Integer::valueOf));
+  OldObservers oldObservers() {
+    return oldObservers;
   }
 
-  void noteSettled(Set<Integer> servers) throws IOException {
-    note(Map.of(SETTLED, Words.of(servers)));
+  private Set<Integer> servers(String key) {
+    return Set.copyOf(Words.parse(facts.getProperty(key, ""), Integer::valueOf));
+  }
+
+  /**
+   * Whether the operator has changed the participants in the file, and the membership has not
+   * followed yet. An unchanged file has no effect, because it would undo a {@code reconfig}.
+   */
+  boolean hasNewFile() {
+    Set<Integer> settled = servers(SETTLED);
+    return !settled.isEmpty() && !settled.equals(Servers.idsOf(settings.members()));
+  }
+
+  /** Stores the participants in the file. Called before the server shows its card. */
+  void noteFile() throws IOException {
+    Set<Integer> listed = Servers.idsOf(settings.members());
+    if (!listed.equals(servers(LISTED))) {
+      note(Map.of(LISTED, Words.of(listed), PREVIOUS, facts.getProperty(LISTED, "")));
+    }
+  }
+
+  /** Updates {@link #hasNewFile} with the membership of a node that has caught up. */
+  void compareFile(Membership present) throws IOException {
+    Set<Integer> listed = Servers.idsOf(settings.members());
+    Set<Integer> members = Servers.idsOf(present.members());
+    Set<Integer> settled = servers(SETTLED);
+    // The membership can have followed the previous file just before this server was stopped.
+    if (members.equals(listed) || members.equals(servers(PREVIOUS))) {
+      settled = members;
+    } else if (settled.isEmpty()) {
+      // Version 0.2.0 has required the founders in the file.
+      settled = present.version() == 0 ? members : listed;
+    }
+    note(Map.of(SETTLED, Words.of(new TreeSet<>(settled)), PREVIOUS, ""));
   }
 
   /** Returns the addresses in the line of this server, with the host of its node. */

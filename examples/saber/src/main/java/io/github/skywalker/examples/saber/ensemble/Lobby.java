@@ -46,8 +46,26 @@ public final class Lobby implements AutoCloseable {
             settings.guessesOwnHost(),
             new SecureRandom());
     this.search = begun;
-    this.visits = Visits.beforeStart(options, () -> begun.card().encode(), begun::called);
+    try {
+      this.visits = Visits.beforeStart(options, () -> begun.card().encode(), begun::called);
+    } catch (IOException failure) {
+      throw withAdvice(failure, settings);
+    }
     this.age = Stopwatch.createStarted();
+  }
+
+  /** With the {@code myid} of another server, this one tries to open the port of that server. */
+  private static IOException withAdvice(IOException failure, Settings settings) {
+    if (settings.isStandalone()
+        || !String.valueOf(failure.getMessage()).startsWith("Cannot listen on")) {
+      return failure;
+    }
+    return new IOException(
+        failure.getMessage()
+            + ". This server has myid "
+            + settings.self().id()
+            + ": check that no other server has it, and that its line names this machine",
+        failure);
   }
 
   /** Returns the identity of the server; empty if it is not decided within a few seconds. */

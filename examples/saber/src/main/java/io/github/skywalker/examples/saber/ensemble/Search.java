@@ -88,7 +88,7 @@ final class Search {
 
   synchronized Card card() {
     Card.Phase phase = mayFound() ? Card.Phase.MAY_FOUND : Card.Phase.WAITING;
-    return new Card(phase, self.nodeId(), token, listed, List.of(), Set.of(), Set.of());
+    return new Card(phase, self.nodeId(), token, listed, List.of(), Set.of(), Set.of(), false);
   }
 
   private boolean mayFound() {
@@ -184,7 +184,7 @@ final class Search {
 
   private int newNodeId(List<Card> cards) {
     int server = Servers.idOf(self);
-    if (server >= Servers.REPLACEABLE_IDS) {
+    if (!Servers.joinsByItself(server)) {
       throw new IllegalArgumentException(
           "Server "
               + server
@@ -244,7 +244,7 @@ final class Search {
       waitsFor =
           "it has found no ensemble, and a new one needs all servers of the file ("
               + String.join("; ", obstacles)
-              + "). Start them, with the same server.N lines.";
+              + "). Start them, with the same server.N lines, and each with the myid of its line.";
     }
     return obstacles.isEmpty() && isRepeated
         ? Optional.of(new Decision(self, listed, tokens, listed))
@@ -254,7 +254,7 @@ final class Search {
   /** Returns why a server cannot found an ensemble with this one; null if it can. */
   private @Nullable String obstacle(Card card, Member expected) {
     if (card.nodeId() != expected.nodeId()) {
-      return "server " + card.server() + " has answered";
+      return "the server there has myid " + card.server() + ", so that myid or this line is wrong";
     }
     if (!Servers.idsOf(card.listed()).equals(Servers.idsOf(listed))) {
       return "its file lists the participants " + Servers.idsOf(card.listed());

@@ -24,6 +24,11 @@ public final class Servers {
 
   private Servers() {}
 
+  /** Whether a server with this id can join its ensemble with an empty data directory. */
+  public static boolean joinsByItself(int server) {
+    return server < REPLACEABLE_IDS;
+  }
+
   /** Returns a random node id that no founder has. Its last three digits are the server's id. */
   static int drawNodeId(int server, RandomGenerator random) {
     return ServerLine.NODE_OF_ZERO + random.nextInt(1, LATER_NODES) * REPLACEABLE_IDS + server;

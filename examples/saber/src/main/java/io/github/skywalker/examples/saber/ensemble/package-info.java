@@ -8,7 +8,8 @@
  * <p>Servers read each other's {@code Card} through the port for peers. An empty server waits in
  * the {@code Lobby} until its {@code Search} has decided whether it founds or joins, and stores the
  * result as its {@code Identity}. The {@code Roster} of each running member then makes the
- * membership changes that the cards call for.
+ * membership changes that the cards call for. The {@code Standing} of any other server explains why
+ * it is not a member.
  */
 @NullMarked
 package io.github.skywalker.examples.saber.ensemble;

@@ -129,7 +129,8 @@ final class Upkeep implements AutoCloseable {
     String line = listed.getOrDefault(own, "");
     if (line.equals(identity.line())) {
       identity.notePublished();
-    } else if (identity.hasNewLine() || (isMember() && isOutdated(line))) {
+    } else if ((line.isEmpty() || fitsMembership())
+        && (identity.hasNewLine() || (isMember() && isOutdated(line)))) {
       list.publish(Map.of(own, identity.line()), Set.of()).get();
       return;
     }
@@ -143,6 +144,14 @@ final class Upkeep implements AutoCloseable {
     if (hasOtherMembers && isMember()) {
       list.publish(Map.of(), Set.of()).get();
     }
+  }
+
+  /**
+   * Whether the file gives this server the role that it has. Otherwise the file is outdated, or the
+   * membership has not followed it yet.
+   */
+  private boolean fitsMembership() {
+    return !settings.isStandalone() && settings.isObserver() != isMember();
   }
 
   /** Whether the listed line of this member is not the result of a {@code reconfig}. */

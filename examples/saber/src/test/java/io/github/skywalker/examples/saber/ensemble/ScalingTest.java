@@ -62,7 +62,7 @@ class ScalingTest {
       cluster.launchWith(1, List.of());
       Await.until("it has started", () -> cluster.node(1).isPresent());
       assertFalse(writes.attempt(1));
-      cluster.launch(3, 2);
+      cluster.launchWith(2, List.of(cluster.line(1), cluster.line(2) + ":observer"));
       cluster.awaitMembers(1);
       cluster.stop(2);
       cluster.launchWith(1, List.of());

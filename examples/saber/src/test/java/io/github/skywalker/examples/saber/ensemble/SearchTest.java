@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Member;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -41,11 +42,12 @@ class SearchTest {
   }
 
   private static Answer empty(int id, List<Member> listed) {
-    return Answer.of(new Card(Card.Phase.MAY_FOUND, id, id, listed, List.of(), Set.of(), Set.of()));
+    return Answer.of(
+        new Card(Card.Phase.MAY_FOUND, id, id, listed, List.of(), Set.of(), Set.of(), false));
   }
 
   private static Answer running(int id, Card.Phase phase, Integer... knownNodes) {
-    return Answer.of(new Card(phase, id, 0, THREE, THREE, Set.of(), Set.of(knownNodes)));
+    return Answer.of(new Card(phase, id, 0, THREE, THREE, Set.of(), Set.of(knownNodes), false));
   }
 
   /** Runs two rounds in which servers 1, 2, … give these answers. */
@@ -65,6 +67,7 @@ class SearchTest {
     assertFalse(third.mayBeMissed());
     assertFalse(rounds(third, empty(1, THREE), empty(2, nodes(1, 2))).isPresent());
     assertFalse(rounds(third, empty(1, THREE), empty(1, THREE)).isPresent());
+    assertTrue(third.waitsFor().contains("server 2 at host-2:2888: the server there has myid 1"));
     assertEquals(THREE, rounds(third, empty(1, THREE), empty(2, THREE)).orElseThrow().founders());
   }
 
@@ -77,7 +80,8 @@ class SearchTest {
     round.put(Address.of(node(2)), empty(2, THREE));
     assertFalse(third.decide(round, true).isPresent());
 
-    Card restarted = new Card(Card.Phase.MAY_FOUND, 2, 99, THREE, List.of(), Set.of(), Set.of());
+    Card restarted =
+        new Card(Card.Phase.MAY_FOUND, 2, 99, THREE, List.of(), Set.of(), Set.of(), false);
     round.put(Address.of(node(2)), Answer.of(restarted));
     assertFalse(third.decide(round, true).isPresent());
     assertEquals(
@@ -150,8 +154,17 @@ class SearchTest {
   void aCardIsReadBackAndOtherBytesAreRefused() throws IOException {
     Card card =
         new Card(
-            Card.Phase.READY, 2, 7, THREE, List.of(new Member(1, "::1", 1)), Set.of(5L), Set.of(1));
+            Card.Phase.READY,
+            2,
+            7,
+            THREE,
+            List.of(new Member(1, "::1", 1)),
+            Set.of(5L),
+            Set.of(1),
+            true);
     assertEquals(card, Card.decode(card.encode()));
+    byte[] ofVersion030 = Arrays.copyOf(card.encode(), card.encode().length - 1);
+    assertFalse(Card.decode(ofVersion030).hasNewFile());
     assertThrows(IOException.class, () -> Card.decode(new byte[0]));
     assertThrows(IOException.class, () -> Card.decode(new byte[64]));
   }
@@ -224,7 +237,14 @@ class SearchTest {
               .map(
                   it ->
                       new Card(
-                          phase, it.self().nodeId(), 0, THREE, THREE, it.founderTokens(), Set.of()))
+                          phase,
+                          it.self().nodeId(),
+                          0,
+                          THREE,
+                          THREE,
+                          it.founderTokens(),
+                          Set.of(),
+                          false))
               .orElse(null);
       round.clear();
       return node != null;
