@@ -11,7 +11,8 @@ package io.github.skywalker.api;
  * @param newest the newest format that this version of the library supports
  * @param isFinalized whether all nodes of the cluster have switched to the newest format. Then the
  *     features that need it are available, and earlier versions of the library refuse the data
- *     directory.
+ *     directory. It is false again after an upgrade to a version with a newer format, so use {@code
+ *     enabled} to check for a feature.
  * @param enabled the newest format to which all nodes of the cluster have switched. The features of
  *     this format and of all older ones are available. The number never falls. It is less than
  *     {@code used} only during a finalization, or after one that has failed.

@@ -19,6 +19,7 @@ import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.UpgradeStep;
+import io.github.skywalker.storage.node.NodeDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,15 +30,22 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Upgrades of a cluster from one format to the next. */
 final class FormatUpgradeTest {
 
-  private static final Formats OLD = new Formats(1, 3, false, 1);
-  private static final Formats SECOND = new Formats(2, 3, false, 2);
-  private static final Formats NEW = new Formats(3, 3, true, 3);
+  private static final int NEWEST = NodeDirectory.NEWEST_FORMAT;
+  private static final Formats OLD = unfinalized(1);
+  private static final Formats SECOND = unfinalized(2);
+  private static final Formats NEW = new Formats(NEWEST, NEWEST, true, NEWEST);
 
   @TempDir Path directory;
+
+  private static Formats unfinalized(int format) {
+    return new Formats(format, NEWEST, false, format);
+  }
 
   /** Starts a cluster on data directories in the format of an earlier version. */
   private TestCluster oldCluster(int all) throws IOException {
@@ -50,16 +58,16 @@ final class FormatUpgradeTest {
     return cluster.startFounders();
   }
 
-  /** Starts a cluster on data directories that a version with the newest format 2 has created. */
-  private TestCluster clusterInFormat2(int all) throws IOException {
+  /** Starts a cluster on data directories that a version with this newest format has created. */
+  private TestCluster clusterInFormat(int format, int all) throws IOException {
     TestCluster cluster = new TestCluster(directory, 3, all);
     for (int id = 1; id <= 3; id++) {
       cluster.start(id);
       cluster.stop(id);
-      Files.writeString(cluster.dataDirectory(id).resolve("made-for-format"), "2");
+      Files.writeString(cluster.dataDirectory(id).resolve("made-for-format"), "" + format);
     }
     cluster.startFounders();
-    await(() -> allUse(cluster, SECOND, 1, 2, 3));
+    await(() -> allUse(cluster, unfinalized(format), 1, 2, 3));
     return cluster;
   }
 
@@ -157,7 +165,7 @@ final class FormatUpgradeTest {
 
   @Test
   void aClusterInFormat2KeepsItsFeaturesUntilItIsFinalized() throws Exception {
-    try (TestCluster cluster = clusterInFormat2(3)) {
+    try (TestCluster cluster = clusterInFormat(2, 3)) {
       assertEquals(Status.OK, cluster.propose(1, "gives the group a time").status());
       cluster.groupOptions = group -> group.machine(new Timed());
       for (int id = 1; id <= 3; id++) {
@@ -178,14 +186,27 @@ final class FormatUpgradeTest {
   }
 
   @Test
-  void aNewNodeThatJoinsAClusterInFormat2UsesFormat2() throws Exception {
-    try (TestCluster cluster = clusterInFormat2(4)) {
+  void aClusterInFormat3CanResetItsTimeBeforeItIsFinalized() throws Exception {
+    try (TestCluster cluster = clusterInFormat(3, 3)) {
+      assertEquals(Status.OK, cluster.propose(1, "gives the group a time").status());
+
+      assertEquals(Status.OK, cluster.node(1).control().resetTime(0).join().status());
+
+      assertTrue(allUse(cluster, unfinalized(3), 1, 2, 3));
+      assertEquals(NEW, finalizeAt(cluster, 2));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void aNewNodeUsesTheEarlierFormatOfItsCluster(int format) throws Exception {
+    try (TestCluster cluster = clusterInFormat(format, 4)) {
       assertEquals(Status.OK, cluster.propose(1, "before").status());
 
       cluster.start(4);
       cluster.catchUp(4);
 
-      assertTrue(allUse(cluster, SECOND, 1, 2, 3, 4));
+      assertTrue(allUse(cluster, unfinalized(format), 1, 2, 3, 4));
     }
   }
 
@@ -241,12 +262,12 @@ final class FormatUpgradeTest {
 
   @Test
   void aFailedFinalizationLeavesTheFeaturesOfFormat2Enabled() throws Exception {
-    try (TestCluster cluster = clusterInFormat2(3)) {
+    try (TestCluster cluster = clusterInFormat(2, 3)) {
       cluster.world(2).alters = FormatUpgradeTest::withRefusalToPrepare;
 
       assertThrows(ExecutionException.class, () -> finalizeAt(cluster, 1));
 
-      assertEquals(new Formats(3, 3, false, 2), cluster.node(2).formats());
+      assertEquals(new Formats(NEWEST, NEWEST, false, 2), cluster.node(2).formats());
       cluster.stop(2);
       cluster.start(2);
       cluster.catchUp(2);

@@ -1,5 +1,6 @@
 package io.github.skywalker.storage.node;
 
+import static io.github.skywalker.storage.node.NodeDirectory.NEWEST_FORMAT;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -191,25 +192,25 @@ class NodeDirectoryTest {
     NodeDirectory opened = open(disk);
     opened.notePeers(Map.of(2, new PeerRecord(new byte[] {1}, 17, 18)));
     assertEquals(1, opened.format());
-    assertEquals(3, opened.madeForFormat());
+    assertEquals(NEWEST_FORMAT, opened.madeForFormat());
     disk.crash();
     opened = open(disk);
     assertEquals(1, opened.format());
     assertEquals(List.of(), opened.starts());
     assertEquals(0, opened.peer(2).start(), "Format 1 has no place for it");
 
-    opened.useFormat(3);
+    opened.useFormat(NEWEST_FORMAT);
     opened.notePeers(Map.of(2, new PeerRecord(new byte[] {1}, 17, 18)));
     long first = opened.start();
     disk.crash();
     opened = NodeDirectory.open(disk, DIRECTORY, "c", 1, "another start".getBytes(US_ASCII));
-    assertEquals(3, opened.format());
+    assertEquals(NEWEST_FORMAT, opened.format());
     assertFalse(opened.isFinalized());
     assertEquals(List.of(first, opened.start()), opened.starts());
     assertEquals(new PeerRecord(new byte[] {1}, 17, 18), opened.peer(2));
 
-    opened.finalizeFormat(3);
-    opened.useFormat(3);
+    opened.finalizeFormat(NEWEST_FORMAT);
+    opened.useFormat(NEWEST_FORMAT);
     disk.crash();
     opened = open(disk);
     assertTrue(opened.isFinalized());
@@ -222,12 +223,12 @@ class NodeDirectoryTest {
     opened.finalizeFormat(2);
     assertEquals(2, opened.madeForFormat(), "The cluster is no longer new");
 
-    opened.useFormat(3);
+    opened.useFormat(NEWEST_FORMAT);
     opened.finalizeFormat(2);
     disk.crash();
 
     opened = open(disk);
-    assertEquals(3, opened.format());
+    assertEquals(NEWEST_FORMAT, opened.format());
     assertEquals(2, opened.finalizedFormat());
     assertFalse(opened.isFinalized());
   }
@@ -235,10 +236,10 @@ class NodeDirectoryTest {
   @Test
   void aDirectoryWithANewerFormatIsRefusedWithAdvice() throws IOException {
     open(disk).close();
-    disk.damage(META, bytes -> sealed(bytes, 7, (byte) 4));
+    disk.damage(META, bytes -> sealed(bytes, 7, (byte) (NEWEST_FORMAT + 1)));
     DamagedException e = assertThrows(DamagedException.class, () -> open(disk));
-    assertTrue(e.getMessage().contains("has format 4"), e.getMessage());
-    assertTrue(e.getMessage().contains("formats up to 3"), e.getMessage());
+    assertTrue(e.getMessage().contains("has format " + (NEWEST_FORMAT + 1)), e.getMessage());
+    assertTrue(e.getMessage().contains("formats up to " + NEWEST_FORMAT), e.getMessage());
   }
 
   /** Returns the bytes with one of them changed, and with a valid checksum. */
