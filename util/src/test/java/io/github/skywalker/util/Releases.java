@@ -6,12 +6,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /** The programs of released versions, and the test data that they have written. */
 public final class Releases {
+
+  /** The version of the last release. {@code .ci/released-build} names its commit. */
+  public static final String LAST_VERSION = "0.3.0";
+
+  /** The newest format that the last release knows. */
+  public static final int LAST_FORMAT = 3;
 
   private Releases() {}
 
@@ -37,13 +44,18 @@ public final class Releases {
   }
 
   /**
-   * Returns the path of a jar of the last release. Builds it if necessary, which takes minutes. The
-   * working directory must be that of an example.
+   * Returns the path of a jar of the last release. Builds it if necessary, which takes minutes.
    *
    * @param arguments the arguments of {@code .ci/released-build}
    */
   public static String jar(String... arguments) throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of("../../.ci/released-build"));
+    Path script =
+        Stream.iterate(Path.of("").toAbsolutePath(), Objects::nonNull, Path::getParent)
+            .map(directory -> directory.resolve(".ci/released-build"))
+            .filter(Files::exists)
+            .findFirst()
+            .orElseThrow(() -> new IOException("The working directory is outside the repository"));
+    List<String> command = new ArrayList<>(List.of(script.toString()));
     command.addAll(List.of(arguments));
     Process build =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();

@@ -18,15 +18,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compares the public API with that of the last release: the packages {@code api} and {@code
- * paxos.backup}, and {@link PaxosNode}. {@code .ci/released-data} writes the classes of the
- * release.
+ * Compares the public API with that of the last release: the packages {@code api}, {@code client}
+ * and {@code paxos.backup}, and {@link PaxosNode}. {@code .ci/released-data} writes the classes of
+ * the release.
  */
 class PublicApiTest {
 
-  private static final String LAST_RELEASE = "0.2.0";
+  private static final String LAST_RELEASE = "0.3.0";
   private static final String API =
-      "io/github/skywalker/(api/|paxos/backup/|paxos/PaxosNode)[^/]*\\.class";
+      "io/github/skywalker/(api/|client/|paxos/backup/|paxos/PaxosNode)[^/]*\\.class";
 
   /** A verdict, and a type before and after a change. */
   private static final String CHANGES =
@@ -68,7 +68,12 @@ class PublicApiTest {
     ApiChanges changes =
         ApiChanges.between(
             Path.of("src/test/resources/released-api", LAST_RELEASE + ".zip"),
-            archive("present", API, Builds.classes("api"), Builds.classes("paxos")));
+            archive(
+                "present",
+                API,
+                Builds.classes("api"),
+                Builds.classes("network/client"),
+                Builds.classes("paxos")));
 
     assertEquals(
         "",

@@ -76,6 +76,10 @@ final class KeyDump {
           add("LINDEX", key, Integer.toString(index));
         }
       }
+      case "stream" -> {
+        add("XLEN", key);
+        lines.add("  " + call(client, "XINFO", "STREAM", key, "FULL", "COUNT", "0"));
+      }
       case "none" -> {} // The key has expired since it was listed.
       default -> throw new IOException(shown(key) + " has the type " + type);
     }

@@ -50,7 +50,7 @@ class ReleasedTypesTest {
         RedisClient client = connect(server)) {
       assertHolds(client, DATA);
       Path old = directory.resolve(DATA).resolve("journey/0");
-      assertTrue(Files.exists(old));
+      assertEquals(server.node().formats().used() < 3, Files.exists(old), "the LevelDB database");
       call(client, "JOURNEY", "FINALIZE");
       Conditions.await("the deletion of the old database", () -> !Files.exists(old));
       String member = "m".repeat(2 << 20);
@@ -121,6 +121,11 @@ class ReleasedTypesTest {
   }
 
   private void assertHolds(RedisClient client, String part) throws Exception {
+    assertHolds(client, directory, part);
+  }
+
+  /** Compares the keys and scripts of a server with a part of the unpacked data of a release. */
+  static void assertHolds(RedisClient client, Path directory, String part) throws Exception {
     List<String> expected = Files.readAllLines(ReleasedTypesWriter.dump(directory, part));
     assertTrue(expected.size() > 5000, "lines: " + expected.size());
     assertEquals("", KeyDump.difference(expected, KeyDump.of(client)));
@@ -135,7 +140,7 @@ class ReleasedTypesTest {
     }
   }
 
-  private static void changeEveryType(RedisClient client) throws IOException {
+  static void changeEveryType(RedisClient client) throws IOException {
     assertEquals("1", call(client, "SETBIT", "{1}bitmap", "8388607", "0"));
     for (String name : List.of("{1}small", "{1}large")) {
       assertGrowsByOne(client, "HLEN", "HSET", name + " hash", "new", "value");

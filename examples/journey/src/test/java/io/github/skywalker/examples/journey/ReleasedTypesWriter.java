@@ -13,9 +13,10 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
- * Writes the test data for {@link ReleasedTypesTest}: a backup and a data directory with all data
- * types, and a {@link KeyDump} of each. The server runs as a process and is used through its client
- * port, so that {@code .ci/released-data} can run this program with a released version.
+ * Writes the test data for {@link ReleasedTypesTest} and {@link ReleasedJoinedTest}: a backup and a
+ * data directory with all data types, and a {@link KeyDump} of each. The server runs as a process
+ * and is used through its client port, so that {@code .ci/released-data} can run this program with
+ * a released version.
  *
  * <p>The keys are written in three rounds, and each round also changes the keys of the earlier
  * ones:
@@ -28,6 +29,9 @@ import java.util.stream.IntStream;
  *
  * <p>If {@link #DATA} already holds a directory of version 0.1.0, its upgrade is finalized first.
  * That cluster has no hash slots.
+ *
+ * <p>With the option {@code --join}, the server founds a managed cluster with one group. The slots
+ * move to two groups before the backup, and to {@link #JOINED_GROUPS} after the second round.
  */
 final class ReleasedTypesWriter {
 
@@ -37,7 +41,14 @@ final class ReleasedTypesWriter {
   /** A script that each round loads with its number appended, and the test calls by its hash. */
   static final String SCRIPT = "return redis.call('GET', KEYS[1]) .. ' and script ' .. ";
 
+  private static final int JOINED_GROUPS = 3;
+
+  /** The value of {@code maxmemory-policy} in the releases that have settings. */
+  static final String POLICY = "allkeys-lru";
+
+  private static final String JOIN_ADDRESS = "127.0.0.1:27212";
   private static final int CLIENT_PORT = 28_211;
+  private static final String SERVERS = "127.0.0.1:" + CLIENT_PORT;
   private static final String IN_THE_YEAR_2200 = "7258118400000";
 
   /** Stores the results of calls whose order or random choice every version must repeat. */
@@ -68,24 +79,31 @@ final class ReleasedTypesWriter {
     this.hasSlots = hasSlots;
   }
 
-  /** Fills the directory that the argument names. */
+  /** Fills the directory that the first argument names. The second one may be {@code --join}. */
   public static void main(String[] arguments) throws Exception {
     Path directory = Path.of(arguments[0]);
     boolean hasSlots = !Files.exists(directory.resolve(DATA));
-    Process server = start(directory);
+    boolean joins = List.of(arguments).contains("--join");
+    Process server = start(directory, joins);
     try {
-      try (RedisClient client = connect(server, hasSlots)) {
+      try (RedisClient client = connect(server, hasSlots, joins)) {
         ReleasedTypesWriter writer = new ReleasedTypesWriter(client, hasSlots);
         writer.write(1);
+        if (joins) {
+          reshard(2);
+        }
         String backup = directory.resolve(BACKUP).toString();
-        requireSuccess(journey("backup", "--servers", "127.0.0.1:" + CLIENT_PORT, "--to", backup));
+        requireSuccess(journey("backup", "--servers", SERVERS, "--to", backup));
         Files.write(dump(directory, BACKUP), KeyDump.of(client));
         writer.write(2);
+        if (joins) {
+          reshard(JOINED_GROUPS);
+        }
       }
       server.getOutputStream().close(); // The server stops at the end of its input.
       requireSuccess(server);
-      server = start(directory);
-      try (RedisClient client = connect(server, hasSlots)) {
+      server = start(directory, joins);
+      try (RedisClient client = connect(server, hasSlots, joins)) {
         new ReleasedTypesWriter(client, hasSlots).write(3);
         Files.write(dump(directory, DATA), KeyDump.of(client));
       }
@@ -99,11 +117,19 @@ final class ReleasedTypesWriter {
     return directory.resolve(part + ".txt");
   }
 
-  private static Process start(Path directory) throws IOException {
-    List<String> words = new ArrayList<>(List.of("server", "--id", "1"));
-    words.addAll(List.of("--members", ReleasedStoreWriter.MEMBER));
+  private static void reshard(int groups) throws IOException, InterruptedException {
+    requireSuccess(journey("reshard", "--groups", "" + groups, "--servers", SERVERS));
+  }
+
+  private static Process start(Path directory, boolean joins) throws IOException {
+    List<String> words = new ArrayList<>(List.of("server"));
+    if (joins) {
+      words.addAll(List.of("--join", JOIN_ADDRESS, "--address", JOIN_ADDRESS));
+    } else {
+      words.addAll(List.of("--id", "1", "--members", ReleasedStoreWriter.MEMBER));
+      words.addAll(List.of("--groups", "" + ReleasedStoreWriter.GROUPS));
+    }
     words.addAll(List.of("--data", directory.resolve(DATA).toString()));
-    words.addAll(List.of("--groups", "" + ReleasedStoreWriter.GROUPS));
     words.addAll(List.of("--client-port", "" + CLIENT_PORT));
     words.addAll(List.of("--kept-instances", "0", "--stop-at-end-of-input"));
     return journey(words.toArray(String[]::new));
@@ -128,13 +154,16 @@ final class ReleasedTypesWriter {
   }
 
   /** Connects, and waits until all commands are available. */
-  private static RedisClient connect(Process server, boolean hasSlots) throws Exception {
+  private static RedisClient connect(Process server, boolean hasSlots, boolean joins)
+      throws Exception {
     InetSocketAddress address =
         new InetSocketAddress(InetAddress.getLoopbackAddress(), CLIENT_PORT);
     long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
     while (true) {
       try (RedisClient probe = RedisClient.connect(address, 30_000)) {
-        KeyDump.call(probe, "JOURNEY", "FINALIZE");
+        if (!joins) {
+          KeyDump.call(probe, "JOURNEY", "FINALIZE");
+        }
         KeyDump.call(probe, "EXISTS", "any");
         KeyDump.call(probe, "DBSIZE");
         if (hasSlots) {
@@ -166,11 +195,34 @@ final class ReleasedTypesWriter {
     if (hasSlots) {
       combine(prefix);
     }
+    if (hasFormat3()) {
+      changeStream(prefix + "stream", round);
+      changeStream("{b}stream", round);
+      call("CONFIG", "SET", "maxmemory-policy", POLICY);
+    }
     for (int i = 0; i < 30; i++) {
       call("SET", "plain " + round + " " + i, "value " + i);
       call("HSET", "object " + i, "round " + round, "value " + i);
     }
     call("SCRIPT", "LOAD", SCRIPT + round);
+  }
+
+  /** Returns whether the release has streams and settings. */
+  private boolean hasFormat3() throws IOException {
+    return !KeyDump.call(client, "JOURNEY", "FORMATS").contains(" newest=2 ");
+  }
+
+  /** Adds entries and a consumer group, with acknowledged, pending, claimed and deleted entries. */
+  private void changeStream(String key, int round) throws IOException {
+    String group = "group " + round;
+    call("XGROUP", "CREATE", key, group, "$", "MKSTREAM");
+    for (int i = 1; i <= 150; i++) {
+      call("XADD", key, round + "-" + i, "field", "value " + i);
+    }
+    call("XREADGROUP", "GROUP", group, "anna", "COUNT", "10", "STREAMS", key, ">");
+    call("XACK", key, group, round + "-1");
+    call("XCLAIM", key, group, "bert", "0", round + "-2");
+    call("XDEL", key, round + "-3", round + "-100");
   }
 
   private void createStrings(String prefix) throws IOException {

@@ -1,0 +1,183 @@
+package io.github.skywalker.paxos;
+
+import static io.github.skywalker.paxos.ReleasedNodes.TYPE;
+import static io.github.skywalker.paxos.ReleasedNodes.bytes;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.RequestId;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.client.Client;
+import io.github.skywalker.paxos.backup.ClusterBackup;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+
+/**
+ * Writes the input of {@link ReleasedManagedTest}: the data directories of a managed cluster, a
+ * backup, and descriptions of both. It uses only the public API, so {@code .ci/released-data} can
+ * run it with a released version.
+ *
+ * <p>Groups are created, deleted, created again, resized and recovered in two rounds. The first
+ * round is in the backup and in the checkpoints, and the second one only in the logs. Values come
+ * from nodes and from a client, so the groups have sessions. At the end, the last node is drained
+ * and the moves are paused.
+ */
+final class ReleasedManagedWriter {
+
+  static final int NODES = 4;
+  static final String BACKUP = "backup";
+
+  /** The files with {@link ReleasedNodes#content} of the backup and of the data directories. */
+  static final String BACKUP_CONTENT = "backup.txt";
+
+  static final String CONTENT = "content.txt";
+
+  /** The file with {@link ReleasedNodes#placement}. */
+  static final String PLACEMENT = "placement.txt";
+
+  private static final List<String> ADDRESSES =
+      IntStream.range(0, NODES).mapToObj(place -> "127.0.0.1:" + (27_231 + place)).toList();
+
+  private final Path directory;
+  private final Map<Integer, Node> nodes = new TreeMap<>();
+
+  private ReleasedManagedWriter(Path directory) {
+    this.directory = directory;
+  }
+
+  /** Fills the empty directory that the argument names. */
+  public static void main(String[] arguments) throws Exception {
+    ReleasedManagedWriter writer = new ReleasedManagedWriter(Path.of(arguments[0]));
+    try {
+      writer.run();
+    } finally {
+      writer.nodes.values().forEach(Node::close);
+    }
+  }
+
+  /** Returns the data directory of a place. */
+  static Path data(Path directory, int place) {
+    return directory.resolve("node-" + place);
+  }
+
+  private void run() throws Exception {
+    for (int place = 0; place < NODES; place++) {
+      start(place);
+    }
+    awaitSettled();
+    changeGroups(1);
+    ClusterBackup.of(nodes.get(0)).writeTo(directory.resolve(BACKUP));
+    Files.write(directory.resolve(BACKUP_CONTENT), ReleasedNodes.content(nodes.get(0)));
+    for (Node node : nodes.values()) {
+      node.groups().forEach(group -> node.control().local().checkpoint(group).join());
+    }
+
+    changeGroups(2);
+    Node drained = nodes.get(NODES - 1);
+    catalog().drain(drained.self().nodeId()).join();
+    await(() -> drained.groups().stream().allMatch(group -> group == Catalog.GROUP));
+    awaitSettled();
+    catalog().pauseMoves().join();
+    await(() -> catalog().layout().isPaused());
+    write("at the end");
+    Files.write(directory.resolve(PLACEMENT), ReleasedNodes.placement(catalog().layout()));
+    Files.write(directory.resolve(CONTENT), ReleasedNodes.content(nodes.get(0)));
+  }
+
+  private void changeGroups(int round) throws IOException {
+    for (String name : List.of("plain", "deleted", "again", "resized")) {
+      catalog().createGroup(name + "-" + round, TYPE, 3).join();
+    }
+    catalog().createGroup("single-" + round, TYPE, 1).join();
+    catalog().createGroup("recovered-" + round, TYPE, 2).join();
+    write("before the changes of round " + round);
+    catalog().deleteGroup("deleted-" + round).join();
+    catalog().deleteGroup("again-" + round).join();
+    catalog().createGroup("again-" + round, TYPE, 3).join();
+    catalog().setReplicas("resized-" + round, 2).join();
+    awaitSettled();
+    recover("recovered-" + round);
+    write("after the changes of round " + round);
+  }
+
+  /** Recovers a group with two replicas while one of them is down. */
+  private void recover(String name) throws IOException {
+    Layout.Group group = catalog().layout().group(name).orElseThrow();
+    int place =
+        IntStream.range(1, NODES)
+            .filter(each -> ReleasedNodes.members(group).contains(nodes.get(each).self().nodeId()))
+            .findFirst()
+            .orElseThrow();
+    nodes.remove(place).close();
+    await(() -> catalog().outages().join().stream().anyMatch(out -> out.group() == group.id()));
+    catalog().recoverGroup(group.id()).join();
+    start(place);
+    awaitSettled();
+  }
+
+  /** Proposes values to all groups: on each node, and with a client and a request id. */
+  private void write(String text) throws IOException {
+    try (Client client = Client.connect(ADDRESSES.get(0))) {
+      for (Layout.Group group : ReleasedNodes.groups(catalog().layout()).toList()) {
+        nodes.forEach(
+            (place, node) ->
+                require(node.propose(group.id(), bytes("node " + place + " " + text))));
+        ProposeOptions once = ProposeOptions.DEFAULT.withRequestId(RequestId.create());
+        require(client.group(group.name()).propose(bytes(group.name() + " " + text), once));
+      }
+    }
+  }
+
+  private void start(int place) throws IOException {
+    nodes.put(
+        place,
+        PaxosNode.start(
+            ReleasedNodes.options(
+                ADDRESSES, place, data(directory, place), new ConcurrentHashMap<>())));
+  }
+
+  private Catalog catalog() {
+    return nodes.get(0).control().catalog();
+  }
+
+  private void awaitSettled() {
+    await(
+        () -> {
+          Layout layout = catalog().layout();
+          return ReleasedNodes.isSettled(layout)
+              && layout.nodes().stream().filter(Layout.Host::isUp).count() == NODES
+              && ReleasedNodes.groups(layout)
+                  .allMatch(group -> group.replicas().size() == group.wantedReplicas());
+        });
+  }
+
+  private static void require(CompletableFuture<ProposeResult> proposal) {
+    ProposeResult result = proposal.join();
+    if (result.status() != Status.OK) {
+      throw new IllegalStateException(result.toString());
+    }
+  }
+
+  private static void await(BooleanSupplier condition) {
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+    while (!condition.getAsBoolean()) {
+      if (System.nanoTime() - end > 0) {
+        throw new IllegalStateException("The condition has not come about within a minute");
+      }
+      LockSupport.parkNanos(20_000_000);
+    }
+  }
+}
