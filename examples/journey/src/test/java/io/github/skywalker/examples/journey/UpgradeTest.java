@@ -7,6 +7,7 @@ import io.github.skywalker.examples.journey.client.RedisClient;
 import io.github.skywalker.examples.journey.client.Servers;
 import io.github.skywalker.examples.journey.protocol.Fields;
 import io.github.skywalker.paxos.PaxosNode;
+import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.Releases;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,7 +30,8 @@ class UpgradeTest {
   private record Program(String classPath, String version, int format) {}
 
   private static final Program PRESENT =
-      new Program(System.getProperty("java.class.path"), PaxosNode.version(), 3);
+      new Program(
+          System.getProperty("java.class.path"), PaxosNode.version(), NodeDirectory.NEWEST_FORMAT);
 
   private static final int MILLIS = 30_000;
 
@@ -43,7 +45,7 @@ class UpgradeTest {
 
   @BeforeAll
   static void findRelease() throws IOException, InterruptedException {
-    released = new Program(Releases.jar(), "0.2.0", 2);
+    released = new Program(Releases.jar(), Releases.LAST_VERSION, Releases.LAST_FORMAT);
   }
 
   @BeforeEach
@@ -84,7 +86,8 @@ class UpgradeTest {
 
     processes.stop(3);
     start(released, 3);
-    processes.await("the refusal", () -> processes.logs().contains("reads formats up to 2"));
+    processes.await(
+        "the refusal", () -> processes.logs().contains("reads formats up to " + released.format()));
   }
 
   /** The founder with the lowest id chooses the format. Each version has this role once. */

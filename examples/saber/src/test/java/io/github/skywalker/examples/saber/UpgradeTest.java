@@ -15,6 +15,7 @@ import io.github.skywalker.examples.saber.testing.Await;
 import io.github.skywalker.examples.saber.testing.ProcessCluster;
 import io.github.skywalker.examples.saber.testing.TreeDump;
 import io.github.skywalker.paxos.PaxosNode;
+import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.Releases;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,14 +47,15 @@ class UpgradeTest {
       new Program(System.getProperty("java.class.path"), PaxosNode.version());
 
   private static final List<String> JAVA_OPTIONS = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1");
-  private static final String FINALIZED = "The upgrade to format 3 is finalized";
+  private static final String FINALIZED =
+      "The upgrade to format " + NodeDirectory.NEWEST_FORMAT + " is finalized";
   private static final String ROOT = "/load";
 
   @TempDir Path directory;
 
   @Test
   void threeServersGoForwardBackAndForwardAgainUnderLoadAndStayEqual() throws Exception {
-    Program released = new Program(Releases.jar("--saber"), "0.2.0");
+    Program released = new Program(Releases.jar("--saber"), Releases.LAST_VERSION);
     try (ProcessCluster cluster =
         ProcessCluster.saberFrom(
             released.classPath(), directory, JAVA_OPTIONS, "snapCount=200\n")) {
@@ -78,13 +80,14 @@ class UpgradeTest {
       stop(cluster, 3);
       cluster.launch(3, released.classPath());
       assertNotEquals(0, cluster.process(3).waitFor());
-      assertTrue(cluster.log(3).contains("has format 3"), cluster.log(3));
+      assertTrue(
+          cluster.log(3).contains("has format " + NodeDirectory.NEWEST_FORMAT), cluster.log(3));
     }
   }
 
   @Test
-  void anEmptiedServerRejoinsWhileAnotherOneRunsTheRelease() throws Exception {
-    Program released = new Program(Releases.jar("--saber"), "0.2.0");
+  void anEmptiedServerRejoinsWhileTheOthersRunTheRelease() throws Exception {
+    Program released = new Program(Releases.jar("--saber"), Releases.LAST_VERSION);
     try (ProcessCluster cluster =
             ProcessCluster.saberFrom(
                 released.classPath(), directory, JAVA_OPTIONS, "snapCount=200\n");
@@ -94,10 +97,9 @@ class UpgradeTest {
       MoreFiles.deleteRecursively(
           cluster.home(3).resolve("saber"), RecursiveDeleteOption.ALLOW_INSECURE);
       cluster.launch(3, PRESENT.classPath());
-      Await.until("it waits", () -> cluster.log(3).contains("Upgrade a server that has data"));
+      cluster.awaitServing();
 
       restart(cluster, load, 1, PRESENT);
-      restart(cluster, load, 2, released);
       Files.writeString(cluster.home(2).resolve("zoo.cfg"), "finalizeUpgrade=true\n", APPEND);
       restart(cluster, load, 2, PRESENT);
       Await.until("the upgrade is finalized", () -> cluster.log(2).contains(FINALIZED));

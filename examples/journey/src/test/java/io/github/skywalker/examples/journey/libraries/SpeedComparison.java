@@ -41,7 +41,7 @@ class SpeedComparison {
 
   /** The options for the compiler that the launcher script of the last release sets. */
   private static final String RELEASED_OPTIONS =
-      "-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6";
+      "-XX:FreqInlineSize=100 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6";
 
   /** A load, which is a row of the table. */
   record Row(String command, int clients, int pipeline) {}

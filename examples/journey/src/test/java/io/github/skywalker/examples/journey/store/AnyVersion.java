@@ -7,6 +7,7 @@ import io.github.skywalker.examples.journey.commands.Replies;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.ByteBuffer;
@@ -14,7 +15,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HexFormat;
 
-/** A database of this build, or of the jar of a release. It executes values in format 2. */
+/** A database of this build, or of the jar of a release. */
 public interface AnyVersion extends AutoCloseable {
 
   /** Executes a value. Returns the replies, if it has any, and the steps that it has counted. */
@@ -43,15 +44,15 @@ public interface AnyVersion extends AutoCloseable {
     };
   }
 
-  /** Opens a database of version 0.2.0. */
+  /** Opens a database of the last release. */
   static AnyVersion released(ClassLoader loader, Path directory, int group, int groups)
       throws ReflectiveOperationException {
-    Class<?> engine = loader.loadClass(Database.class.getPackageName() + ".Engine");
-    Object database =
+    Method open =
         loader
             .loadClass(Database.class.getName())
-            .getMethod("open", Path.class, engine, int.class, int.class)
-            .invoke(null, directory, engine.getField("JAVA").get(null), group, groups);
+            .getDeclaredMethod("open", Path.class, int.class, int.class);
+    open.setAccessible(true);
+    Object database = open.invoke(null, directory, group, groups);
     return (AnyVersion)
         loader
             .loadClass(Adapter.class.getName())

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -55,6 +56,9 @@ class ReleasedDatabaseTest {
   private final Closer closer = Closer.create();
   private long time = 1_000_000;
 
+  /** The format of the proposed commands. */
+  private int format = 2;
+
   @BeforeAll
   static void findRelease() throws Exception {
     release = AnyVersion.loaderOf(Releases.jar());
@@ -78,8 +82,9 @@ class ReleasedDatabaseTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void bothVersionsExecuteCommandsEqually(boolean isLarge) throws Exception {
+  @CsvSource({"2, false", "3, true"})
+  void bothVersionsExecuteCommandsEqually(int format, boolean isLarge) throws Exception {
+    this.format = format;
     AnyVersion old = released("old", 0, 1);
     AnyVersion present = new AnyVersion.Adapter(present("present", 0, 1));
     CommandGenerator generator = new CommandGenerator(SEED, isLarge);
@@ -97,8 +102,10 @@ class ReleasedDatabaseTest {
     }
   }
 
-  @Test
-  void bothVersionsRunScriptsAndApplyLimitsEqually() throws Exception {
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void bothVersionsRunScriptsAndApplyLimitsEqually(int format) throws Exception {
+    this.format = format;
     AnyVersion old = released("old", 0, 1);
     AnyVersion present = new AnyVersion.Adapter(present("present", 0, 1));
     for (String line : CommandGenerator.lines("scripts.txt")) {
@@ -170,6 +177,9 @@ class ReleasedDatabaseTest {
   private void assertSameReply(AnyVersion old, AnyVersion present, boolean resp3, String... words)
       throws Exception {
     byte[] value = new Proposal().add(Replica.words(words), resp3).encode();
+    if (format == 3) {
+      Proposal.raiseFormat(value);
+    }
     time++;
     assertEquals(
         old.execute(value, time), present.execute(value, time), () -> Arrays.toString(words));
