@@ -104,9 +104,13 @@ class MutatedMessagesTest {
             });
   }
 
-  /** Only a broken rule halts the group, or the news that a majority has outvoted this node. */
+  /**
+   * Only a broken rule halts the group, a chosen entry in the name of this process that it has not
+   * proposed, or the news that a majority has outvoted this node.
+   */
   private static boolean mayHalt(Message message, String reason) {
     return reason.startsWith("a rule of the protocol is broken")
+        || reason.matches("entry \\S+ of this node was executed, but this process .*")
         || (message instanceof Message.Learned learned
             && learned.outvotes()
             && reason.startsWith("this node has executed other values"));
