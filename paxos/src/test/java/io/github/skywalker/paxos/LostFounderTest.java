@@ -61,6 +61,23 @@ final class LostFounderTest {
   }
 
   @Test
+  void aKnownFollowerOfAnEarlierClusterDoesNotHaltTheOnlyMember() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 1, 2).startFounders()) {
+      assertEquals(Status.OK, cluster.propose(1, "earlier").status());
+      cluster.start(2);
+      cluster.catchUp(2);
+      List.of(1, 2).forEach(cluster::stop);
+      MoreFiles.deleteRecursively(cluster.dataDirectory(1), RecursiveDeleteOption.ALLOW_INSECURE);
+      cluster.nodeOptions = node -> node.knownFollowers(id -> id == 2);
+      cluster.startFounders();
+
+      Node stray = cluster.start(2);
+      await(() -> stray.health().toString().contains("of another cluster"));
+      assertEquals(Status.OK, cluster.propose(1, "afterwards").status());
+    }
+  }
+
+  @Test
   void aNodeOfAnEarlierClusterAtTheSameAddressesHaltsNobody() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 2, 3).startFounders()) {
       assertEquals(Status.OK, cluster.propose(1, "earlier").status());
