@@ -47,8 +47,14 @@ public interface Catalog {
   CompletableFuture<Integer> findGroup(String name);
 
   /**
-   * Deletes a group with all its data. Other nodes serve it until they learn of the deletion,
-   * usually with the next heartbeat. A new group with the same name gets another id.
+   * Deletes a group with all its data. When the future has completed, the group acknowledges no
+   * proposal and answers no linearizable query any more. A new group with the same name gets
+   * another id.
+   *
+   * <p>The future fails with {@link Status#UNAVAILABLE}, and nothing is changed, if a majority of
+   * the members may run but cannot be reached. If these nodes are lost for good, {@link #drain}
+   * them first. After {@link Status#TIMEOUT}, the group may be deleted while members still serve
+   * it.
    */
   CompletableFuture<Void> deleteGroup(String name);
 
@@ -93,7 +99,8 @@ public interface Catalog {
   Layout layout();
 
   /**
-   * A group in which no majority of the members votes, as one node sees it.
+   * A group in which no majority of the members votes, as its running members and those of the
+   * catalog see it.
    *
    * @param survivor the running node with the newest replica; 0 if no running node has one
    * @param chosenUpTo the last instance that the survivor has reported as chosen
@@ -110,14 +117,16 @@ public interface Catalog {
    * id. The new group begins with the state and the votes of the {@link Outage#survivor}, and then
    * gets its other replicas. The former id counts as deleted, also on nodes that return. The nodes
    * keep its replicas closed until the new group has two members. If the survivor is lost before,
-   * the call can be repeated with the new id.
+   * the call can be repeated with the new id. Replicas that are newer than the copied one are set
+   * aside, and not deleted.
    *
    * <p><b>Acknowledged proposals may be lost</b>: those that the survivor has not received. A
    * proposal for which it has voted takes effect, even if it was never acknowledged.
    *
    * @param group the present id of the group
    * @return the new id. The future fails with {@link Status#CONFLICT} if the group has a majority,
-   *     and with {@link Status#UNAVAILABLE} if it has no survivor.
+   *     and with {@link Status#UNAVAILABLE} if it has no survivor, or this node does not reach a
+   *     majority of the catalog's members.
    */
   CompletableFuture<Integer> recoverGroup(int group);
 

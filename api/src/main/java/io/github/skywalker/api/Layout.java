@@ -12,7 +12,8 @@ import java.util.Optional;
  * @param groups the groups, ordered by id. The catalog is one of them, with the id {@link
  *     Catalog#GROUP} and an empty name and type.
  * @param isPaused whether moves are paused
- * @param notes the reasons why the node has not joined, or why replicas are not moved
+ * @param notes the reasons why the node has not joined, why replicas are not moved, and which
+ *     replicas have failed
  */
 public record Layout(
     String clusterId, List<Host> nodes, List<Group> groups, boolean isPaused, List<String> notes) {

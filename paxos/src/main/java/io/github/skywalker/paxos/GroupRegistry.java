@@ -162,6 +162,14 @@ final class GroupRegistry {
         stored.add(group);
       }
     }
+    if (options.managed().isPresent()) {
+      // The copy of a recovery writes its checkpoint before its log, and may have been interrupted.
+      for (int group : resources.storage().groupsWithDirectory().tailSet(Catalog.GROUP + 1)) {
+        if (!others.contains(group) && hasRemains(group)) {
+          stored.add(group);
+        }
+      }
+    }
   }
 
   /**
@@ -244,7 +252,8 @@ final class GroupRegistry {
   CompletableFuture<Void> create(GroupOptions group) {
     return resources
         .loops()
-        .callSlowTask(
+        .call(
+            resources.loops().ofOpening(group.id()),
             () -> {
               openNew(group);
               return null;
@@ -260,7 +269,7 @@ final class GroupRegistry {
     takePart(new GroupOpener(group, services).open(true), group, () -> {});
   }
 
-  /** Throws unless a group can be opened now. Thread: the loop of slow tasks. */
+  /** Throws unless a group can be opened now. Thread: the loop that opens it. */
   void requireOpenable(int group) throws IOException {
     if (isClosed() || open.containsKey(group)) {
       throw new IOException("Group " + group + " is open already, or the node is being closed");
@@ -272,7 +281,7 @@ final class GroupRegistry {
   }
 
   /**
-   * Adds a group that was opened on the running node. Thread: the loop of slow tasks.
+   * Adds a group that was opened on the running node. Thread: the loop that opens it.
    *
    * @param started runs when it takes part
    */

@@ -84,7 +84,7 @@ final class ManagedRegistry implements HostedGroups {
   public CompletableFuture<Void> openManaged(
       int group, Callable<GroupOptions> options, Runnable cleanUp, boolean isCopy) {
     return call(
-            loops.slowTasks(),
+            loops.ofOpening(group),
             () -> {
               registry.requireOpenable(group);
               return registry.wasRemoved(group);
@@ -101,34 +101,39 @@ final class ManagedRegistry implements HostedGroups {
                         .thenCompose(
                             boot ->
                                 call(
-                                    loops.slowTasks(),
+                                    loops.ofOpening(group),
                                     () -> {
                                       cleanUp.run();
                                       return open(options.call(), opener -> opener.openAgain(boot));
                                     }))
-                    : openKept(options, isCopy))
+                    : openKept(group, options, isCopy))
         .thenAccept(opened -> {});
   }
 
-  private CompletableFuture<Group> openKept(Callable<GroupOptions> options, boolean isCopy) {
+  private CompletableFuture<Group> openKept(
+      int group, Callable<GroupOptions> options, boolean isCopy) {
     return isCopy
         ? call(loops.background(), resources.storage().directory()::reserveBootCount)
             .thenCompose(
                 boot ->
                     call(
-                        loops.slowTasks(),
+                        loops.ofOpening(group),
                         () -> open(options.call(), opener -> opener.openCopy(boot))))
-        : call(loops.slowTasks(), () -> open(options.call(), opener -> opener.open(false)));
+        : call(loops.ofOpening(group), () -> open(options.call(), opener -> opener.open(false)));
   }
 
   private interface Opening {
     Group open(GroupOpener opener) throws IOException;
   }
 
-  /** Opens a group. Thread: the loop of slow tasks. */
+  /** Opens a group. Thread: the loop that opens it. */
   private Group open(GroupOptions options, Opening opening) throws IOException {
     registry.requireOpenable(options.id());
-    Group group = opening.open(new GroupOpener(options, services));
+    Group group =
+        opening.open(
+            new GroupOpener(
+                options,
+                options.id() == Catalog.GROUP ? services.withOwnQuotas(options) : services));
     registry.takePart(
         group, options, () -> loops.ofHeartbeats().execute(() -> repeatHeartbeats(group)));
     return group;
@@ -206,11 +211,11 @@ final class ManagedRegistry implements HostedGroups {
     List<LogRecord> records = new ArrayList<>(state);
     records.add(new LogRecord(group, LogRecord.Kind.DROP, 0, LogRecord.EMPTY, LogRecord.EMPTY));
     return CompletableFuture.completedFuture(records)
-        .thenComposeAsync(this::append, loops.ofCheckpoints())
+        .thenComposeAsync(this::append, loops.ofCheckpoints(group))
         .thenCompose(
             nothing ->
                 call(
-                    loops.ofCheckpoints(),
+                    loops.ofCheckpoints(group),
                     () -> {
                       GroupCheckpoints checkpoints = resources.storage().checkpoints(group);
                       if (checkpoints != null) {
@@ -253,7 +258,7 @@ final class ManagedRegistry implements HostedGroups {
     var unusedToo =
         group
             .shutdown()
-            .close("the group was replaced by a recovery")
+            .close("the replica was replaced")
             .thenRun(
                 () -> {
                   closing.remove(id);
@@ -266,7 +271,7 @@ final class ManagedRegistry implements HostedGroups {
   public CompletableFuture<Long> copyableUpTo(int group) {
     LogStore log = resources.storage().log();
     return call(
-        loops.ofCheckpoints(),
+        loops.ofCheckpoints(group),
         () -> {
           GroupCheckpoints checkpoints = resources.storage().checkpoints(group);
           // A copy that a crash has interrupted lacks the state record.
@@ -276,6 +281,18 @@ final class ManagedRegistry implements HostedGroups {
                   && !registry.wasRemoved(group)
                   && (checkpoints == null || checkpoints.disputedInstance() == 0);
           return isUsable ? SavedGroup.stored(checkpoints, log, group).upTo() : 0;
+        });
+  }
+
+  @Override
+  public CompletableFuture<Long> lastInstance(int group) {
+    return call(
+        loops.ofCheckpoints(group),
+        () -> {
+          GroupCheckpoints checkpoints = resources.storage().checkpoints(group);
+          return Math.max(
+              resources.storage().log().last(group),
+              checkpoints == null ? 0 : checkpoints.newest());
         });
   }
 
@@ -354,7 +371,7 @@ final class ManagedRegistry implements HostedGroups {
         .thenCompose(
             nothing ->
                 call(
-                    loops.ofCheckpoints(),
+                    loops.ofCheckpoints(group),
                     () -> {
                       writing.write(writer);
                       writer.flush();

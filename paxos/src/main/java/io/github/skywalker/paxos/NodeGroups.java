@@ -166,7 +166,8 @@ final class NodeGroups {
    */
   CompletableFuture<Void> close(CompletableFuture<Void> late) {
     monitors.ready.close();
-    return unlessLate(bulkChange.end(), late) // Runs on the loop that adds groups: none follows.
+    return unlessLate(bulkChange.end(), late)
+        .thenCompose(nothing -> unlessLate(resources.loops().opened(), late)) // No group follows.
         .thenCompose(nothing -> unlessLate(balancer.close(resources.loops().ofHeartbeats()), late))
         .thenRun(heartbeatLoop::stop)
         .thenCompose(nothing -> unlessLate(stopAll(), late))

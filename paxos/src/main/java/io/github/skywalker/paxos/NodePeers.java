@@ -89,7 +89,7 @@ final class NodePeers {
           new StateComparison(
               resources.nodeId(),
               network,
-              loops.ofDigests(),
+              loops::ofDigests,
               loops.background(),
               clock,
               lease,

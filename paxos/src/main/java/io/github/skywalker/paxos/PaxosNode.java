@@ -30,6 +30,7 @@ import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.SystemWorld;
 import io.github.skywalker.paxos.runtime.World;
 import io.github.skywalker.proto.Envelope.MessageCase;
+import io.github.skywalker.proto.StartRecord;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.MemoryAlarm;
@@ -213,16 +214,24 @@ public final class PaxosNode implements Node {
             peers.hosted,
             peers.grants,
             new ManagedRegistry(nodeGroups, peers.hosted),
-            backups);
+            backups,
+            this::predatesFormat4);
     peers.router.route(
         (node, boot, message) -> layer.receivedFromNode(node, message),
         MessageCase.REQUESTS,
-        MessageCase.REPLIES);
+        MessageCase.REPLIES,
+        MessageCase.SURVEY,
+        MessageCase.SURVEY_ANSWER);
     peers.router.listen(peer -> {}, layer::disconnected);
     peers.admission.serve(layer);
     nodeGroups.monitors.health.setManaged(layer);
     layer.start();
     return layer;
+  }
+
+  private boolean predatesFormat4(int node) {
+    StartRecord start = peers.admission.startOf(node);
+    return start != null && PeerFormats.newest(start) < 4;
   }
 
   @Override

@@ -9,7 +9,6 @@ import io.github.skywalker.paxos.copy.GroupWriter;
 import io.github.skywalker.paxos.copy.SavedGroup;
 import io.github.skywalker.storage.Journal;
 import io.github.skywalker.storage.JournalOptions;
-import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.index.MemoryIndex;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.Clock;
@@ -104,21 +103,7 @@ final class NodeWriter {
   }
 
   private void writeGroups(Journal journal) throws IOException {
-    GroupWriter writer =
-        new GroupWriter(
-            target.disk(),
-            target.path(),
-            new GroupWriter.Log() {
-              @Override
-              public void append(List<LogRecord> records) throws IOException {
-                journal.append(records);
-              }
-
-              @Override
-              public long newestBatch() {
-                return journal.newestBatch();
-              }
-            });
+    GroupWriter writer = new GroupWriter(target.disk(), target.path(), GroupWriter.Log.of(journal));
     int groups = saved.groups().size();
     for (int i = 0; i < groups; i++) {
       int done = i;

@@ -43,7 +43,7 @@ public final class CheckpointTransport {
         group,
         kept,
         loops.slowTasks(),
-        loops.ofCheckpoints(),
+        loops.ofCheckpoints(kept.group()),
         world.clock(),
         network,
         options.observer(),

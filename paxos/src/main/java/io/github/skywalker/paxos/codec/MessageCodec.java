@@ -376,6 +376,8 @@ public final class MessageCodec {
             FRAGMENT,
             REQUESTS,
             REPLIES,
+            SURVEY,
+            SURVEY_ANSWER,
             MESSAGE_NOT_SET ->
             null;
       };

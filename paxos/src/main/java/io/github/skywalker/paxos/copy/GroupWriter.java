@@ -9,6 +9,7 @@ import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.copy.SavedGroup.SavedCheckpoint;
 import io.github.skywalker.paxos.core.Write;
 import io.github.skywalker.storage.LogRecord;
+import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.LogWriter;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest.Item;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
@@ -37,6 +38,21 @@ public final class GroupWriter {
 
     /** See {@link io.github.skywalker.storage.LogStore#newestBatch}. */
     long newestBatch();
+
+    /** Returns the log that appends to a store which no other thread writes. */
+    static Log of(LogStore store) {
+      return new Log() {
+        @Override
+        public void append(List<LogRecord> records) throws IOException {
+          store.append(records);
+        }
+
+        @Override
+        public long newestBatch() {
+          return store.newestBatch();
+        }
+      };
+    }
   }
 
   private final Disk disk;

@@ -87,7 +87,7 @@ public record SavedGroup(
     return newestCheckpoint(GroupCheckpoints.openReadOnly(dataDirectory, group), group);
   }
 
-  private static @Nullable SavedCheckpoint newestCheckpoint(GroupCheckpoints kept, int group)
+  static @Nullable SavedCheckpoint newestCheckpoint(GroupCheckpoints kept, int group)
       throws IOException {
     for (long instance : kept.instances()) {
       try {

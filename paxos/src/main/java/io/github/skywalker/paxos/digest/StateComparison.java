@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,7 +61,7 @@ public final class StateComparison {
 
   private final int node;
   private final Network network;
-  private final RunLoop computing;
+  private final IntFunction<RunLoop> computing;
   private final RunLoop reporting;
   private final Clock clock;
   private final long pauseNanos;
@@ -78,14 +79,14 @@ public final class StateComparison {
   /**
    * Creates the comparison of a node.
    *
-   * @param computing the loop that computes digests, which may take long
+   * @param computing returns the loop that computes the digests of a group, which may take long
    * @param reporting the loop that reports differences
    * @param pauseNanos the time between finding a difference and reporting it
    */
   public StateComparison(
       int node,
       Network network,
-      RunLoop computing,
+      IntFunction<RunLoop> computing,
       RunLoop reporting,
       Clock clock,
       long pauseNanos,
@@ -120,17 +121,19 @@ public final class StateComparison {
       return;
     }
     setComputing(group, true);
-    computing.execute(
-        () -> {
-          try {
-            SortedMap<Integer, ByteString> digests = compute(group, instance, states);
-            if (!digests.isEmpty()) {
-              publish(group, instance, digests, source);
-            }
-          } finally {
-            setComputing(group, false);
-          }
-        });
+    computing
+        .apply(group)
+        .execute(
+            () -> {
+              try {
+                SortedMap<Integer, ByteString> digests = compute(group, instance, states);
+                if (!digests.isEmpty()) {
+                  publish(group, instance, digests, source);
+                }
+              } finally {
+                setComputing(group, false);
+              }
+            });
   }
 
   private synchronized void setComputing(int group, boolean now) {

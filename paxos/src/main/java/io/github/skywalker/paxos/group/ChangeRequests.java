@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.group;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.MembershipChange;
+import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Value;
@@ -129,14 +130,19 @@ final class ChangeRequests implements ReconfigurableGroup {
   private CompletableFuture<ProposeResult> requestOnce(
       long expected, List<MembershipChange> changes, boolean force) {
     CompletableFuture<ProposeResult> future = new CompletableFuture<>();
+    request(expected, changes, force, future::complete);
+    return future;
+  }
+
+  /** Requests a change once. Thread: any. */
+  void request(
+      long expected, List<MembershipChange> changes, boolean force, ProposeCallback callback) {
     long deadline = clock.nanos() + options.proposeTimeout().toNanos();
     loop.execute(
         () -> {
           Value.Change change = new Value.Change(expected, node, boot, ++lastNumber, changes);
-          step.accept(
-              new Event.ChangeMembership(future::complete, Value.change(change), force, deadline));
+          step.accept(new Event.ChangeMembership(callback, Value.change(change), force, deadline));
         });
-    return future;
   }
 
   /** Returns a future that completes at the given time, or when the group stops. Thread: any. */

@@ -1,6 +1,8 @@
 package io.github.skywalker.paxos.group;
 
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.MembershipChange;
+import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.Value;
@@ -19,6 +21,7 @@ import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.util.Clock;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -217,9 +220,20 @@ public final class Group {
    */
   public CompletableFuture<ProposeResult> transferMaster(int successor) {
     CompletableFuture<ProposeResult> future = new CompletableFuture<>();
-    long deadline = context.clock().nanos() + readOnly.patienceNanos();
-    groupLoop.post(new Event.Retire(future::complete, successor, deadline));
+    transferMaster(successor, future::complete);
     return future;
+  }
+
+  /** Like {@link #transferMaster(int)}; the callback may be a {@link LibraryCallback}. */
+  public void transferMaster(int successor, ProposeCallback callback) {
+    long deadline = context.clock().nanos() + readOnly.patienceNanos();
+    groupLoop.post(new Event.Retire(callback, successor, deadline));
+  }
+
+  /** Requests a membership change once; the callback may be a {@link LibraryCallback}. */
+  public void changeMembership(
+      long expected, List<MembershipChange> steps, boolean force, ProposeCallback callback) {
+    changes.request(expected, steps, force, callback);
   }
 
   public GroupLoop groupLoop() {

@@ -53,6 +53,9 @@ public final class GroupReads {
     /** Reads from the machines; null if the user wants only to know the applied instance. */
     final @Nullable Callable<?> function;
 
+    /** Whether the future is completed like a {@link LibraryCallback}. */
+    final boolean isOfLibrary;
+
     @Nullable Object result;
     @Nullable Throwable thrown;
 
@@ -62,7 +65,8 @@ public final class GroupReads {
     /** Why the read has timed out, or its group has ended; null if neither has happened. */
     volatile @Nullable NodeException failure;
 
-    Read(@Nullable Callable<?> function, long deadlineNanos) {
+    Read(@Nullable Callable<?> function, long deadlineNanos, boolean isOfLibrary) {
+      this.isOfLibrary = isOfLibrary;
       this.function = function;
       this.deadlineNanos = deadlineNanos;
     }
@@ -184,14 +188,22 @@ public final class GroupReads {
    * @param function reads from the machines when they are recent enough; null for none
    * @return completes with the result of the function, or else with the applied instance
    */
-  @SuppressWarnings("unchecked")
   public <T extends @Nullable Object> CompletableFuture<T> begin(
       ReadConsistency consistency, @Nullable Duration timeout, @Nullable Callable<T> function) {
+    return begin(consistency, timeout, function, false);
+  }
+
+  @SuppressWarnings("unchecked")
+  private <T extends @Nullable Object> CompletableFuture<T> begin(
+      ReadConsistency consistency,
+      @Nullable Duration timeout,
+      @Nullable Callable<T> function,
+      boolean isOfLibrary) {
     long nanos = Objects.requireNonNullElse(timeout, context.options().proposeTimeout()).toNanos();
     if (!places.take(0)) {
       return CompletableFuture.failedFuture(failure(Status.OVERLOADED, places.refusal()));
     }
-    Read read = new Read(function, clock.nanos() + nanos);
+    Read read = new Read(function, clock.nanos() + nanos, isOfLibrary);
     if (consistency == ReadConsistency.LOCAL && function == null) {
       new Batch(consistency, read).run(); // Needs neither the group loop nor the machines.
     } else {
@@ -203,12 +215,31 @@ public final class GroupReads {
     return (CompletableFuture<T>) read.future;
   }
 
+  /**
+   * Begins a linearizable read barrier, whose future is completed like a {@link LibraryCallback}.
+   *
+   * @param timeout null for the timeout of the group
+   */
+  public CompletableFuture<Long> libraryBarrier(@Nullable Duration timeout) {
+    return begin(ReadConsistency.LINEARIZABLE, timeout, null, true);
+  }
+
+  /** Like {@link #query}; the future is completed like a {@link LibraryCallback}. */
+  public CompletableFuture<byte[]> libraryQuery(byte[] question, ReadConsistency consistency) {
+    return query(question, consistency, true);
+  }
+
   /** See {@link io.github.skywalker.api.Node#query}. */
   public CompletableFuture<byte[]> query(byte[] question, ReadConsistency consistency) {
+    return query(question, consistency, false);
+  }
+
+  private CompletableFuture<byte[]> query(
+      byte[] question, ReadConsistency consistency, boolean isOfLibrary) {
     int group = context.options().id();
     for (StateMachine machine : context.options().machines()) {
       if (machine instanceof QueryMachine asked) {
-        return begin(consistency, null, () -> answerOf(asked, group, question));
+        return begin(consistency, null, () -> answerOf(asked, group, question), isOfLibrary);
       }
     }
     return CompletableFuture.failedFuture(
@@ -233,7 +264,9 @@ public final class GroupReads {
   private @Nullable Batch join(ReadConsistency consistency, Read read) {
     synchronized (open) {
       for (Batch each : open) {
-        if (each.consistency == consistency && each.hasFunctions == (read.function != null)) {
+        if (each.consistency == consistency
+            && each.hasFunctions == (read.function != null)
+            && each.reads.get(0).isOfLibrary == read.isOfLibrary) {
           each.reads.add(read);
           return null;
         }
@@ -331,7 +364,7 @@ public final class GroupReads {
   }
 
   /**
-   * Completes the futures of reads on the executor of callbacks.
+   * Completes the futures of reads: those of users on the executor of callbacks.
    *
    * @param freesPlaces whether each read frees its place, before its user may read again
    */
@@ -349,6 +382,10 @@ public final class GroupReads {
           }
           interrupts.restore();
         };
+    if (!reads.isEmpty() && reads.get(0).isOfLibrary) {
+      context.loop().execute(task);
+      return;
+    }
     // Several reads get a second task. If the code of one user never returns, a closing node
     // replaces the thread, and the second task answers the remaining reads.
     for (int i = Math.min(reads.size(), 2); i > 0; i--) {

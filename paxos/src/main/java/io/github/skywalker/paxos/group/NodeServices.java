@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.group;
 
+import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.checkpoint.CheckpointTransport;
 import io.github.skywalker.paxos.core.ElectionLimit;
@@ -26,6 +27,22 @@ public record NodeServices(
     GroupChanges changes,
     ResultCounter results,
     Probe probe) {
+
+  /** Returns the services for a group whose requests other groups must not crowd out. */
+  public NodeServices withOwnQuotas(GroupOptions group) {
+    Limits own =
+        new Limits(
+            new Quota(
+                "proposals on this node",
+                group.maxPendingProposals(),
+                group.maxPendingBytes(),
+                null),
+            new Quota("read barriers on this node", group.maxPendingReads(), 0, null),
+            limits.lagBudget,
+            limits.elections,
+            limits.tailShare);
+    return new NodeServices(resources, peers, own, changes, results, probe);
+  }
 
   /**
    * The exchange with other nodes.

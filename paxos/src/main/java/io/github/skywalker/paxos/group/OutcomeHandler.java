@@ -13,7 +13,9 @@ import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.core.Outcome;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.Interrupts;
+import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.util.MemoryAlarm;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -37,6 +39,7 @@ final class OutcomeHandler implements Outcome.Handler {
   private final GroupOptions options;
   private final Group group;
   private final Applier applier;
+  private final Executor loop;
   private final Executor callbacks;
   private final NodeObserver observer;
   private final GroupChanges changes;
@@ -57,6 +60,7 @@ final class OutcomeHandler implements Outcome.Handler {
     this.options = context.options();
     this.group = group;
     this.applier = applier;
+    this.loop = context.loop();
     this.callbacks = context.callbacks();
     this.observer = context.observer();
     this.changes = changes;
@@ -119,7 +123,8 @@ final class OutcomeHandler implements Outcome.Handler {
             null,
             group.view().master().map(Master::member),
             outcome.detail());
-    callbacks.execute(() -> outcome.caller().done(result));
+    Executor executor = outcome.caller() instanceof LibraryCallback ? loop : callbacks;
+    executor.execute(() -> outcome.caller().done(result));
   }
 
   @Override
@@ -254,9 +259,17 @@ final class OutcomeHandler implements Outcome.Handler {
         listener -> listener.halted(options.id(), reason));
   }
 
-  /** Calls the listeners of one kind, after all values that were decided before are applied. */
+  /** Calls the listeners of one kind: those of users after all earlier values are applied. */
   private <L> void tell(String kind, List<L> listeners, Consumer<L> news) {
-    applier.inOrder(kind, () -> callbacks.execute(() -> tellAll(kind, listeners, news)));
+    List<L> ofUsers = new ArrayList<>();
+    for (L listener : listeners) {
+      if (listener instanceof LibraryCallback) {
+        news.accept(listener);
+      } else {
+        ofUsers.add(listener);
+      }
+    }
+    applier.inOrder(kind, () -> callbacks.execute(() -> tellAll(kind, ofUsers, news)));
   }
 
   private <L> void tellAll(String kind, List<L> listeners, Consumer<L> news) {

@@ -40,6 +40,14 @@ public final class Proposals {
   /** The result of an accepted proposal. */
   record Answer(Caller caller, ProposeResult result) {}
 
+  /** The callback of a proposal in a session. It runs like a {@link LibraryCallback}. */
+  private record SessionCallback(ProposeCallback callback) implements ProposeCallback {
+    @Override
+    public void done(ProposeResult result) {
+      callback.done(result);
+    }
+  }
+
   /**
    * The results of one value while their callbacks run. If a callback does not return when the node
    * closes, another thread continues with the next one.
@@ -77,6 +85,9 @@ public final class Proposals {
 
   /** Whether the group loop has ended, so that nothing takes proposals from the queue. */
   private volatile boolean ended;
+
+  /** Whether any proposal has belonged to a session. Saves static groups a search for them. */
+  private volatile boolean hasSessions;
 
   /**
    * Creates the queue of one group.
@@ -119,7 +130,8 @@ public final class Proposals {
 
   /**
    * Queues a proposal of a session, like {@link #propose}. The output of its result is a {@code
-   * SessionResult}. Rule E10.
+   * SessionResult}. The callback is called by the thread that has the result, and must not block.
+   * Rule E10.
    *
    * @param answeredUpTo see {@link SessionStep}; to open the session, its owner
    * @param value the value for the machine; null to open the session, or to cancel a proposal
@@ -135,6 +147,7 @@ public final class Proposals {
     int first = options.machines().get(0).machineId();
     int bytes = value == null ? 0 : value.remaining();
     if (accept(bytes, value == null ? how.withMachine(first) : how, callback, now)) {
+      hasSessions = true;
       SessionStep step =
           new SessionStep(
               session,
@@ -146,7 +159,7 @@ public final class Proposals {
           step.encode(value == null ? ByteBuffer.allocate(0) : value),
           bytes,
           how,
-          callback,
+          new SessionCallback(callback),
           now);
     }
   }
@@ -232,13 +245,43 @@ public final class Proposals {
    * @param last whether this call is the last action of a task, so that the same thread may
    *     continue with the callbacks
    */
-  void answerAll(List<Answer> answers, boolean last) {
+  void answerAll(List<Answer> all, boolean last) {
+    List<Answer> answers = hasSessions ? answerSessions(all) : all;
+    if (answers.isEmpty()) {
+      return;
+    }
     Runnable task = () -> callAll(answers);
     if (last && callbacks instanceof TaskLoop loop) {
       loop.follow(task);
     } else {
       callbacks.execute(task);
     }
+  }
+
+  /** Calls the callbacks of the proposals in sessions, and returns the other answers. */
+  private List<Answer> answerSessions(List<Answer> answers) {
+    List<Answer> others = new ArrayList<>(0);
+    long now = clock.nanos();
+    Interrupts interrupts = new Interrupts();
+    ResultCounter.Batch counted = results.begin(now);
+    for (Answer answer : answers) {
+      if (answer.caller().callback() instanceof SessionCallback) {
+        counted.add(answer.result().status(), answer.caller().submittedNanos());
+      } else {
+        others.add(answer);
+      }
+    }
+    counted.end();
+    check.answered(answers.size() - others.size(), now);
+    for (Answer answer : answers) {
+      Caller caller = answer.caller();
+      if (caller.callback() instanceof SessionCallback) {
+        check.release(caller.bytes());
+        call(caller.callback(), caller.submittedNanos(), answer.result(), interrupts);
+      }
+    }
+    interrupts.restore();
+    return others;
   }
 
   private void callAll(List<Answer> answers) {

@@ -1,110 +1,57 @@
 package io.github.skywalker.paxos.managed;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
-import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.NodeException;
-import io.github.skywalker.api.ProposeOptions;
-import io.github.skywalker.api.ProposeResult;
-import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.network.requests.GroupKey;
-import io.github.skywalker.network.requests.RequestRouter;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupView;
+import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogResult;
 import io.github.skywalker.proto.CreateGroup;
-import io.github.skywalker.proto.KeptReplica;
-import io.github.skywalker.proto.RecoverGroup;
-import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** The calls of users and of the managed layer that change the catalog. Thread: any. */
+/** The calls of users to the catalog. Thread: any. */
 final class CatalogCalls implements Catalog {
-  static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final Set<String> types;
+  private final Executor callbacks;
   private final ClusterView view;
-  private final RequestRouter<Integer> router;
-  private final Supplier<Layout> layout;
+  private final CatalogAccess access;
+  private final GroupEndings endings;
   private final Sources sources;
-  private final CatalogLoading loading;
+  private final Supplier<Layout> layout;
 
   CatalogCalls(
-      ManagedOptions options,
+      NodeResources resources,
       ClusterView view,
-      RequestRouter<Integer> router,
+      CatalogAccess access,
+      GroupEndings endings,
       Sources sources,
-      CatalogLoading loading,
       Supplier<Layout> layout) {
-    this.sources = sources;
-    this.loading = loading;
-    this.types = options.groupTypes().keySet();
+    this.types = resources.options().managed().orElseThrow().groupTypes().keySet();
+    this.callbacks = resources.loops().callbacks();
     this.view = view;
-    this.router = router;
+    this.access = access;
+    this.endings = endings;
+    this.sources = sources;
     this.layout = layout;
   }
 
-  /** Executes a command. The future completes when this node's copy of the catalog contains it. */
-  CompletableFuture<CatalogResult> submit(CatalogCommand.Builder command) {
-    CompletableFuture<ProposeResult> proposed = new CompletableFuture<>();
-    router.propose(
-        GroupKey.of(GROUP),
-        command.build().toByteArray(),
-        ProposeOptions.DEFAULT,
-        TIMEOUT,
-        proposed::complete);
-    return proposed.thenCompose(
-        outcome -> {
-          CatalogResult result = resultOf(outcome);
-          Group catalog = view.local(GROUP);
-          boolean isApplied =
-              catalog != null && catalog.applier().appliedUpTo() >= outcome.instance();
-          return isApplied
-              ? CompletableFuture.completedFuture(result)
-              : catchUp().thenApply(applied -> result);
-        });
+  /** Passes a result to the executor of callbacks, since users add their own code to the future. */
+  private <T extends @Nullable Object> CompletableFuture<T> toUser(CompletableFuture<T> call) {
+    return call.isDone() ? call.copy() : call.whenCompleteAsync((result, failure) -> {}, callbacks);
   }
 
-  private static CatalogResult resultOf(ProposeResult outcome) {
-    if (!(outcome.output() instanceof byte[] bytes)) {
-      throw new NodeException(
-          outcome.status() == Status.OK ? Status.TIMEOUT : outcome.status(),
-          "The catalog has not answered: " + outcome.detail());
-    }
-    try {
-      CatalogResult result = CatalogResult.parseFrom(bytes);
-      if (!result.getRefusal().isEmpty()) {
-        throw new NodeException(Status.valueOf(result.getRefusal()), result.getDetail());
-      }
-      return result;
-    } catch (InvalidProtocolBufferException malformed) {
-      throw new IllegalStateException("The result of the catalog cannot be read", malformed);
-    }
-  }
-
-  private CompletableFuture<Long> catchUp() {
-    return loading.await().thenCompose(loaded -> readBarrier());
-  }
-
-  private CompletableFuture<Long> readBarrier() {
-    Group catalog = view.local(GROUP);
-    return catalog == null
-        ? CompletableFuture.failedFuture(
-            new NodeException(Status.UNAVAILABLE, CatalogLoading.CLOSING))
-        : catalog.reads().begin(ReadConsistency.LINEARIZABLE, null, null);
-  }
-
-  /** Like {@link #submit}, without the result. */
-  CompletableFuture<Void> run(CatalogCommand.Builder command) {
-    return submit(command).thenAccept(result -> {});
+  private CompletableFuture<Void> run(CatalogCommand.Builder command) {
+    return toUser(access.run(command));
   }
 
   @Override
@@ -115,9 +62,12 @@ final class CatalogCalls implements Catalog {
     view.catalog()
         .nodes()
         .map(node -> node.getMember().getNode())
-        .filter(node -> !view.isUp(node))
+        .filter(node -> !view.works(node))
         .forEach(create::addDown);
-    return submit(CatalogCommand.newBuilder().setCreate(create)).thenApply(CatalogResult::getGroup);
+    return toUser(
+        access
+            .submit(CatalogCommand.newBuilder().setCreate(create))
+            .thenApply(CatalogResult::getGroup));
   }
 
   private void check(String name, String type) {
@@ -146,14 +96,15 @@ final class CatalogCalls implements Catalog {
   @Override
   public CompletableFuture<Integer> findGroup(String name) {
     checkName(name);
-    return loading.await().thenCompose(loaded -> findLoaded(name));
+    return toUser(access.loaded().thenCompose(loaded -> findLoaded(name)));
   }
 
   private CompletableFuture<Integer> findLoaded(String name) {
     CatalogGroup known = view.catalog().group(name);
     return known != null
         ? CompletableFuture.completedFuture(known.getId())
-        : catchUp()
+        : access
+            .catchUp()
             .thenApply(
                 applied -> {
                   CatalogGroup group = view.catalog().group(name);
@@ -166,7 +117,7 @@ final class CatalogCalls implements Catalog {
 
   @Override
   public CompletableFuture<Void> deleteGroup(String name) {
-    return run(CatalogCommand.newBuilder().setDelete(checkName(name)));
+    return toUser(endings.delete(checkName(name)));
   }
 
   @Override
@@ -242,58 +193,12 @@ final class CatalogCalls implements Catalog {
 
   @Override
   public CompletableFuture<List<Outage>> outages() {
-    return catchUp()
-        .thenApply(
-            applied ->
-                view.catalog().groups().stream()
-                    .map(sources::outage)
-                    .filter(Objects::nonNull)
-                    .toList());
+    return toUser(endings.outages());
   }
 
   @Override
   public CompletableFuture<Integer> recoverGroup(int group) {
-    return catchUp()
-        .thenCompose(applied -> submit(CatalogCommand.newBuilder().setRecover(recoveryOf(group))))
-        .thenApply(CatalogResult::getGroup);
-  }
-
-  private RecoverGroup recoveryOf(int group) {
-    CatalogGroup row = group == GROUP ? null : view.catalog().group(group);
-    if (row == null) {
-      throw new NodeException(Status.INVALID_NODE, "the cluster has no group with the id " + group);
-    }
-    if (view.hasMajority(row)) {
-      throw new NodeException(
-          Status.CONFLICT,
-          "the group \"" + row.getName() + "\" has a majority, and needs no recovery");
-    }
-    for (int member : row.getMembersList()) {
-      // That replica may be the newest one, or may complete the majority.
-      if (view.isUp(member) && !view.hasOpened(member, group)) {
-        throw new NodeException(
-            Status.UNAVAILABLE,
-            "node "
-                + member
-                + " runs, but has not opened its replica of the group \""
-                + row.getName()
-                + "\". Wait until it has, or look for the cause in its log. To give up that"
-                + " replica, stop the node");
-      }
-    }
-    KeptReplica newest = sources.newest(row);
-    if (newest.getNode() == 0) {
-      throw new NodeException(
-          Status.UNAVAILABLE,
-          "no running node has a working replica of the group \""
-              + row.getName()
-              + "\". Start one of the nodes "
-              + row.getMembersList()
-              + ", or delete the group");
-    }
-    RecoverGroup.Builder recovery =
-        RecoverGroup.newBuilder().setGroup(group).setNode(newest.getNode());
-    return (newest.getGroup() == group ? recovery : recovery.setSource(newest.getGroup())).build();
+    return toUser(endings.recover(group));
   }
 
   @Override

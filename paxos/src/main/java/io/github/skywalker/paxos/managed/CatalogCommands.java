@@ -12,10 +12,15 @@ import io.github.skywalker.proto.CreateGroup;
 import io.github.skywalker.proto.KeptReplica;
 import io.github.skywalker.proto.PlacedNode;
 import io.github.skywalker.proto.RecoverGroup;
+import io.github.skywalker.proto.ReplicaFailure;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Executes the commands of the catalog. Deterministic. Thread: apply loop. */
 final class CatalogCommands {
@@ -45,6 +50,8 @@ final class CatalogCommands {
       case KEEP -> keep(command.getKeep());
       case RELEASE -> release(command.getRelease());
       case PLAN -> plan(command.getPlan());
+      case SPACE -> space(command.getSpace());
+      case REPLICA -> replica(command.getReplica());
       // A command of a later version must not take effect on some nodes only.
       case COMMAND_NOT_SET ->
           throw new IllegalStateException(
@@ -105,6 +112,14 @@ final class CatalogCommands {
     }
     if (node.getState() != CatalogNode.State.LOST) {
       state.put(node.toBuilder().setState(next).build());
+    }
+    return DONE;
+  }
+
+  private CatalogResult space(CatalogNode reported) {
+    CatalogNode node = state.node(reported.getMember().getNode());
+    if (node != null) {
+      state.put(node.toBuilder().setLacksSpace(reported.getLacksSpace()).build());
     }
     return DONE;
   }
@@ -242,10 +257,32 @@ final class CatalogCommands {
             .addAllFormer(lost.getFormerList())
             .addFormer(lost.getId())
             .addAllKept(lost.getKeptList())
+            .addAllCopied(copiedAfter(lost, asked))
             .build();
     state.add(group); // First, so that no node sees only the deletion.
     state.remove(lost);
     return done(group);
+  }
+
+  /** The new group has nothing of the groups that are later than its source. Rule G11. */
+  private static List<KeptReplica> copiedAfter(CatalogGroup lost, RecoverGroup asked) {
+    if (!asked.hasUpTo()) {
+      return List.of();
+    }
+    int source = asked.hasSource() ? asked.getSource() : lost.getId();
+    Map<Integer, KeptReplica> copied = new TreeMap<>();
+    lost.getCopiedList().forEach(replica -> copied.put(replica.getGroup(), replica));
+    Stream.concat(lost.getFormerList().stream(), Stream.of(lost.getId()))
+        .filter(group -> group > source)
+        .forEach(group -> copied.put(group, KeptReplica.newBuilder().setGroup(group).build()));
+    copied.put(
+        source,
+        KeptReplica.newBuilder()
+            .setGroup(source)
+            .setNode(asked.getNode())
+            .setUpTo(asked.getUpTo())
+            .build());
+    return List.copyOf(copied.values());
   }
 
   private CatalogResult keep(KeptReplica replica) {
@@ -290,12 +327,26 @@ final class CatalogCommands {
     return DONE;
   }
 
+  private CatalogResult replica(ReplicaFailure reported) {
+    CatalogGroup group = state.group(reported.getGroup());
+    if (group != null) {
+      Set<Integer> failed = new TreeSet<>(group.getFailedList());
+      var unused =
+          reported.getHasFailed()
+              ? failed.add(reported.getNode())
+              : failed.remove(reported.getNode());
+      state.put(group.toBuilder().clearFailed().addAllFailed(failed).build());
+    }
+    return DONE;
+  }
+
   private CatalogResult pause(boolean paused) {
     state.setPaused(paused);
     return DONE;
   }
 
   private CatalogResult plan(CatalogPlan plan) {
+    plan.getReplicasList().forEach(this::replica);
     for (CatalogMove move : plan.getCancelledList()) {
       CatalogGroup group = state.group(move.getGroup());
       if (group != null && group.getMove().equals(move)) {

@@ -160,7 +160,8 @@ public final class CatalogImages {
     List<Integer> members =
         Placement.ofNewGroup(
             Catalog.GROUP,
-            Placement.wantedReplicas(catalog.build(), sites.size()),
+            Placement.wantedReplicas(
+                catalog.build(), sites.stream().map(Placement.Site::zone).toList()),
             sites,
             node -> 0);
     return catalog.addAllFounders(members).addAllMembers(members).build();

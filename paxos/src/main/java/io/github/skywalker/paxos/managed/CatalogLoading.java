@@ -8,7 +8,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
@@ -28,7 +27,6 @@ final class CatalogLoading {
   private record Call(long deadline, CompletableFuture<Void> loaded) {}
 
   private final Clock clock;
-  private final Executor callbacks;
 
   // Guarded by `this`.
   private final ArrayDeque<Call> waiting = new ArrayDeque<>();
@@ -36,7 +34,6 @@ final class CatalogLoading {
 
   CatalogLoading(NodeResources resources) {
     this.clock = resources.clock();
-    this.callbacks = resources.loops().callbacks();
   }
 
   /** Completes when the catalog is loaded; fails after the timeout of calls, or with the node. */
@@ -47,7 +44,7 @@ final class CatalogLoading {
           CompletableFuture.failedFuture(new NodeException(Status.UNAVAILABLE, CLOSING));
       case LOADING -> {
         Call call =
-            new Call(clock.nanos() + CatalogCalls.TIMEOUT.toNanos(), new CompletableFuture<>());
+            new Call(clock.nanos() + CatalogAccess.TIMEOUT.toNanos(), new CompletableFuture<>());
         waiting.add(call);
         yield call.loaded;
       }
@@ -55,7 +52,7 @@ final class CatalogLoading {
   }
 
   void loaded() {
-    end(Phase.LOADED).forEach(call -> callbacks.execute(() -> call.loaded.complete(null)));
+    end(Phase.LOADED).forEach(call -> call.loaded.complete(null));
   }
 
   void stop() {
@@ -84,8 +81,7 @@ final class CatalogLoading {
     return all;
   }
 
-  private void fail(Call call, String why) {
-    callbacks.execute(
-        () -> call.loaded.completeExceptionally(new NodeException(Status.UNAVAILABLE, why)));
+  private static void fail(Call call, String why) {
+    call.loaded.completeExceptionally(new NodeException(Status.UNAVAILABLE, why));
   }
 }

@@ -4,11 +4,13 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogImage;
 import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.proto.KeptReplica;
 import io.github.skywalker.proto.PlacedNode;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -37,6 +39,12 @@ final class CatalogState {
 
   /** For each deleted group whose replicas must be kept, the group that recovers it. */
   private final Map<Integer, Integer> recoveredBy = new ConcurrentHashMap<>();
+
+  /** For each group that was ever recovered, the replica that the present group has copied. */
+  private final Map<Integer, KeptReplica> copied = new ConcurrentHashMap<>();
+
+  /** The groups that name failed replicas. */
+  private final Set<Integer> failing = new ConcurrentSkipListSet<>();
 
   private volatile int nextGroup;
   private volatile boolean isPaused;
@@ -143,6 +151,16 @@ final class CatalogState {
     return null;
   }
 
+  /** Returns the replica of a deleted group that its recovery has copied; null if there is none. */
+  @Nullable KeptReplica copiedFrom(int deleted) {
+    return copied.get(deleted);
+  }
+
+  /** Returns the groups that name failed replicas. */
+  Stream<CatalogGroup> failing() {
+    return failing.stream().map(groups::get).filter(Objects::nonNull);
+  }
+
   int nextGroup() {
     return nextGroup;
   }
@@ -163,6 +181,12 @@ final class CatalogState {
     if (before != null && group.getFormerCount() == 0) {
       before.getFormerList().forEach(recoveredBy::remove);
     }
+    group.getCopiedList().forEach(replica -> copied.put(replica.getGroup(), replica));
+    if (group.getFailedCount() > 0) {
+      failing.add(group.getId());
+    } else {
+      failing.remove(group.getId());
+    }
     count(before, -1);
     count(group, 1);
     if (group.getId() != Catalog.GROUP) {
@@ -172,7 +196,10 @@ final class CatalogState {
   }
 
   void remove(CatalogGroup group) {
-    ids.remove(group.getName(), group.getId());
+    if (ids.remove(group.getName(), group.getId())) { // Otherwise a recovery has taken the name.
+      group.getCopiedList().forEach(replica -> copied.remove(replica.getGroup()));
+    }
+    failing.remove(group.getId());
     group.getFormerList().forEach(former -> recoveredBy.remove(former, group.getId()));
     count(groups.remove(group.getId()), -1);
     own.remove(group.getId());

@@ -10,6 +10,7 @@ import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,7 @@ final class ClusterView {
   private final PeerGroups peers;
   private final Grants grants;
   private final Clock clock;
+  private final NodeDirectory directory;
 
   ClusterView(
       NodeResources resources,
@@ -38,6 +40,7 @@ final class ClusterView {
     this.peers = peers;
     this.grants = grants;
     this.clock = resources.clock();
+    this.directory = resources.storage().directory();
   }
 
   int self() {
@@ -56,6 +59,25 @@ final class ClusterView {
   /** Whether a node is this one, or is connected and was heard from within the lease. */
   boolean isUp(int node) {
     return node == self || (peers.isConnected(node) && grants.hears(node, clock.nanos()));
+  }
+
+  /**
+   * Whether a node is up and writes its log. Each node has the catalog, and stops voting in it if
+   * its disk is full, hangs or has failed.
+   */
+  boolean works(int node) {
+    return replica(node, Catalog.GROUP).isVoting();
+  }
+
+  /** Whether all nodes know the commands and fields of the catalog that format 4 has added. */
+  boolean hasFormat4() {
+    return directory.finalizedFormat() >= 4;
+  }
+
+  /** Returns the last instance of the catalog that this node has executed. */
+  long catalogUpTo() {
+    Group own = local(Catalog.GROUP);
+    return own == null ? 0 : own.applier().appliedUpTo();
   }
 
   Stream<CatalogNode> runningNodes() {
@@ -79,6 +101,15 @@ final class ClusterView {
   /** Whether a node has opened a replica of a group, as far as it has reported. */
   boolean hasOpened(int node, int group) {
     return node == self ? local(group) != null : peers.find(node, group) != null;
+  }
+
+  /** Whether a node has reported that its replica of a group has halted. */
+  boolean hasHalted(int node, int group) {
+    Group own = node == self ? local(group) : null;
+    PeerGroups.Hosted hosted = peers.find(node, group);
+    return own != null
+        ? own.view().participation() == Participation.ENDED
+        : hosted != null && hosted.participation() == Participation.ENDED;
   }
 
   /** Whether a majority of the members of a group votes. */

@@ -18,16 +18,16 @@ final class FormerReplicas {
   private final int self;
   private final HostedGroups groups;
   private final Tasks tasks;
-  private final CatalogCalls calls;
+  private final CatalogAccess catalog;
 
   /** The replicas that are closed, and that the catalog lists if they are usable. Thread: any. */
   private final Set<Integer> settled = ConcurrentHashMap.newKeySet();
 
-  FormerReplicas(int self, HostedGroups groups, Tasks tasks, CatalogCalls calls) {
+  FormerReplicas(int self, HostedGroups groups, Tasks tasks, CatalogAccess catalog) {
     this.self = self;
     this.groups = groups;
     this.tasks = tasks;
-    this.calls = calls;
+    this.catalog = catalog;
   }
 
   /**
@@ -59,7 +59,7 @@ final class FormerReplicas {
             upTo ->
                 upTo == 0
                     ? CompletableFuture.completedFuture(null)
-                    : calls.run(CatalogCommand.newBuilder().setKeep(kept.setUpTo(upTo))));
+                    : catalog.run(CatalogCommand.newBuilder().setKeep(kept.setUpTo(upTo))));
   }
 
   /** Called when the replica of a deleted group is removed. */
@@ -77,7 +77,7 @@ final class FormerReplicas {
       tasks.run(
           row.getId(),
           "Releasing the former replicas",
-          () -> calls.run(CatalogCommand.newBuilder().setRelease(row.getId())));
+          () -> catalog.run(CatalogCommand.newBuilder().setRelease(row.getId())));
     }
   }
 }

@@ -45,6 +45,9 @@ public interface HostedGroups {
    */
   CompletableFuture<Long> copyableUpTo(int group);
 
+  /** Returns the highest instance for which a closed group has a value, a vote or a checkpoint. */
+  CompletableFuture<Long> lastInstance(int group);
+
   /** Replaces the catalog, which is not open, by one that begins with an image. */
   CompletableFuture<Void> replaceCatalog(Membership founding, String file, byte[] image);
 

@@ -49,9 +49,13 @@ public final class JoinedCluster {
     return card;
   }
 
-  /** Joins a cluster for good. Thread: the one that writes the data directory. */
-  void join(NodeCard of) throws IOException {
-    directory.finalizeFormat(Math.max(Joining.LEAST_FORMAT, directory.finalizedFormat()));
+  /**
+   * Joins a cluster for good. Thread: the one that writes the data directory.
+   *
+   * @param format the format to finalize, unless the directory has a newer one
+   */
+  void join(NodeCard of, int format) throws IOException {
+    directory.finalizeFormat(Math.max(format, directory.finalizedFormat()));
     directory.noteCluster(of.toBuilder().clearReplacement().build().toByteArray());
     card = of;
   }
@@ -64,7 +68,7 @@ public final class JoinedCluster {
   /** Stores that the catalog was replaced. Thread: the one that writes the data directory. */
   void replaced() {
     try {
-      join(Objects.requireNonNull(card));
+      join(Objects.requireNonNull(card), Joining.LEAST_FORMAT);
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }

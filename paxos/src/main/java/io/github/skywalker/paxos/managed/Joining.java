@@ -6,12 +6,15 @@ import com.google.common.base.Throwables;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import io.github.skywalker.api.Address;
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.network.Network.AddressSource;
 import io.github.skywalker.paxos.codec.MessageCodec;
 import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.NodeCard;
 import io.github.skywalker.proto.PlacedNode;
 import io.github.skywalker.storage.node.NodeDirectory;
@@ -20,6 +23,8 @@ import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -37,7 +42,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds the cluster of a node with an empty data directory, or founds it. Afterwards it calls the
  * join addresses at which no node of the cluster is connected, so that an empty node there joins
- * instead of founding another cluster. Rules J1 to J3.
+ * instead of founding another cluster. Rules J1 to J3, J7.
  *
  * <p>Thread: management loop, unless a method says otherwise.
  */
@@ -143,15 +148,38 @@ final class Joining {
 
   /** Returns the card of this node. Thread: any. */
   NodeCard card() {
-    NodeCard.Builder card = NodeCard.newBuilder().setNode(self);
+    NodeCard.Builder card = NodeCard.newBuilder().setNode(self).setFormat(allowedFormat());
     NodeCard stored = cluster.card();
     if (stored != null) {
       card.setClusterId(stored.getClusterId()).addAllFounders(stored.getFoundersList());
-      view.runningNodes().limit(MAX_CONTACTS).forEach(node -> card.addNodes(node.getMember()));
+      card.addAllNodes(contacts());
     } else {
       card.setObstacle(Strings.nullToEmpty(objection()));
     }
     return card.build();
+  }
+
+  /**
+   * Returns some running nodes at the addresses at which they are connected: members of the
+   * catalog, and others in turns. Rule J7.
+   */
+  private List<io.github.skywalker.proto.Member> contacts() {
+    List<CatalogNode> running = new ArrayList<>(view.runningNodes().toList());
+    Collections.rotate(running, (int) (clock.nanos() / periodNanos() % CatalogCommands.MAX_NODES));
+    CatalogGroup catalog = view.catalog().group(Catalog.GROUP);
+    return running.stream()
+        .map(CatalogNode::getMember)
+        .filter(node -> node.getNode() != view.self())
+        .sorted(
+            Comparator.comparing(
+                node -> catalog == null || !catalog.getMembersList().contains(node.getNode())))
+        .limit(MAX_CONTACTS)
+        .map(node -> network.presentAddress(node.getNode()).map(MessageCodec::write).orElse(node))
+        .toList();
+  }
+
+  private long periodNanos() {
+    return Math.max(1, Math.min(MAX_PERIOD_NANOS, delayNanos / CALLS_IN_FOUNDING_DELAY));
   }
 
   /** Returns why this node does not agree to found a cluster now; null if it does. Rule J3. */
@@ -170,13 +198,16 @@ final class Joining {
 
   /** A node with static groups must not choose a format without the other nodes of these groups. */
   private boolean awaitsUpgrade() {
+    return allowedFormat() < LEAST_FORMAT;
+  }
+
+  /** Returns the newest format that this node may use without an upgrade. */
+  private int allowedFormat() {
     NodeDirectory directory = resources.storage().directory();
     boolean isEmpty =
-        directory.awaitsFormat()
-            && directory.creatorsFormat() >= LEAST_FORMAT
-            && !directory.hasPeers()
-            && resources.options().groups().isEmpty();
-    return !isEmpty && directory.finalizedFormat() < LEAST_FORMAT;
+        directory.awaitsFormat() && !directory.hasPeers() && resources.options().groups().isEmpty();
+
+    return isEmpty ? directory.creatorsFormat() : directory.finalizedFormat();
   }
 
   /** Takes the card of a node that has called this one, or that this one has called. */
@@ -188,7 +219,18 @@ final class Joining {
       join(card);
     } else if (card.getClusterId().equals(cluster.id())) {
       network.know(Members.read(card.getNode().getMember()), AddressSource.SEEDS);
+      if (lacksCatalog()) {
+        card.getNodesList().stream()
+            .filter(node -> !view.isUp(node.getNode()))
+            .forEach(node -> network.know(Members.read(node), AddressSource.SEEDS));
+      }
     }
+  }
+
+  /** Whether the addresses in the catalog may be old, because no node can change them now. */
+  private boolean lacksCatalog() {
+    CatalogGroup catalog = view.catalog().group(Catalog.GROUP);
+    return catalog == null || view.leader(catalog) == 0;
   }
 
   private static boolean isValid(NodeCard card) {
@@ -206,13 +248,12 @@ final class Joining {
     if (cluster.card() == null && !isAsking) {
       askAll();
     } else if (cluster.card() != null) {
+      boolean lacksCatalog = lacksCatalog();
       addresses.stream()
-          .filter(address -> !view.isUp(nodeAt.getOrDefault(address, 0)))
+          .filter(address -> lacksCatalog || !view.isUp(nodeAt.getOrDefault(address, 0)))
           .forEach(this::invite);
     }
-    loop.at(
-        clock.nanos() + Math.min(MAX_PERIOD_NANOS, delayNanos / CALLS_IN_FOUNDING_DELAY),
-        this::call);
+    loop.at(clock.nanos() + periodNanos(), this::call);
   }
 
   private void invite(Address address) {
@@ -245,7 +286,7 @@ final class Joining {
     isAsking = true;
     long began = clock.nanos();
     NodeCard own = card();
-    SortedMap<Integer, PlacedNode> empty = new TreeMap<>();
+    SortedMap<Integer, NodeCard> empty = new TreeMap<>();
     List<String> obstacles = new ArrayList<>();
     List<Address> silent = new ArrayList<>();
     CompletableFuture<?>[] visits =
@@ -267,7 +308,7 @@ final class Joining {
                                         + CharMatcher.javaIsoControl()
                                             .removeFrom(card.getObstacle()));
                               } else if (card.getClusterId().isEmpty()) {
-                                empty.put(card.getNode().getMember().getNode(), card.getNode());
+                                empty.put(card.getNode().getMember().getNode(), card);
                               } else {
                                 obstacles.add(
                                     address
@@ -316,9 +357,16 @@ final class Joining {
     }
   }
 
-  private void found(Collection<PlacedNode> founders) {
+  /** The cluster gets the newest format that all founders allow. */
+  private void found(Collection<NodeCard> founders) {
     String id = HexFormat.of().formatHex(resources.world().freshDataId());
-    join(NodeCard.newBuilder().setNode(self).setClusterId(id).addAllFounders(founders).build());
+    NodeCard.Builder card =
+        NodeCard.newBuilder().setNode(self).setClusterId(id).setFormat(allowedFormat());
+    founders.forEach(
+        founder ->
+            card.addFounders(founder.getNode())
+                .setFormat(Math.min(card.getFormat(), founder.getFormat())));
+    join(card.build());
   }
 
   private void join(NodeCard card) {
@@ -333,7 +381,8 @@ final class Joining {
         .execute(
             () -> {
               try {
-                cluster.join(card);
+                cluster.join(
+                    card, Math.max(LEAST_FORMAT, Math.min(card.getFormat(), allowedFormat())));
                 log.info(
                     "Node {} has joined the cluster {}.",
                     resources.options().self(),

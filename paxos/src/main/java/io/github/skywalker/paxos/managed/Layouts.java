@@ -23,11 +23,15 @@ final class Layouts {
                     .thenComparing(host -> host.member().host())
                     .thenComparing(host -> host.member().port()))
             .toList();
-    long staying = nodes.stream().filter(host -> host.state() == Layout.State.ACTIVE).count();
+    List<String> zones =
+        nodes.stream()
+            .filter(host -> host.state() == Layout.State.ACTIVE)
+            .map(Layout.Host::zone)
+            .toList();
     return new Layout(
         clusterId,
         nodes,
-        state.groups().stream().map(group -> group(view, group, staying)).toList(),
+        state.groups().stream().map(group -> group(view, group, zones)).toList(),
         state.isPaused(),
         notes);
   }
@@ -48,7 +52,7 @@ final class Layouts {
         view.catalog().replicasOn(id));
   }
 
-  private static Layout.Group group(ClusterView view, CatalogGroup group, long stayingNodes) {
+  private static Layout.Group group(ClusterView view, CatalogGroup group, List<String> zones) {
     List<Layout.Replica> replicas =
         group.getMembersList().stream().map(node -> view.replica(node, group.getId())).toList();
     long chosen = replicas.stream().mapToLong(Layout.Replica::chosenUpTo).max().orElse(0);
@@ -59,7 +63,7 @@ final class Layouts {
         group.getId(),
         group.getName(),
         group.getType(),
-        Placement.wantedReplicas(group, stayingNodes),
+        Placement.wantedReplicas(group, zones),
         replicas,
         view.leader(group),
         group.hasMove()

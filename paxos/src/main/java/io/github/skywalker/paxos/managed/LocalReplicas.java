@@ -9,18 +9,19 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.proto.ReplicaFailure;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Opens and removes the replicas of this node, as the catalog says. Each step is safe even if the
@@ -29,16 +30,17 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: management loop.
  */
 final class LocalReplicas {
-  private static final Logger log = LoggerFactory.getLogger(LocalReplicas.class);
 
   private final NodeOptions options;
   private final SortedMap<String, GroupType> types;
-  private final Executor slowTasks;
+
   private final ClusterView view;
   private final HostedGroups groups;
   private final Tasks tasks;
   private final Mover mover;
   private final FormerReplicas former;
+  private final ReplicaRemoval removal;
+  private final CatalogAccess catalog;
   private final Consumer<GroupOptions.Builder> listen;
 
   /**
@@ -46,6 +48,12 @@ final class LocalReplicas {
    * earlier process may have ended before its type had deleted the files.
    */
   private final SortedSet<Integer> unchecked;
+
+  /** Thread: any. */
+  private final Set<Integer> opening = ConcurrentHashMap.newKeySet();
+
+  /** The groups whose last opening in this process has failed. Thread: any. */
+  private final Set<Integer> unopenable = ConcurrentHashMap.newKeySet();
 
   /**
    * Creates the replicas of a node.
@@ -57,28 +65,44 @@ final class LocalReplicas {
       ClusterView view,
       HostedGroups groups,
       Tasks tasks,
-      Mover mover,
-      FormerReplicas former,
+      CatalogAccess catalog,
+      ReplicaRemoval removal,
       Consumer<GroupOptions.Builder> listen) {
     this.options = resources.options();
     this.types = options.managed().orElseThrow().groupTypes();
-    this.slowTasks = resources.loops().slowTasks();
+
     this.view = view;
     this.groups = groups;
     this.tasks = tasks;
-    this.mover = mover;
-    this.former = former;
+    this.catalog = catalog;
+    this.removal = removal;
+    this.mover = new Mover(options, view, tasks, catalog);
+    this.former = new FormerReplicas(resources.nodeId(), groups, tasks, catalog);
     this.listen = listen;
     this.unchecked = new TreeSet<>(resources.storage().log().groups());
   }
 
   /** Makes the next step in each group. Returns whether no group is being opened. */
   boolean check(long now) {
+    try {
+      unchecked.addAll(removal.findReleased(now));
+      tasks.settled(Tasks.LIST);
+    } catch (IOException failed) {
+      tasks.run(
+          Tasks.LIST,
+          "Listing the replicas that are set aside",
+          () -> CompletableFuture.failedFuture(failed));
+      return false; // The types must not delete the files of these replicas.
+    }
     CatalogState state = view.catalog();
     SortedSet<Integer> ids = groups.present();
     ids.addAll(state.own());
     ids.addAll(tasks.failures().tailMap(0).keySet());
     ids.addAll(unchecked);
+    state
+        .failing()
+        .filter(row -> row.getFailedList().contains(view.self()))
+        .forEach(row -> ids.add(row.getId()));
     boolean areOpen = true;
     for (int id : ids) {
       if (!tasks.isBusy(id)) {
@@ -102,36 +126,71 @@ final class LocalReplicas {
       former.keep(id, recovery);
     } else if (isDeleted) {
       former.forget(id);
-      tasks.run(
-          id,
-          "Deleting the replica",
-          () -> groups.delete(id).thenRunAsync(() -> removed(id), slowTasks));
+      tasks.run(id, "Deleting the replica", () -> removal.delete(id, state.copiedFrom(id)));
+    } else if (row != null && hasFailed(id) && isReplaced(row)) {
+      tasks.run(id, "Setting the failed replica aside", () -> setAside(id));
     } else if (row != null
         && group == null
         && (CatalogState.holds(row, view.self()) || groups.contains(id))) {
       tasks.run(
           id, "Opening the replica", () -> open(row, builder -> typeOf(row).configure(builder)));
-    } else if (row != null && group != null && isSurplus(row, group.view())) {
-      tasks.run(
-          id,
-          "Removing the replica",
-          () ->
-              groups
-                  .removeFollower(id)
-                  .thenAcceptAsync(
-                      isRemoved -> {
-                        if (isRemoved) {
-                          removed(id);
-                        }
-                      },
-                      slowTasks));
+    } else if (row != null && group != null && !hasFailed(id) && isSurplus(row, group.view())) {
+      tasks.run(id, "Removing the replica", () -> removal.removeFollower(id));
     } else if (row != null && group != null) {
       former.releaseIfSafe(row, group.view());
       mover.check(row, group, now);
     } else if (isFirstCheck && state.isManaged(id) && !groups.contains(id)) {
-      tasks.run(id, "Cleaning up", () -> CompletableFuture.runAsync(() -> removed(id), slowTasks));
+      tasks.run(id, "Cleaning up", () -> removal.cleanUp(id));
+    } else if (row != null
+        && row.getFailedList().contains(view.self())
+        && !removal.keeps(id)
+        && !unopenable.contains(id)) {
+      tasks.run(id, "Offering this node to the group again", () -> reportFailure(id, false));
     }
     tasks.settled(id);
+  }
+
+  /** Whether this node has a replica of a group that has halted, or that it could not open. */
+  private boolean hasFailed(int id) {
+    return id != Catalog.GROUP
+        && (view.hasHalted(view.self(), id) || (unopenable.contains(id) && groups.contains(id)));
+  }
+
+  /** Whether the members have chosen a value after the change that has removed this node. */
+  private boolean isReplaced(CatalogGroup row) {
+    return !CatalogState.holds(row, view.self())
+        && row.getMembersList().stream()
+            .map(node -> view.replica(node, row.getId()))
+            .anyMatch(replica -> replica.isVoting() && replica.chosenUpTo() > row.getVersion());
+  }
+
+  /** A failed replica does not learn its membership, so only the newest catalog can tell it. */
+  private CompletableFuture<Void> setAside(int id) {
+    return (view.hasFormat4() ? reportFailure(id, true) : catalog.catchUp())
+        .thenCompose(
+            current -> {
+              CatalogGroup row = view.catalog().group(id);
+              return row != null && isReplaced(row)
+                  ? removal
+                      .setAside(id, "it has failed on this node, and was replaced")
+                      .thenRun(() -> unopenable.remove(id))
+                  : CompletableFuture.completedFuture(null);
+            });
+  }
+
+  private CompletableFuture<Void> reportFailure(int id, boolean hasFailed) {
+    return catalog.run(
+        CatalogCommand.newBuilder()
+            .setReplica(
+                ReplicaFailure.newBuilder()
+                    .setGroup(id)
+                    .setNode(view.self())
+                    .setHasFailed(hasFailed)));
+  }
+
+  /** Whether a replica is being opened. Thread: any. */
+  boolean isOpening(int id) {
+    return opening.contains(id);
   }
 
   private boolean isCopiedHere(CatalogGroup row) {
@@ -160,17 +219,29 @@ final class LocalReplicas {
   /** Opens a replica. Each one gets the founding membership, also if it joins later. */
   CompletableFuture<Void> open(CatalogGroup row, GroupType type) {
     List<Member> founders = row.getFoundersList().stream().map(this::member).toList();
-    return isCopiedHere(row)
-        ? groups
-            .copy(row.getRecoveredFrom(), row.getId(), Membership.founding(founders))
-            .thenCompose(copied -> open(row, type, founders))
-        : open(row, type, founders);
+    int id = row.getId();
+    opening.add(id);
+    CompletableFuture<Void> opened =
+        isCopiedHere(row)
+            ? groups
+                .copy(row.getRecoveredFrom(), row.getId(), Membership.founding(founders))
+                .thenCompose(copied -> open(row, type, founders))
+            : open(row, type, founders);
+    return opened.whenComplete(
+        (nothing, failure) -> {
+          var unused = failure == null ? unopenable.remove(id) : unopenable.add(id);
+          opening.remove(id);
+        });
   }
 
   private CompletableFuture<Void> open(CatalogGroup row, GroupType type, List<Member> founders) {
     return groups.openManaged(
         row.getId(),
         () -> {
+          if (removal.keeps(row.getId())) {
+            throw new IOException(
+                "an earlier replica is set aside on this node. Delete its directory");
+          }
           GroupOptions.Builder builder = GroupOptions.builder(row.getId());
           type.configure(builder);
           listen.accept(builder);
@@ -184,7 +255,7 @@ final class LocalReplicas {
           options.checkFits(group);
           return group;
         },
-        () -> removed(row.getId()),
+        () -> removal.tellTypes(row.getId()),
         row.hasRecoveredFrom());
   }
 
@@ -195,21 +266,5 @@ final class LocalReplicas {
     }
     // A founder of a converted group may have left before the catalog was founded.
     return node == null ? new Member(id, "removed.invalid", 1) : Members.read(node.getMember());
-  }
-
-  /** Tells all types, since the catalog no longer names the type of a deleted group. */
-  private void removed(int id) {
-    types.forEach(
-        (name, type) -> {
-          try {
-            type.removed(id);
-          } catch (Exception failed) {
-            log.error(
-                "Group {}: the type {} has failed to clean up after the removal.",
-                id,
-                name,
-                failed);
-          }
-        });
   }
 }

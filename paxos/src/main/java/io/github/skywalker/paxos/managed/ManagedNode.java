@@ -6,8 +6,10 @@ import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.ManagedOptions;
+import io.github.skywalker.api.MasterListener;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
+import io.github.skywalker.api.MembershipListener;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
@@ -23,14 +25,13 @@ import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.monitoring.HealthCheck;
 import io.github.skywalker.paxos.monitoring.PeerGroups;
 import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.paxos.runtime.NodeResources;
-import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.NodeCard;
-import io.github.skywalker.proto.PlacedNode;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import java.time.Duration;
@@ -45,6 +46,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -64,9 +66,19 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   /** Fits into the smallest segments, and holds the largest plan. */
   private static final int CATALOG_COMMAND_BYTES = 128 << 10;
 
+  /** The steps of a start, after the node has joined its cluster. */
+  private enum Phase {
+    REPLAYING,
+    CATCHING_UP,
+    OPENING,
+    /** The node has registered, and has opened its replicas once. */
+    STARTED
+  }
+
   private final RunLoop loop;
   private final Clock clock;
   private final long periodNanos;
+  private final Duration catchUpTime;
   private final Network network;
   private final JoinedCluster cluster;
   private final CatalogMachine machine;
@@ -74,6 +86,10 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   private final RequestServer server;
   private final NodeRoutes routes;
   private final CatalogCalls calls;
+  private final Surveys surveys;
+  private final GroupEndings endings;
+  private final Registration registration;
+  private final ReplicaRemoval removal;
   private final CatalogLoading loading;
   private final Tasks tasks;
   private final Outages outages;
@@ -98,10 +114,13 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
 
   private boolean isStopped;
 
-  /** Whether the node has registered, and has opened its replicas once. */
-  private volatile boolean isStarted;
+  private volatile Phase phase = Phase.REPLAYING;
 
-  /** Creates the stage, which does nothing before {@link #start}. */
+  /**
+   * Creates the stage, which does nothing before {@link #start}.
+   *
+   * @param isOlder whether a connected node runs a version that does not know format 4
+   */
   public ManagedNode(
       NodeResources resources,
       JoinedCluster cluster,
@@ -109,12 +128,14 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
       PeerGroups peers,
       Grants grants,
       HostedGroups groups,
-      NodeCheckpoints checkpoints) {
+      NodeCheckpoints checkpoints,
+      IntPredicate isOlder) {
     NodeOptions options = resources.options();
     ManagedOptions managed = options.managed().orElseThrow();
     this.loop = resources.loops().ofManagement();
     this.clock = resources.clock();
     this.periodNanos = options.heartbeatPeriod().toNanos() / 2;
+    this.catchUpTime = options.lease().multipliedBy(2);
     this.network = network;
     this.cluster = cluster;
     this.groups = groups;
@@ -126,22 +147,20 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
     this.server = new RequestServer(options, view);
     this.routes = new NodeRoutes(resources, network, view, server);
     this.loading = new CatalogLoading(resources);
-    this.calls =
-        new CatalogCalls(
-            managed, view, routes.router(), new Sources(view, checkpoints), loading, this::layout);
+    CatalogAccess access = new CatalogAccess(view, routes.catalogRouter(), loading);
     this.tasks = new Tasks(loop, clock, options.lease().dividedBy(2), this::checkSoon);
     this.outages = new Outages(view, managed);
-    this.planner = new Planner(options, view, machine, outages, tasks, calls);
+    this.planner = new Planner(options, view, machine, outages, tasks, access);
+    this.removal = new ReplicaRemoval(resources, groups);
     this.replicas =
-        new LocalReplicas(
-            resources,
-            view,
-            groups,
-            tasks,
-            new Mover(options, view, tasks, calls),
-            new FormerReplicas(resources.nodeId(), groups, tasks, calls),
-            this::listen);
+        new LocalReplicas(resources, view, groups, tasks, access, removal, this::listen);
+    this.surveys = new Surveys(resources, network, view, access, replicas::isOpening, isOlder);
+    this.endings = new GroupEndings(resources, network, view, access, surveys);
+    this.calls =
+        new CatalogCalls(
+            resources, view, access, endings, new Sources(view, checkpoints), this::layout);
     this.joining = new Joining(resources, cluster, network, view, this::joined);
+    this.registration = new Registration(resources, joining.self(), view, tasks, access);
   }
 
   /** Begins to look for the cluster, or opens the replicas of a node that has joined it before. */
@@ -161,13 +180,15 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
           joining.stop();
           tasks.stop();
           loading.stop();
+          endings.stop();
         },
         loop);
   }
 
   /** Ends the requests of this node that wait. */
   public CompletableFuture<Void> endRequests() {
-    return routes.router().close("the node was closed");
+    String why = "the node was closed";
+    return CompletableFuture.allOf(routes.router().close(why), routes.catalogRouter().close(why));
   }
 
   /** Calls the callbacks behind one that blocks, on another thread. */
@@ -186,14 +207,15 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
 
   private void listen(GroupOptions.Builder group) {
     group
-        .onMaster((id, master) -> checkSoon())
+        .onMaster((MasterListener & LibraryCallback) (id, master) -> checkSoon())
         .onMembership(
-            (id, membership) -> {
-              if (!membership.contains(view.self())) {
-                routes.left(id);
-              }
-              checkSoon();
-            });
+            (MembershipListener & LibraryCallback)
+                (id, membership) -> {
+                  if (!membership.contains(view.self())) {
+                    routes.left(id);
+                  }
+                  checkSoon();
+                });
   }
 
   private void checkSoon() {
@@ -248,12 +270,14 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
       long now = clock.nanos();
       loading.loaded();
       connect();
-      boolean isRegistered = register();
-      boolean areOpen = replicas.check(now);
-      planner.check(outages.check(now), now);
-      if (isRegistered && areOpen) {
-        isStarted = true;
+      boolean isRegistered = registration.check(now);
+      if (phase == Phase.REPLAYING) {
+        catchUp(catalog);
       }
+      if (phase != Phase.CATCHING_UP && replicas.check(now) && isRegistered) {
+        phase = Phase.STARTED;
+      }
+      planner.check(outages.check(now), now);
     }
   }
 
@@ -284,25 +308,27 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
     }
   }
 
-  /** Stores the address and the zone of this node in the catalog. Returns whether it holds them. */
-  private boolean register() {
-    PlacedNode self = joining.self();
-    CatalogNode row = view.catalog().node(view.self());
-    boolean isCurrent =
-        row != null
-            && row.getMember().equals(self.getMember())
-            && row.getZone().equals(self.getZone())
-            && (row.getState() == CatalogNode.State.ACTIVE
-                || row.getState() == CatalogNode.State.DRAINING);
-    if (isCurrent) {
-      tasks.settled(Tasks.REGISTER);
-    } else {
-      tasks.run(
-          Tasks.REGISTER,
-          "Registering this node in the catalog",
-          () -> calls.submit(CatalogCommand.newBuilder().setRegister(self)));
+  /**
+   * Lets a node that has replicas learn of deletions and recoveries before it opens them. It waits
+   * for a limited time, since groups must serve without the catalog. Rule G10.
+   */
+  private void catchUp(Group catalog) {
+    if (groups.present().stream()
+        .noneMatch(id -> id != Catalog.GROUP && view.catalog().isManaged(id))) {
+      phase = Phase.OPENING;
+      return;
     }
-    return row != null;
+    phase = Phase.CATCHING_UP;
+    var unused =
+        catalog
+            .reads()
+            .libraryBarrier(catchUpTime)
+            .whenCompleteAsync(
+                (applied, failure) -> {
+                  phase = Phase.OPENING;
+                  check();
+                },
+                loop);
   }
 
   /* Requests. */
@@ -344,15 +370,37 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
 
   private Layout layout() {
     List<String> notes =
-        Stream.of(whyNotStarted(), outages.held()).filter(Objects::nonNull).toList();
+        Stream.of(
+                Stream.of(whyNotStarted(), outages.held()),
+                fullNodes(),
+                FailedReplicas.report(view.catalog()).values().stream())
+            .flatMap(part -> part)
+            .filter(Objects::nonNull)
+            .toList();
     return Layouts.of(cluster.id(), view, notes);
+  }
+
+  private Stream<String> fullNodes() {
+    List<Integer> full =
+        view.catalog()
+            .nodes()
+            .filter(CatalogNode::getLacksSpace)
+            .map(node -> node.getMember().getNode())
+            .toList();
+    return full.isEmpty()
+        ? Stream.empty()
+        : Stream.of("the nodes " + full + " get no further replicas, because their disks are full");
   }
 
   /* The network. Thread: network loop. */
 
-  /** Takes requests or replies of another node. */
+  /** Takes requests, surveys or answers of another node. */
   public void receivedFromNode(int node, Envelope message) {
-    routes.received(node, message);
+    if (message.hasSurvey() || message.hasSurveyAnswer()) {
+      loop.execute(() -> surveys.received(node, message));
+    } else {
+      routes.received(node, message);
+    }
   }
 
   public void disconnected(int node) {
@@ -383,7 +431,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
 
   private @Nullable String whyNotStarted() {
     String unjoined = joining.obstacle();
-    return unjoined != null || isStarted
+    return unjoined != null || phase == Phase.STARTED
         ? unjoined
         : "this node has not registered in the catalog and opened its groups yet";
   }
@@ -410,14 +458,12 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
                 found
                     .computeIfAbsent(why, none -> new TreeSet<>())
                     .add(key < 0 ? Catalog.GROUP : key));
-    String unjoined = isConverting ? whyNotStarted() : null;
-    if (unjoined != null) {
-      found.put(unjoined, new TreeSet<>(List.of(Catalog.GROUP)));
-    }
-    String held = outages.held();
-    if (held != null) {
-      found.put(held, new TreeSet<>(List.of(Catalog.GROUP)));
-    }
+    Stream.of(isConverting ? whyNotStarted() : null, outages.held(), registration.warning())
+        .filter(Objects::nonNull)
+        .forEach(why -> found.put(why, new TreeSet<>(List.of(Catalog.GROUP))));
+    FailedReplicas.report(view.catalog())
+        .forEach((group, why) -> found.put(why, new TreeSet<>(List.of(group))));
+    removal.warning().ifPresent(kept -> found.put(kept.reason(), kept.groups()));
     return found.entrySet().stream()
         .map(each -> new Health.Problem(each.getValue(), each.getKey()))
         .toList();

@@ -6,18 +6,23 @@ import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupView;
+import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
 import io.github.skywalker.proto.CatalogNode;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,17 +53,17 @@ final class Mover {
 
   private final ClusterView view;
   private final Tasks tasks;
-  private final CatalogCalls calls;
+  private final CatalogAccess catalog;
   private final long leaseNanos;
   private final Map<Integer, Goal> goals = new HashMap<>();
 
   /** Since when this node knows a newer membership of a group than the catalog. */
   private final Map<Integer, Long> unreportedSince = new HashMap<>();
 
-  Mover(NodeOptions options, ClusterView view, Tasks tasks, CatalogCalls calls) {
+  Mover(NodeOptions options, ClusterView view, Tasks tasks, CatalogAccess catalog) {
     this.view = view;
     this.tasks = tasks;
-    this.calls = calls;
+    this.catalog = catalog;
     this.leaseNanos = options.lease().toNanos();
   }
 
@@ -81,7 +86,7 @@ final class Mover {
       tasks.run(
           row.getId(),
           "Reporting the members to the catalog",
-          () -> calls.submit(CatalogCommand.newBuilder().setReport(report)));
+          () -> catalog.submit(CatalogCommand.newBuilder().setReport(report)));
     } else if (row.hasMove()
         && membership.version() == row.getVersion()
         && isReady(row, replica, now)
@@ -121,6 +126,13 @@ final class Mover {
       goals.put(move.getGroup(), goal);
     }
     Layout.Replica target = view.replica(move.getTo(), move.getGroup());
+    if (move.getSecond() != 0) {
+      Layout.Replica second = view.replica(move.getSecond(), move.getGroup());
+      target =
+          !second.isVoting() || (target.isVoting() && second.chosenUpTo() < target.chosenUpTo())
+              ? second
+              : target;
+    }
     if (target.isVoting() && target.chosenUpTo() >= goal.instance) {
       goal.reachedOneOf = target.chosenUpTo() >= chosen ? now : goal.setAt;
       goal.instance = chosen;
@@ -130,35 +142,56 @@ final class Mover {
   }
 
   private void change(CatalogMove move, Group group, Membership membership) {
-    if (move.getFrom() == view.self() && membership.members().size() > 1) {
+    boolean leaves = move.getFrom() == view.self() || move.getSecond() == view.self();
+    if (leaves && membership.members().size() > 1) {
       // A hand-over is faster than the election after the removal of a master.
-      tasks.run(
-          group.id(),
+      run(
+          group,
           "Handing over the mastership",
-          () -> group.transferMaster(0).thenAccept(Mover::require));
+          done -> group.transferMaster(successor(move, membership), done));
       return;
     }
-    CatalogNode target = view.catalog().node(move.getTo());
-    MembershipChange change;
-    if (target == null) {
-      change = new MembershipChange.Remove(move.getFrom());
-    } else {
-      Member member = Members.read(target.getMember());
-      change =
-          move.getFrom() == 0
-              ? new MembershipChange.Add(member)
-              : new MembershipChange.Replace(move.getFrom(), member);
+    List<MembershipChange> steps = new ArrayList<>(List.of(step(move.getFrom(), move.getTo())));
+    if (move.getSecond() != 0) {
+      steps.add(move.getTo() == 0 ? step(move.getSecond(), 0) : step(0, move.getSecond()));
     }
     // Rule M4 asks for a lag of one window at most, which a follower of a busy group rarely has.
-    boolean force = target != null;
+    boolean force = move.getTo() != 0;
+    run(
+        group,
+        "Changing the members",
+        done -> group.changeMembership(move.getVersion(), steps, force, done));
+  }
+
+  /** Returns 0 if any other member will do. */
+  private int successor(CatalogMove move, Membership membership) {
+    return Members.idsOf(membership).stream()
+        .filter(node -> move.getSecond() != 0 && node != move.getFrom() && node != move.getSecond())
+        .filter(node -> view.replica(node, move.getGroup()).isVoting())
+        .findFirst()
+        .orElse(0);
+  }
+
+  private MembershipChange step(int from, int to) {
+    CatalogNode target = view.catalog().node(to);
+    if (target == null) {
+      return new MembershipChange.Remove(from);
+    }
+    Member member = Members.read(target.getMember());
+    return from == 0
+        ? new MembershipChange.Add(member)
+        : new MembershipChange.Replace(from, member);
+  }
+
+  private void run(Group group, String description, Consumer<ProposeCallback> request) {
     tasks.run(
         group.id(),
-        "Changing the members",
-        () ->
-            group
-                .membershipChanges()
-                .changeMembership(move.getVersion(), List.of(change), force)
-                .thenAccept(Mover::require));
+        description,
+        () -> {
+          CompletableFuture<ProposeResult> result = new CompletableFuture<>();
+          request.accept((ProposeCallback & LibraryCallback) result::complete);
+          return result.thenAccept(Mover::require);
+        });
   }
 
   private static void require(ProposeResult result) {

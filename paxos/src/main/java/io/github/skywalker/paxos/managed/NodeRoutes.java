@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.managed;
 
 import com.google.common.primitives.Longs;
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.network.requests.Batcher;
@@ -32,6 +33,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: the loop of the router, unless a method says otherwise.
  */
 final class NodeRoutes implements Routes<Integer> {
+  /** Has room for a command about each group, beside those of operators. */
+  private static final RequestRouter.Limits CATALOG_LIMITS =
+      new RequestRouter.Limits(4 * Catalog.MAX_GROUPS, 64 << 20);
+
   private final int self;
   private final int maxValueBytes;
   private final RunLoop loop;
@@ -39,6 +44,10 @@ final class NodeRoutes implements Routes<Integer> {
   private final ClusterView view;
   private final RequestServer server;
   private final RequestRouter<Integer> router;
+
+  /** Has its own bounds, and runs no code of the application. */
+  private final RequestRouter<Integer> catalogRouter;
+
   private final Batcher<RequestRouter.Reply> ownReplies;
   private final Map<Integer, Batcher<GroupRequest>> requests = new HashMap<>();
   private final Map<Integer, Requester> peers = new ConcurrentHashMap<>();
@@ -70,6 +79,9 @@ final class NodeRoutes implements Routes<Integer> {
     this.network = network;
     this.view = view;
     this.server = server;
+    long seed =
+        Longs.fromByteArray(Arrays.copyOf(resources.world().freshDataId(), Long.BYTES))
+            ^ resources.world().seed();
     this.router =
         new RequestRouter<>(
             loop,
@@ -77,14 +89,21 @@ final class NodeRoutes implements Routes<Integer> {
             this,
             resources.loops().callbacksOfGroup(),
             new RequestRouter.Limits(options.maxPendingProposals(), options.maxPendingBytes()),
-            Longs.fromByteArray(Arrays.copyOf(resources.world().freshDataId(), Long.BYTES))
-                ^ resources.world().seed());
-    this.ownReplies = new Batcher<>(loop, replies -> router.received(self, replies));
+            seed);
+    this.catalogRouter =
+        new RequestRouter<>(
+            loop, resources.clock(), this, resources.loops().ofManagement(), CATALOG_LIMITS, ~seed);
+    this.ownReplies = new Batcher<>(loop, replies -> received(self, replies));
   }
 
   /** Thread: any. */
   RequestRouter<Integer> router() {
     return router;
+  }
+
+  /** Returns the router of the commands to the catalog. Thread: any. */
+  RequestRouter<Integer> catalogRouter() {
+    return catalogRouter;
   }
 
   @Override
@@ -149,8 +168,14 @@ final class NodeRoutes implements Routes<Integer> {
     } else {
       List<RequestRouter.Reply> replies =
           message.getReplies().getRepliesList().stream().map(RequestRouter.Reply::of).toList();
-      loop.execute(() -> router.received(node, replies));
+      loop.execute(() -> received(node, replies));
     }
+  }
+
+  /** Each router ignores the replies to the other one. */
+  private void received(int node, List<RequestRouter.Reply> replies) {
+    router.received(node, replies);
+    catalogRouter.received(node, replies);
   }
 
   private Requester requester(int node) {
@@ -183,11 +208,13 @@ final class NodeRoutes implements Routes<Integer> {
   /** Thread: any. */
   void disconnected(int node) {
     peers.remove(node);
-    loop.execute(() -> router.unreachable(node, "node " + node + " is not connected"));
+    String why = "node " + node + " is not connected";
+    loop.execute(() -> List.of(router, catalogRouter).forEach(each -> each.unreachable(node, why)));
   }
 
   /** Called when this node is no longer a member of a group. Thread: any. */
   void left(int group) {
-    loop.execute(() -> router.left(self, GroupKey.of(group)));
+    loop.execute(
+        () -> (group == Catalog.GROUP ? catalogRouter : router).left(self, GroupKey.of(group)));
   }
 }

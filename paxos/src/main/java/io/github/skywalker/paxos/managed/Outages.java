@@ -55,7 +55,8 @@ final class Outages {
       int id = node.getMember().getNode();
       boolean leaves =
           node.getState() != CatalogNode.State.ACTIVE || (!areMany && isDownForLong(id, now));
-      sites.add(Placement.Site.of(node, !downSince.containsKey(id), leaves));
+      Placement.Site site = Placement.Site.of(node, !downSince.containsKey(id), leaves);
+      sites.add(site.isUp() && !view.works(id) ? site.withoutSpace() : site);
     }
     return sites;
   }

@@ -17,27 +17,61 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides where replicas belong: in different zones first, then in equal numbers on all nodes, with
- * as few moves as possible. A pure function of the nodes and the groups. Rule G4.
+ * as few moves as possible. A pure function of the nodes and the groups. Rules G4, G13.
  */
 final class Placement {
-  /** The most members of the catalog. */
-  static final int CATALOG_MEMBERS = 5;
 
   /**
    * A node.
    *
    * @param isLeaving whether its replicas must move to other nodes
    * @param successor the node that should get them; 0 for any
+   * @param isActive whether it is neither drained nor lost, even if it has been down for long
+   * @param hasSpace whether its disk takes further replicas
    */
-  record Site(int id, String zone, boolean isUp, boolean isLeaving, int successor) {
+  record Site(
+      int id,
+      String zone,
+      boolean isUp,
+      boolean isLeaving,
+      int successor,
+      boolean isActive,
+      boolean hasSpace) {
+
+    /** Creates a node with a working disk, which leaves only if it is drained or lost. */
+    Site(int id, String zone, boolean isUp, boolean isLeaving, int successor) {
+      this(id, zone, isUp, isLeaving, successor, !isLeaving, true);
+    }
+
     static Site of(CatalogNode node, boolean isUp, boolean isLeaving) {
       return new Site(
-          node.getMember().getNode(), node.getZone(), isUp, isLeaving, node.getSuccessor());
+          node.getMember().getNode(),
+          node.getZone(),
+          isUp,
+          isLeaving,
+          node.getSuccessor(),
+          node.getState() == CatalogNode.State.ACTIVE,
+          !node.getLacksSpace());
     }
+
+    Site withoutSpace() {
+      return new Site(id, zone, isUp, isLeaving, successor, isActive, false);
+    }
+
+    boolean takesReplicas() {
+      return isUp && hasSpace && !isLeaving;
+    }
+  }
+
+  /** The state of the replicas. */
+  interface Votes {
+    /** Whether a node has reported that it votes in a group. */
+    boolean votes(int node, int group);
   }
 
   /** The moves that have not ended in time. Rule G8. */
@@ -68,6 +102,9 @@ final class Placement {
     int load;
     int moves;
 
+    /** The number of groups other than the catalog in which the node is a member now. */
+    int held;
+
     /** The groups on this node that may be moved for balance. */
     final Set<Spread> movable = new LinkedHashSet<>();
 
@@ -77,10 +114,6 @@ final class Placement {
     Spot(Site site) {
       this.site = site;
     }
-
-    boolean takesReplicas() {
-      return site.isUp && !site.isLeaving;
-    }
   }
 
   /** A group and the nodes of its members. */
@@ -88,22 +121,50 @@ final class Placement {
     final CatalogGroup group;
     final List<Spot> members;
 
-    Spread(CatalogGroup group, List<Spot> members) {
+    /** The members that are down, or do not vote. */
+    final List<Spot> silent;
+
+    Spread(CatalogGroup group, List<Spot> members, Votes votes) {
       this.group = group;
       this.members = members;
+      this.silent =
+          members.stream()
+              .filter(member -> !member.site.isUp || !votes.votes(member.site.id, group.getId()))
+              .toList();
+    }
+
+    boolean isCatalog() {
+      return group.getId() == Catalog.GROUP;
+    }
+
+    /** Whether a member must be replaced. Rules G5, G12. */
+    boolean leaves(Spot member) {
+      return member.site.isLeaving
+          || (group.getFailedList().contains(member.site.id)
+              && silent.contains(member)
+              && !FailedReplicas.isGivenUp(group));
+    }
+
+    /** Returns the group with other members. */
+    Spread with(Stream<Spot> others) {
+      return new Spread(
+          group,
+          others.toList(),
+          (node, id) -> silent.stream().noneMatch(each -> each.site.id == node));
+    }
+
+    boolean survivesAnyZone() {
+      return CatalogSize.allowsLossOfAnyZone(
+          members.stream().map(member -> member.site.zone).toList(), members.size());
     }
 
     /** The number of members in a zone that do not leave. */
     int in(String zone) {
       int count = 0;
       for (Spot member : members) {
-        count += !member.site.isLeaving && member.site.zone.equals(zone) ? 1 : 0;
+        count += !leaves(member) && member.site.zone.equals(zone) ? 1 : 0;
       }
       return count;
-    }
-
-    long up() {
-      return members.stream().filter(member -> member.site.isUp).count();
     }
   }
 
@@ -116,7 +177,7 @@ final class Placement {
   private Placement(Collection<Site> sites, Setbacks setbacks, int maxMovesPerNode) {
     this.setbacks = setbacks;
     sites.forEach(site -> spots.put(site.id, new Spot(site)));
-    this.targets = spots.values().stream().filter(Spot::takesReplicas).toList();
+    this.targets = spots.values().stream().filter(spot -> spot.site.takesReplicas()).toList();
     this.maxMovesPerNode = maxMovesPerNode;
   }
 
@@ -126,7 +187,7 @@ final class Placement {
     List<Site> free = new ArrayList<>(sites);
     List<Site> chosen = new ArrayList<>();
     Comparator<Site> better =
-        Comparator.<Site, Boolean>comparing(site -> !site.isUp)
+        Comparator.<Site, Boolean>comparing(site -> !site.isUp || !site.hasSpace)
             .thenComparingLong(
                 site -> chosen.stream().filter(other -> other.zone.equals(site.zone)).count())
             .thenComparingInt(site -> load.applyAsInt(site.id))
@@ -147,14 +208,15 @@ final class Placement {
     return Hashing.murmur3_32_fixed().hashLong((long) group << Integer.SIZE | node).asInt();
   }
 
-  /** Returns the number of members that a group should have. */
-  static int wantedReplicas(CatalogGroup group, long stayingNodes) {
-    if (group.getId() != Catalog.GROUP) {
-      return group.getReplicas();
-    }
-    return stayingNodes >= CATALOG_MEMBERS
-        ? CATALOG_MEMBERS
-        : (int) Math.max(1, Math.min(3, stayingNodes));
+  /**
+   * Returns the number of members that a group should have.
+   *
+   * @param zones the zone of each node that is neither drained nor lost
+   */
+  static int wantedReplicas(CatalogGroup group, List<String> zones) {
+    return group.getId() == Catalog.GROUP
+        ? CatalogSize.wanted(group.getMembersCount(), zones)
+        : group.getReplicas();
   }
 
   /**
@@ -166,12 +228,13 @@ final class Placement {
       Collection<Site> sites,
       Collection<CatalogGroup> groups,
       Predicate<CatalogGroup> canChange,
+      Votes votes,
       Setbacks setbacks,
       int maxMovesPerNode) {
     Placement placement = new Placement(sites, setbacks, maxMovesPerNode);
     List<Spread> idle = new ArrayList<>();
     for (CatalogGroup group : groups) {
-      Spread spread = placement.add(group);
+      Spread spread = placement.add(group, votes);
       if (!group.hasMove() && canChange.test(group)) {
         idle.add(spread);
       }
@@ -179,13 +242,11 @@ final class Placement {
     // The weakest first, but after all groups whose moves have not timed out.
     idle.sort(
         Comparator.<Spread>comparingInt(spread -> setbacks.timeoutsOf(spread.group.getId()))
-            .thenComparingLong(spread -> spread.up() - spread.members.size()));
-    long staying = sites.stream().filter(site -> !site.isLeaving).count();
+            .thenComparingInt(spread -> -spread.silent.size()));
+    List<String> zones = sites.stream().filter(Site::isActive).map(Site::zone).toList();
     for (Spread spread : idle) {
-      boolean isSettled = !placement.repair(spread, wantedReplicas(spread.group, staying));
-      if (isSettled
-          && spread.up() == spread.members.size()
-          && spread.group.getId() != Catalog.GROUP) {
+      boolean isSettled = !placement.repair(spread, wantedReplicas(spread.group, zones));
+      if (isSettled && spread.silent.isEmpty() && !spread.isCatalog()) {
         spread.members.forEach(member -> member.movable.add(spread));
       }
     }
@@ -198,9 +259,13 @@ final class Placement {
     return spots.computeIfAbsent(node, id -> new Spot(new Site(id, "", false, true, 0)));
   }
 
-  private Spread add(CatalogGroup group) {
-    Spread spread = new Spread(group, group.getMembersList().stream().map(this::spot).toList());
-    spread.members.forEach(member -> member.load += weight(spread));
+  private Spread add(CatalogGroup group, Votes votes) {
+    Spread spread =
+        new Spread(group, group.getMembersList().stream().map(this::spot).toList(), votes);
+    for (Spot member : spread.members) {
+      member.load += weight(spread);
+      member.held += weight(spread);
+    }
     CatalogMove move = group.getMove();
     count(
         spread,
@@ -211,7 +276,7 @@ final class Placement {
   }
 
   private static int weight(Spread spread) {
-    return spread.group.getId() == Catalog.GROUP ? 0 : 1;
+    return spread.isCatalog() ? 0 : 1;
   }
 
   private static void count(Spread spread, @Nullable Spot from, @Nullable Spot to, int moves) {
@@ -230,6 +295,10 @@ final class Placement {
    * is started for the same purpose.
    */
   private void move(Spread spread, @Nullable Spot from, @Nullable Spot to) {
+    move(spread, from, to, 0);
+  }
+
+  private void move(Spread spread, @Nullable Spot from, @Nullable Spot to, int second) {
     boolean starts = hasRoom(from) && hasRoom(to);
     count(spread, from, to, starts ? 1 : 0);
     if (starts) {
@@ -239,6 +308,7 @@ final class Placement {
               .setVersion(spread.group.getVersion())
               .setFrom(from == null ? 0 : from.site.id)
               .setTo(to == null ? 0 : to.site.id)
+              .setSecond(second)
               .build());
     }
   }
@@ -249,33 +319,103 @@ final class Placement {
 
   /** Plans the move that a group needs for its own sake. Returns whether it needs one. */
   private boolean repair(Spread spread, int wanted) {
+    if (spread.members.size() > wanted) {
+      if (spread.isCatalog()) {
+        shrinkCatalog(spread, wanted);
+      } else {
+        move(spread, mostDispensable(spread), null);
+      }
+      return true;
+    }
     Spot worst =
         Collections.max(
             spread.members,
-            Comparator.<Spot, Boolean>comparing(member -> member.site.isLeaving)
-                .thenComparing(member -> !member.site.isUp)
-                .thenComparingInt(member -> spread.in(member.site.zone))
-                .thenComparingInt(member -> member.load));
-    if (spread.members.size() > wanted) {
-      move(spread, worst, null);
-      return true;
-    }
-    boolean mustChange = worst.site.isLeaving || spread.members.size() < wanted;
-    int crowd = spread.in(worst.site.zone);
-    if (!mustChange && (crowd < 2 || !worst.site.isUp)) {
-      return false;
+            Comparator.comparing(spread::leaves).thenComparing(dispensable(spread)));
+    if (!spread.leaves(worst) && spread.members.size() == wanted) {
+      return spreadOverZones(spread, worst);
     }
     Spot target = target(spread, worst);
-    if (target != null && (mustChange || spread.in(target.site.zone) + 1 < crowd)) {
-      move(spread, worst.site.isLeaving || !mustChange ? worst : null, target);
-      return true;
+    if (target != null && spread.leaves(worst)) {
+      move(spread, worst, target);
+    } else if (target != null && spread.isCatalog()) {
+      growCatalog(spread, wanted, target);
+    } else if (target != null) {
+      move(spread, null, target);
     }
-    return mustChange;
+    return true;
+  }
+
+  /** Orders the members so that the loss of the last one weakens the group least. */
+  private static Comparator<Spot> dispensable(Spread spread) {
+    return Comparator.<Spot, Boolean>comparing(spread.silent::contains)
+        .thenComparing(spread::leaves)
+        .thenComparingInt(member -> spread.in(member.site.zone))
+        .thenComparingInt(member -> member.load);
+  }
+
+  private static Spot mostDispensable(Spread spread) {
+    return Collections.max(spread.members, dispensable(spread));
+  }
+
+  /** Plans the move of a member to a zone with fewer members. Returns whether there is one. */
+  private boolean spreadOverZones(Spread spread, Spot member) {
+    int crowd = spread.in(member.site.zone);
+    Spot target = crowd < 2 || spread.silent.contains(member) ? null : target(spread, member);
+    if (target == null || spread.in(target.site.zone) + 1 >= crowd) {
+      return false;
+    }
+    move(spread, member, target);
+    return true;
+  }
+
+  /** Adds two members at once, since four members in three zones do not survive each of them. */
+  private void growCatalog(Spread spread, int wanted, Spot first) {
+    if (wanted - spread.members.size() == 1 || spread.members.size() % 2 == 0) {
+      move(spread, null, first);
+      return;
+    }
+    Spread larger = spread.with(Stream.concat(spread.members.stream(), Stream.of(first)));
+    Spot second = target(larger, first);
+    if (second != null
+        && (!spread.survivesAnyZone()
+            || larger
+                .with(Stream.concat(larger.members.stream(), Stream.of(second)))
+                .survivesAnyZone())) {
+      move(spread, null, first, second.site.id);
+    }
+  }
+
+  private void shrinkCatalog(Spread spread, int wanted) {
+    if (spread.members.stream()
+        .anyMatch(member -> !member.site.isActive && member.site.isUp && member.held > 0)) {
+      return; // The drain may never end, and the node then stays in the cluster.
+    }
+    Spot first = mostDispensable(spread);
+    if (spread.members.size() - wanted == 1 || spread.members.size() % 2 == 0) {
+      move(spread, first, null);
+      return;
+    }
+    Spread smaller = spread.with(spread.members.stream().filter(member -> !member.equals(first)));
+    Spot second = mostDispensable(smaller);
+    boolean isForZones =
+        spots.values().stream().filter(spot -> spot.site.isActive).count() >= spread.members.size();
+    if (!isForZones) {
+      move(spread, first, null, second.site.id);
+    } else if (spread.members.stream().anyMatch(spread::leaves)) {
+      var unused = repair(spread, spread.members.size());
+    } else if (spread.silent.isEmpty()
+        && !spreadOverZones(spread, first)
+        && spread.members.stream().map(member -> member.site.zone).distinct().count() >= 3) {
+      move(spread, first, null, second.site.id);
+    }
   }
 
   private @Nullable Spot target(Spread spread, Spot replaced) {
     Spot successor = spots.get(replaced.site.successor);
-    if (successor != null && !successor.site.isLeaving && mayGet(successor, spread)) {
+    if (successor != null
+        && !successor.site.isLeaving
+        && successor.site.hasSpace
+        && mayGet(successor, spread)) {
       return successor.site.isUp ? successor : null;
     }
     return targets.stream()
@@ -320,7 +460,9 @@ final class Placement {
   }
 
   private boolean mayGet(Spot spot, Spread spread) {
-    return !spread.members.contains(spot) && !setbacks.avoids(spread.group.getId(), spot.site.id);
+    return !spread.members.contains(spot)
+        && !spread.group.getFailedList().contains(spot.site.id)
+        && !setbacks.avoids(spread.group.getId(), spot.site.id);
   }
 
   private boolean mayMove(Spread spread, Spot from, Spot to) {

@@ -5,10 +5,13 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogMove;
 import io.github.skywalker.proto.CatalogPlan;
+import io.github.skywalker.proto.ReplicaFailure;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +26,8 @@ final class Planner {
   private final CatalogMachine machine;
   private final Outages outages;
   private final Tasks tasks;
-  private final CatalogCalls calls;
+  private final CatalogAccess catalog;
+  private final FailedReplicas failed;
   private final MoveTimeouts timeouts;
   private final int maxMovesPerNode;
   private final long pauseNanos;
@@ -34,7 +38,7 @@ final class Planner {
   private long settledChanges = -1;
   private long plannedAt;
 
-  /** Whether the last plan has left out a group without a majority. */
+  /** Whether the last plan has depended on replicas that do not vote. */
   private boolean isIncomplete;
 
   Planner(
@@ -43,27 +47,30 @@ final class Planner {
       CatalogMachine machine,
       Outages outages,
       Tasks tasks,
-      CatalogCalls calls) {
+      CatalogAccess catalog) {
     this.view = view;
     this.machine = machine;
     this.outages = outages;
     this.tasks = tasks;
-    this.calls = calls;
+    this.catalog = catalog;
+    this.failed = new FailedReplicas(options, view);
     this.timeouts = new MoveTimeouts(options.managed().orElseThrow().moveTimeout());
     this.maxMovesPerNode = options.managed().orElseThrow().maxMovesPerNode();
     this.pauseNanos = options.heartbeatPeriod().toNanos() / 2;
   }
 
   void check(List<Placement.Site> sites, long now) {
-    Group catalog = view.local(Catalog.GROUP);
-    if (catalog == null || !catalog.readOnly().leads()) {
+    Group own = view.local(Catalog.GROUP);
+    if (own == null || !own.readOnly().leads()) {
+      failed.clear();
       timeouts.clear();
       settledSites = List.of();
       return;
     }
     long changes = machine.changes();
     boolean isSettled =
-        !isIncomplete
+        !failed.check(now)
+            && !isIncomplete
             && changes == settledChanges
             && sites.equals(settledSites)
             && !timeouts.isDue(now);
@@ -80,7 +87,16 @@ final class Planner {
       return;
     }
     settledSites = List.of();
-    if (plan.getSerializedSize() > 0) {
+    for (ReplicaFailure replica : plan.getReplicasList()) {
+      if (replica.getHasFailed()) {
+        log.warn(
+            "Group {} has not worked on node {} for ManagedOptions.replaceAfter, and avoids that"
+                + " node from now on.",
+            replica.getGroup(),
+            replica.getNode());
+      }
+    }
+    if (plan.getStartedCount() + plan.getCancelledCount() + plan.getRemovedNodesCount() > 0) {
       log.info(
           "The catalog starts {} moves, cancels {}, and removes the nodes {}.",
           plan.getStartedCount(),
@@ -90,7 +106,7 @@ final class Planner {
     tasks.run(
         Tasks.PLAN,
         "Planning moves",
-        () -> calls.submit(CatalogCommand.newBuilder().setPlan(plan)));
+        () -> catalog.submit(CatalogCommand.newBuilder().setPlan(plan)));
   }
 
   private CatalogPlan plan(List<Placement.Site> sites, long now) {
@@ -98,26 +114,28 @@ final class Planner {
     CatalogPlan.Builder plan = CatalogPlan.newBuilder();
     Set<Integer> targets =
         sites.stream()
-            .filter(site -> site.isUp() && !site.isLeaving())
+            .filter(Placement.Site::takesReplicas)
             .map(Placement.Site::id)
             .collect(Collectors.toSet());
     List<CatalogGroup> groups = List.copyOf(state.groups());
     isIncomplete = false;
     timeouts.update(state, now);
+    failed.takeChanges().stream().limit(MAX_MOVES).forEach(plan::addReplicas);
     for (CatalogGroup group : groups) {
-      int to = group.getMove().getTo();
       if (group.hasMove()
           && plan.getCancelledCount() < MAX_MOVES
           && (state.isPaused()
               || timeouts.isOverdue(group.getMove())
-              || (to != 0 && !targets.contains(to))
+              || hasLostTarget(group, targets)
               || !view.hasMajority(group))) {
         plan.addCancelled(group.getMove());
       }
     }
     if (!state.isPaused()) {
-      Placement.plan(sites, groups, this::canChange, timeouts, maxMovesPerNode).stream()
+      Placement.plan(sites, groups, this::canChange, this::votes, timeouts, maxMovesPerNode)
+          .stream()
           .limit(MAX_MOVES)
+          .map(move -> view.hasFormat4() ? move : move.toBuilder().clearSecond().build())
           .forEach(plan::addStarted);
     }
     for (Placement.Site site : sites) {
@@ -131,6 +149,21 @@ final class Planner {
       isIncomplete |= site.isLeaving() && !site.isUp(); // Its time may end without another change.
     }
     return plan.build();
+  }
+
+  private static boolean hasLostTarget(CatalogGroup group, Set<Integer> targets) {
+    CatalogMove move = group.getMove();
+    return move.getTo() != 0
+        && IntStream.of(move.getTo(), move.getSecond())
+            .anyMatch(
+                node ->
+                    node != 0 && (!targets.contains(node) || group.getFailedList().contains(node)));
+  }
+
+  private boolean votes(int node, int group) {
+    boolean votes = view.replica(node, group).isVoting();
+    isIncomplete |= !votes && view.isUp(node); // No change of the catalog tells when it does.
+    return votes;
   }
 
   private boolean canChange(CatalogGroup group) {

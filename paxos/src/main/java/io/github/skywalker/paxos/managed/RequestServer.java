@@ -173,7 +173,7 @@ final class RequestServer {
       var unused =
           catalog
               .reads()
-              .begin(ReadConsistency.LINEARIZABLE, null, null)
+              .libraryBarrier(null)
               .whenComplete(
                   (applied, failure) -> {
                     if (failure == null && find(from, request) == null) {
@@ -293,7 +293,7 @@ final class RequestServer {
     var unused =
         group
             .reads()
-            .query(request.getValue().toByteArray(), consistency)
+            .libraryQuery(request.getValue().toByteArray(), consistency)
             .whenComplete(
                 (bytes, failure) -> {
                   if (failure == null && bytes.length <= maxOutputBytes) {

@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.managed;
 
-import com.google.common.primitives.Longs;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.NodeException;
@@ -13,7 +12,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Chooses the replicas that backups and recoveries read. Thread: any. */
 final class Sources {
@@ -72,40 +70,13 @@ final class Sources {
     return checkpoints.read(group, checkpoint, file, offset, length);
   }
 
-  /** Returns the state of a group without a majority; null if it has one, or is the catalog. */
-  Catalog.@Nullable Outage outage(CatalogGroup row) {
-    if (row.getId() == Catalog.GROUP || view.hasMajority(row)) {
-      return null;
-    }
-    KeptReplica newest = newest(row);
-    long reported =
-        row.getMembersList().stream()
-            .mapToLong(node -> view.replica(node, row.getId()).chosenUpTo())
-            .max()
-            .orElse(0);
-    long kept = row.getKeptList().stream().mapToLong(KeptReplica::getUpTo).max().orElse(0);
-    return new Catalog.Outage(
-        row.getId(),
-        row.getName(),
-        newest.getNode(),
-        newest.getUpTo(),
-        Longs.max(reported, kept, newest.getUpTo()));
-  }
-
   /**
    * Returns the newest replica on a running node: one of the group, or a kept one of a group that
-   * it recovers. Its node is 0 if there is none.
+   * it recovers. Its node is 0 if there is none. The last change of the members may not have
+   * reached the catalog, so all nodes count.
+   *
+   * @param running the state of the group on each running node
    */
-  KeptReplica newest(CatalogGroup row) {
-    // The last change of the members may not have reached the catalog, so all nodes count.
-    return newest(
-        row,
-        view.runningNodes()
-            .map(node -> view.replica(node.getMember().getNode(), row.getId()))
-            .toList());
-  }
-
-  /** Like {@link #newest(CatalogGroup)}, given the state of the group on each running node. */
   static KeptReplica newest(CatalogGroup row, List<Layout.Replica> running) {
     Set<Integer> up = running.stream().map(Layout.Replica::nodeId).collect(Collectors.toSet());
     Stream<KeptReplica> open =

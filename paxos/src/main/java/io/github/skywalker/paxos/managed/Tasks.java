@@ -23,6 +23,7 @@ final class Tasks {
   // The keys of steps that concern no single group. Other keys are the ids of groups.
   static final int PLAN = -1;
   static final int REGISTER = -2;
+  static final int LIST = -3;
 
   private static final Logger log = LoggerFactory.getLogger(Tasks.class);
 

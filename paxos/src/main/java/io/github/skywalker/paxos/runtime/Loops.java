@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.runtime;
 
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.Status;
@@ -46,6 +47,15 @@ public final class Loops implements AutoCloseable {
   /** A group loop with more work after each pause keeps it on its own thread. */
   private static final Duration INLINE_GROUPS_LIMIT = Duration.ofNanos(100_000);
 
+  /**
+   * The further loops of a managed node. Only {@code groupTypes} runs code of the application.
+   *
+   * @param catalog runs the machine of the catalog
+   * @param catalogFiles opens the catalog, and writes its checkpoints and digests
+   */
+  private record ManagedLoops(
+      RunLoop management, RunLoop catalog, RunLoop catalogFiles, RunLoop groupTypes) {}
+
   private final String threadPrefix;
   private final List<RunLoop> groups = new ArrayList<>();
   private final List<Mailbox> mailboxes = new ArrayList<>();
@@ -60,7 +70,7 @@ public final class Loops implements AutoCloseable {
   private final RunLoop writer;
   private final RunLoop checkpoints;
   private final RunLoop digests;
-  private final @Nullable RunLoop management;
+  private final @Nullable ManagedLoops managed;
   private final TaskLoop callbackLoop;
   private final Executor callbacks;
 
@@ -79,7 +89,14 @@ public final class Loops implements AutoCloseable {
     this.writer = world.inlineLoop(name + "-log", INLINE_LOG_LIMIT);
     this.checkpoints = world.loop(name + "-checkpoints");
     this.digests = world.loop(name + "-digests");
-    this.management = options.managed().isPresent() ? world.loop(name + "-management") : null;
+    this.managed =
+        options.managed().isEmpty()
+            ? null
+            : new ManagedLoops(
+                world.loop(name + "-management"),
+                world.loop(name + "-catalog"),
+                world.loop(name + "-catalog-files"),
+                world.loop(name + "-group-types"));
     if (shared) {
       groups.add(network);
     } else {
@@ -154,6 +171,9 @@ public final class Loops implements AutoCloseable {
 
   /** Returns the executor that runs the machines of a group. */
   public Executor ofMachines(int group) {
+    if (managed != null && group == Catalog.GROUP) {
+      return managed.catalog;
+    }
     return machines
         .get(Math.floorMod(group, groups.size()))
         .get(Math.floorMod(group, apply.size()));
@@ -194,18 +214,32 @@ public final class Loops implements AutoCloseable {
   /**
    * Returns the loop that writes checkpoints, which can take as long as the user's machines need.
    */
-  public RunLoop ofCheckpoints() {
-    return checkpoints;
+  public RunLoop ofCheckpoints(int group) {
+    return managed != null && group == Catalog.GROUP ? managed.catalogFiles : checkpoints;
   }
 
   /** Returns the loop that computes digests. Each one can read the whole state of a machine. */
-  public RunLoop ofDigests() {
-    return digests;
+  public RunLoop ofDigests(int group) {
+    return managed != null && group == Catalog.GROUP ? managed.catalogFiles : digests;
   }
 
   /** Returns the loop that joins a managed cluster, and places its groups. */
   public RunLoop ofManagement() {
-    return Objects.requireNonNull(management, "The node is not managed");
+    return Objects.requireNonNull(managed, "The node is not managed").management;
+  }
+
+  /** Returns the loop that opens a group on the running node, and calls its type. */
+  public RunLoop ofOpening(int group) {
+    if (managed == null) {
+      return slowTasks();
+    }
+    return group == Catalog.GROUP ? managed.catalogFiles : managed.groupTypes;
+  }
+
+  /** Returns a future that completes when the groups that are being opened now are open. */
+  public CompletableFuture<Void> opened() {
+    return passed(
+        managed == null ? List.of(slowTasks()) : List.of(managed.catalogFiles, managed.groupTypes));
   }
 
   /** Returns the loop for tasks that can take long. */
@@ -218,21 +252,25 @@ public final class Loops implements AutoCloseable {
    * task throws, the future fails with a {@link NodeException} with {@link Status#INVALID_NODE}.
    */
   public <T extends @Nullable Object> CompletableFuture<T> callSlowTask(Callable<T> task) {
+    return call(slowTasks(), task);
+  }
+
+  /** Like {@link #callSlowTask}, on a given loop. */
+  public <T extends @Nullable Object> CompletableFuture<T> call(Executor loop, Callable<T> task) {
     CompletableFuture<T> answer = new CompletableFuture<>();
-    slowTasks()
-        .execute(
-            () -> {
-              try {
-                T result = task.call();
-                callbacks().execute(() -> answer.complete(result));
-              } catch (Exception | Error failed) {
-                MemoryAlarm.check(failed);
-                NodeException why =
-                    new NodeException(Status.INVALID_NODE, String.valueOf(failed.getMessage()));
-                why.initCause(failed);
-                callbacks().execute(() -> answer.completeExceptionally(why));
-              }
-            });
+    loop.execute(
+        () -> {
+          try {
+            T result = task.call();
+            callbacks().execute(() -> answer.complete(result));
+          } catch (Exception | Error failed) {
+            MemoryAlarm.check(failed);
+            NodeException why =
+                new NodeException(Status.INVALID_NODE, String.valueOf(failed.getMessage()));
+            why.initCause(failed);
+            callbacks().execute(() -> answer.completeExceptionally(why));
+          }
+        });
     return answer;
   }
 
@@ -253,7 +291,11 @@ public final class Loops implements AutoCloseable {
 
   /** Returns a future that completes when all present machine calls and callbacks have run. */
   public CompletableFuture<Void> answered() {
-    return passed(apply).thenCompose(nothing -> passed(List.of(callbackLoop)));
+    List<TaskLoop> first = new ArrayList<>(apply);
+    if (managed != null) {
+      first.addAll(List.of(managed.catalog, managed.management));
+    }
+    return passed(first).thenCompose(nothing -> passed(List.of(callbackLoop)));
   }
 
   private static CompletableFuture<Void> passed(List<? extends TaskLoop> loops) {
@@ -280,8 +322,9 @@ public final class Loops implements AutoCloseable {
     all.add(writer);
     all.add(checkpoints);
     all.add(digests);
-    if (management != null) {
-      all.add(management);
+    if (managed != null) {
+      all.addAll(
+          List.of(managed.management, managed.catalog, managed.catalogFiles, managed.groupTypes));
     }
     all.addAll(background);
     all.add(callbackLoop);

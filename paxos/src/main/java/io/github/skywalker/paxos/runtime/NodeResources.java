@@ -112,7 +112,7 @@ public final class NodeResources {
         nodeId(),
         group,
         loops.ofGroup(group.id()),
-        loops.ofCheckpoints(),
+        loops.ofCheckpoints(group.id()),
         loops.callbacksOfGroup(),
         clock(),
         world.disk(),

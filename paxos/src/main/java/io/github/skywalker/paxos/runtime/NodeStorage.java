@@ -14,6 +14,8 @@ import io.github.skywalker.util.RunLoop;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -124,6 +126,11 @@ public final class NodeStorage implements Closeable {
   /** Returns the checkpoints of a group; null if the node keeps its data in memory only. */
   public @Nullable GroupCheckpoints checkpoints(int group) throws IOException {
     return onDisk ? GroupCheckpoints.open(disk, dataDirectory, group) : null;
+  }
+
+  /** Returns the groups that have a directory for checkpoints. */
+  public SortedSet<Integer> groupsWithDirectory() throws IOException {
+    return onDisk ? GroupCheckpoints.groups(disk, dataDirectory) : new TreeSet<>();
   }
 
   /** Returns the log of all groups. */

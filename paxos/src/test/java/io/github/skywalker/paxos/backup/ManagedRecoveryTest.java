@@ -274,6 +274,9 @@ final class ManagedRecoveryTest {
     assertRefused("no group with the name", () -> catalog.findGroup("missed").join());
 
     // The lost nodes have a majority of the former catalog, and remain a cluster of their own.
+    for (int id : remainingIds) {
+      cluster.catalog(lost.get(0)).drain(id).join();
+    }
     cluster.catalog(lost.get(0)).deleteGroup("living").join();
     assertEquals(2, catalog.layout().nodes().stream().filter(Layout.Host::isUp).count());
     cluster.loseDisk(lost.get(0));

@@ -58,6 +58,8 @@ class MessageCodecTest {
           Envelope.MessageCase.FRAGMENT,
           Envelope.MessageCase.REQUESTS,
           Envelope.MessageCase.REPLIES,
+          Envelope.MessageCase.SURVEY,
+          Envelope.MessageCase.SURVEY_ANSWER,
           Envelope.MessageCase.HEARTBEAT,
           Envelope.MessageCase.GRANT,
           Envelope.MessageCase.CHECKPOINT_OFFER,

@@ -8,10 +8,15 @@ import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Placement without a cluster: each planned move ends at once. */
 final class PlacementTest {
@@ -19,6 +24,12 @@ final class PlacementTest {
 
   private final Map<Integer, Placement.Site> sites = new TreeMap<>();
   private final Map<Integer, CatalogGroup> groups = new TreeMap<>();
+
+  /** The nodes that are up, and vote in no group. */
+  private final Set<Integer> silent = new HashSet<>();
+
+  /** The number of members after each move. */
+  private final List<Integer> sizes = new ArrayList<>();
 
   /** Adds nodes with the next ids, one in each of the zones that the letters name. */
   private void addNodes(String zones) {
@@ -43,6 +54,29 @@ final class PlacementTest {
     }
   }
 
+  private void setGroup(int id, int replicas, Integer... members) {
+    groups.put(
+        id,
+        CatalogGroup.newBuilder()
+            .setId(id)
+            .setReplicas(replicas)
+            .addAllMembers(List.of(members))
+            .build());
+  }
+
+  private Set<Integer> members(int group) {
+    return Set.copyOf(groups.get(group).getMembersList());
+  }
+
+  /** Lets a node be down for longer than the delay of its replacement. */
+  private void stayDown(int node) {
+    sites.put(node, new Placement.Site(node, sites.get(node).zone(), false, true, 0, true, true));
+  }
+
+  private void drain(int node) {
+    sites.put(node, new Placement.Site(node, sites.get(node).zone(), true, true, 0));
+  }
+
   private int load(int node) {
     return (int)
         groups.values().stream().filter(group -> group.getMembersList().contains(node)).count();
@@ -58,7 +92,12 @@ final class PlacementTest {
     while (true) {
       List<CatalogMove> planned =
           Placement.plan(
-              sites.values(), groups.values(), group -> true, Placement.Setbacks.NONE, MAX_MOVES);
+              sites.values(),
+              groups.values(),
+              group -> true,
+              (node, group) -> !silent.contains(node),
+              Placement.Setbacks.NONE,
+              MAX_MOVES);
       if (planned.isEmpty()) {
         return moves;
       }
@@ -75,6 +114,13 @@ final class PlacementTest {
         assertTrue(move.getFrom() == 0 || members.remove((Integer) move.getFrom()));
         assertTrue(
             move.getTo() == 0 || (!members.contains(move.getTo()) && members.add(move.getTo())));
+        if (move.getSecond() != 0) {
+          assertTrue(
+              move.getTo() == 0
+                  ? members.remove((Integer) move.getSecond())
+                  : members.add(move.getSecond()));
+        }
+        sizes.add(members.size());
         groups.compute(
             move.getGroup(),
             (id, group) -> group.toBuilder().clearMembers().addAllMembers(members).build());
@@ -162,5 +208,85 @@ final class PlacementTest {
     settle();
     assertEquals(Collections.nCopies(6, 6), loads());
     assertZones(3);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "3, abc, 3",
+    "3, abca, 3",
+    "3, abcab, 5",
+    "3, aaabc, 3",
+    "5, aaabc, 3",
+    "3, aaaab, 5",
+    "3, aaaaaaa, 5",
+    "3, abcdefg, 5",
+    "7, abcdefg, 7",
+    "4, abcd, 3",
+    "1, ab, 2",
+    "3, a, 1"
+  })
+  void theCatalogHasAnOddSizeThatSurvivesAnyZoneIfThereIsOne(
+      int members, String zones, int wanted) {
+    assertEquals(
+        wanted, CatalogSize.wanted(members, zones.chars().mapToObj(Character::toString).toList()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"abc", "abcab"})
+  void theCatalogKeepsAMemberThatIsDownIfNoNodeCanReplaceIt(String zones) {
+    addNodes(zones);
+    setGroup(Catalog.GROUP, 0, sites.keySet().toArray(Integer[]::new));
+    stayDown(2);
+    assertEquals(0, settle());
+  }
+
+  @Test
+  void theCatalogGrowsAndShrinksWithoutAnEvenSize() {
+    addNodes("abcab");
+    setGroup(Catalog.GROUP, 0, 1, 2, 3);
+    settle();
+    drain(1);
+    settle();
+    assertEquals(List.of(5, 3), sizes);
+    assertZones(3);
+  }
+
+  @Test
+  void theCatalogStaysOnADrainedNodeThatKeepsOtherReplicas() {
+    addNodes("abc");
+    setGroup(Catalog.GROUP, 0, 1, 2, 3);
+    addGroups(1, 3);
+    drain(3);
+    assertEquals(0, settle());
+  }
+
+  @Test
+  void aCrowdedCatalogTakesANewZoneBeforeItShrinks() {
+    addNodes("aaaabc");
+    setGroup(Catalog.GROUP, 0, 1, 2, 3, 4, 5);
+    settle();
+    assertEquals(List.of(5, 3), sizes);
+    assertZones(3);
+  }
+
+  @Test
+  void aGroupWithTooManyMembersLosesTheOneThatDoesNotVote() {
+    addNodes("aabcd");
+    setGroup(Catalog.GROUP + 1, 4, 1, 2, 3, 4, 5);
+    silent.add(5);
+    sites.put(5, sites.get(5).withoutSpace());
+    settle();
+    assertEquals(Set.of(1, 2, 3, 4), members(Catalog.GROUP + 1));
+  }
+
+  @Test
+  void aNodeWithoutSpaceGetsReplicasOnlyIfTheOthersAreTooFew() {
+    addNodes("abca");
+    sites.put(3, sites.get(3).withoutSpace());
+    addGroups(6, 3);
+    settle();
+    assertEquals(0, load(3));
+    addGroups(1, 4);
+    assertEquals(1, load(3));
   }
 }

@@ -123,14 +123,4 @@ final class CheckpointFiles {
     }
     return true;
   }
-
-  /** Deletes a directory with all its content. Deletes a link, and not its target. */
-  static void delete(Disk disk, Path directory) throws IOException {
-    if (disk.kind(directory) == Disk.Kind.DIRECTORY) {
-      for (String name : disk.list(directory)) {
-        delete(disk, directory.resolve(name));
-      }
-    }
-    disk.delete(directory);
-  }
 }

@@ -104,7 +104,11 @@ public final class GroupCheckpoints {
 
   /** Returns the ids of the groups that have a directory for checkpoints in a data directory. */
   public static SortedSet<Integer> groups(Path dataDirectory) throws IOException {
-    Disk disk = new ReadOnlyDisk();
+    return groups(new ReadOnlyDisk(), dataDirectory);
+  }
+
+  /** Like {@link #groups(Path)}, on a given disk. */
+  public static SortedSet<Integer> groups(Disk disk, Path dataDirectory) throws IOException {
     Path directory = groupsIn(dataDirectory);
     SortedSet<Integer> ids = new TreeSet<>();
     if (disk.exists(directory)) {
@@ -123,13 +127,13 @@ public final class GroupCheckpoints {
       if (name.startsWith(TAKING)
           || name.startsWith(DELETED)
           || name.endsWith(DurableFiles.TEMPORARY_SUFFIX)) {
-        CheckpointFiles.delete(disk, directory.resolve(name));
+        DurableFiles.deleteTree(disk, directory.resolve(name));
       }
     }
     for (String name : names) {
       long begun = StagedCheckpoint.instanceOf(name);
       if (begun > 0 && begun <= newest()) { // The group has reached this instance in another way.
-        CheckpointFiles.delete(disk, directory.resolve(name));
+        DurableFiles.deleteTree(disk, directory.resolve(name));
       }
     }
     // A killed process may have renamed a directory without syncing its name.
@@ -363,7 +367,7 @@ public final class GroupCheckpoints {
 
   private void discard(Path staged) throws IOException {
     if (disk.kind(staged) != Disk.Kind.NOTHING) {
-      CheckpointFiles.delete(disk, staged);
+      DurableFiles.deleteTree(disk, staged);
     }
   }
 
@@ -393,7 +397,7 @@ public final class GroupCheckpoints {
     instances.remove(instance);
     disk.rename(directoryOf(instance), going);
     disk.syncDirectory(directory);
-    CheckpointFiles.delete(disk, going);
+    DurableFiles.deleteTree(disk, going);
   }
 
   /** Returns whether the group has a directory, which {@link #deleteAll} removes. */
@@ -405,7 +409,7 @@ public final class GroupCheckpoints {
   public void deleteAll() throws IOException {
     instances.clear();
     if (disk.kind(directory) != Disk.Kind.NOTHING) {
-      CheckpointFiles.delete(disk, directory);
+      DurableFiles.deleteTree(disk, directory);
       disk.syncDirectory(DurableFiles.parent(directory));
     }
   }

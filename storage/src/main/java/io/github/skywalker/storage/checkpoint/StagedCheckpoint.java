@@ -98,7 +98,7 @@ public final class StagedCheckpoint {
       Path path = checkpoints.directory().resolve(name);
       boolean same = path.equals(directory) && disk.kind(path) == Disk.Kind.DIRECTORY;
       if (name.startsWith(RECEIVING) && !same) {
-        CheckpointFiles.delete(disk, path);
+        DurableFiles.deleteTree(disk, path);
       }
     }
   }
@@ -354,6 +354,6 @@ public final class StagedCheckpoint {
   /** Deletes the received data. */
   public void discard() throws IOException {
     closeFile();
-    CheckpointFiles.delete(disk, directory);
+    DurableFiles.deleteTree(disk, directory);
   }
 }

@@ -20,6 +20,16 @@ public final class DurableFiles {
 
   private DurableFiles() {}
 
+  /** Deletes a directory with all its content. Deletes a link, and not its target. */
+  public static void deleteTree(Disk disk, Path directory) throws IOException {
+    if (disk.kind(directory) == Disk.Kind.DIRECTORY) {
+      for (String name : disk.list(directory)) {
+        deleteTree(disk, directory.resolve(name));
+      }
+    }
+    disk.delete(directory);
+  }
+
   /**
    * Creates a directory and its missing parents, and syncs their names.
    *

@@ -110,7 +110,8 @@ final class RecoverGroupCommand implements Callable<Integer> {
     out.print(table);
     out.println(
         "Changes after these instances may be lost, even if they were acknowledged. The groups get"
-            + " new ids, and all other replicas are deleted when a group has two members again.");
+            + " new ids. When a group has two members again, its newer replicas are set aside, and"
+            + " the others are deleted.");
     out.flush();
   }
 

@@ -1,0 +1,342 @@
+package io.github.skywalker.paxos.managed;
+
+import com.google.common.base.Splitter;
+import com.google.common.base.Throwables;
+import com.google.common.primitives.Longs;
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.network.Network;
+import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.proto.CatalogCommand;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.proto.KeptReplica;
+import io.github.skywalker.proto.RecoverGroup;
+import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.RunLoop;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Deletes and recovers groups. Both decide by the views of several nodes, and complete only when
+ * the former group cannot acknowledge anything any more. Rules G6, G9, G10.
+ *
+ * <p>Thread: any for the calls; their steps run on the management loop.
+ */
+final class GroupEndings {
+
+  private static final long FIRST_PAUSE_NANOS = 2_000_000;
+
+  private final RunLoop loop;
+  private final Clock clock;
+  private final long leaseNanos;
+  private final Network network;
+  private final ClusterView view;
+  private final CatalogAccess access;
+  private final Surveys surveys;
+
+  /** The pauses between the surveys of ending groups. */
+  private final Set<CompletableFuture<Void>> pauses = new LinkedHashSet<>();
+
+  GroupEndings(
+      NodeResources resources,
+      Network network,
+      ClusterView view,
+      CatalogAccess access,
+      Surveys surveys) {
+    this.loop = resources.loops().ofManagement();
+    this.clock = resources.clock();
+    this.leaseNanos = resources.options().lease().toNanos();
+    this.network = network;
+    this.view = view;
+    this.access = access;
+    this.surveys = surveys;
+  }
+
+  private <T extends @Nullable Object> CompletableFuture<T> whenCurrent(
+      Supplier<CompletableFuture<T>> step) {
+    return access.catchUp().thenComposeAsync(applied -> step.get(), loop);
+  }
+
+  /* Recovery. */
+
+  /** See {@link Catalog#outages}. */
+  CompletableFuture<List<Catalog.Outage>> outages() {
+    return whenCurrent(
+        () -> {
+          List<CatalogGroup> doubtful =
+              view.catalog().groups().stream()
+                  .filter(row -> row.getId() != Catalog.GROUP && !view.hasMajority(row))
+                  .toList();
+          return surveys
+              .of(doubtful)
+              .thenApply(
+                  seen ->
+                      doubtful.stream()
+                          .filter(row -> !seen.hasMajority(row))
+                          .map(row -> outage(row, seen))
+                          .toList());
+        });
+  }
+
+  private Catalog.Outage outage(CatalogGroup row, Sightings seen) {
+    KeptReplica newest = Sources.newest(row, seen.replicasOf(row.getId()));
+    long reported =
+        row.getMembersList().stream()
+            .mapToLong(node -> view.replica(node, row.getId()).chosenUpTo())
+            .max()
+            .orElse(0);
+    long kept = row.getKeptList().stream().mapToLong(KeptReplica::getUpTo).max().orElse(0);
+    return new Catalog.Outage(
+        row.getId(),
+        row.getName(),
+        newest.getNode(),
+        newest.getUpTo(),
+        Longs.max(reported, kept, newest.getUpTo()));
+  }
+
+  /** See {@link Catalog#recoverGroup}. */
+  CompletableFuture<Integer> recover(int group) {
+    return whenCurrent(
+        () -> {
+          CatalogGroup row = group == Catalog.GROUP ? null : view.catalog().group(group);
+          if (row == null) {
+            throw new NodeException(
+                Status.INVALID_NODE, "the cluster has no group with the id " + group);
+          }
+          return surveys
+              .of(List.of(row))
+              .thenCompose(
+                  seen ->
+                      access.submit(CatalogCommand.newBuilder().setRecover(recoveryOf(row, seen))))
+              .thenCompose(done -> awaitEnd(row, node -> true).thenApply(ended -> done.getGroup()));
+        });
+  }
+
+  private RecoverGroup recoveryOf(CatalogGroup row, Sightings seen) {
+    int group = row.getId();
+    if (seen.hasMajority(row)) {
+      throw new NodeException(
+          Status.CONFLICT,
+          "the group \""
+              + row.getName()
+              + "\" has a majority, and needs no recovery: its members "
+              + seen.voters(row)
+              + " vote");
+    }
+    for (int member : row.getMembersList()) {
+      // That replica may be the newest one, or may complete the majority.
+      if (seen.runs(member) && !seen.hasOpened(member, group)) {
+        throw new NodeException(
+            Status.UNAVAILABLE,
+            "node "
+                + member
+                + " runs, but has not opened its replica of the group \""
+                + row.getName()
+                + "\". Wait until it has, or look for the cause in its log. To give up that"
+                + " replica, stop the node");
+      }
+    }
+    KeptReplica newest = Sources.newest(row, seen.replicasOf(group));
+    if (newest.getNode() == 0) {
+      throw new NodeException(
+          Status.UNAVAILABLE,
+          "no running node has a working replica of the group \""
+              + row.getName()
+              + "\". Start one of the nodes "
+              + row.getMembersList()
+              + ", or delete the group");
+    }
+    RecoverGroup.Builder recovery =
+        RecoverGroup.newBuilder().setGroup(group).setNode(newest.getNode());
+    if (view.hasFormat4()) {
+      recovery.setUpTo(newest.getUpTo());
+    }
+    return (newest.getGroup() == group ? recovery : recovery.setSource(newest.getGroup())).build();
+  }
+
+  /* Deletion. */
+
+  /** See {@link Catalog#deleteGroup}. */
+  CompletableFuture<Void> delete(String name) {
+    return whenCurrent(
+        () -> {
+          CatalogGroup row = view.catalog().group(name);
+          if (row == null) {
+            throw new NodeException(Status.INVALID_NODE, CatalogCommands.noGroup(name));
+          }
+          return requireReachable(row)
+              .thenCompose(reachable -> access.submit(CatalogCommand.newBuilder().setDelete(name)))
+              .thenCompose(
+                  done ->
+                      // Another call may have given the name to a new group, whose members are
+                      // unknown here.
+                      awaitEnd(
+                          done.getGroup() == row.getId() ? row : onAllNodes(name, done.getGroup()),
+                          this::isGone));
+        });
+  }
+
+  private CatalogGroup onAllNodes(String name, int group) {
+    CatalogGroup.Builder row = CatalogGroup.newBuilder().setId(group).setName(name);
+    view.catalog().nodes().forEach(node -> row.addFounders(node.getMember().getNode()));
+    return row.build();
+  }
+
+  /** Fails if the members that cannot learn of a deletion are enough to serve the group. */
+  private CompletableFuture<Void> requireReachable(CatalogGroup row) {
+    if (cutOff(row, view::isUp).size() < leastMajority(row)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return surveys
+        .of(List.of(row))
+        .thenAccept(
+            seen -> {
+              List<Integer> cutOff = cutOff(row, seen::runs);
+              if (cutOff.size() >= leastMajority(row)) {
+                throw new NodeException(
+                    Status.UNAVAILABLE,
+                    "the group \""
+                        + row.getName()
+                        + "\" was not deleted: the nodes "
+                        + cutOff
+                        + " do not answer, and may still serve it. Repeat the call when they have"
+                        + " returned. If they are lost for good, drain them first");
+              }
+            });
+  }
+
+  private List<Integer> cutOff(CatalogGroup row, IntPredicate runs) {
+    return possibleMembers(row).stream().filter(node -> !runs.test(node) && !isGone(node)).toList();
+  }
+
+  /** Whether a silent node was given up, or its host answers that no process listens. */
+  private boolean isGone(int node) {
+    CatalogNode row = view.catalog().node(node);
+    return row == null
+        || row.getState() != CatalogNode.State.ACTIVE
+        || network.failure(node).filter(GroupEndings::isRefusedEverywhere).isPresent();
+  }
+
+  private static boolean isRefusedEverywhere(String failures) {
+    return Splitter.on("; ")
+        .splitToStream(failures)
+        .allMatch(each -> each.contains("Connection refused"));
+  }
+
+  /* The end of the former group. */
+
+  /** The catalog may not know yet that a move has changed the members. */
+  private static Set<Integer> possibleMembers(CatalogGroup row) {
+    Set<Integer> nodes =
+        new TreeSet<>(row.getMembersCount() == 0 ? row.getFoundersList() : row.getMembersList());
+    nodes.add(row.getMove().getTo());
+    nodes.remove(0);
+    return nodes;
+  }
+
+  private static int leastMajority(CatalogGroup row) {
+    boolean shrinks = row.hasMove() && row.getMove().getTo() == 0;
+    return (row.getMembersCount() - (shrinks ? 1 : 0)) / 2 + 1;
+  }
+
+  /**
+   * Waits until the replicas that may be open are no majority, and up to a lease for those on the
+   * other running nodes.
+   *
+   * @param isGone whether a node that no other one hears has stopped
+   */
+  private CompletableFuture<Void> awaitEnd(CatalogGroup row, IntPredicate isGone) {
+    Ending ending = new Ending(row, isGone);
+    loop.execute(() -> ending.look(FIRST_PAUSE_NANOS));
+    return ending.done;
+  }
+
+  /** The wait for the end of a group that this node's copy of the catalog has removed. */
+  private final class Ending {
+    private final CatalogGroup row;
+    private final IntPredicate isGone;
+    private final long catalogInstance = view.catalogUpTo();
+    private final long began = clock.nanos();
+    private final CompletableFuture<Void> done = new CompletableFuture<>();
+
+    Ending(CatalogGroup row, IntPredicate isGone) {
+      this.row = row;
+      this.isGone = isGone;
+    }
+
+    void look(long pauseNanos) {
+      var unused =
+          surveys
+              .of(List.of(row))
+              .whenComplete(
+                  (seen, failure) -> {
+                    String obstacle =
+                        failure != null
+                            ? Throwables.getRootCause(failure).getMessage()
+                            : obstacle(seen);
+                    if (obstacle == null) {
+                      done.complete(null);
+                    } else if (surveys.isStopped()
+                        || clock.nanos() - began > CatalogAccess.TIMEOUT.toNanos()) {
+                      giveUp(obstacle);
+                    } else {
+                      var unusedToo =
+                          pause(pauseNanos)
+                              .thenRun(() -> look(Math.min(2 * pauseNanos, leaseNanos / 8)));
+                    }
+                  });
+    }
+
+    private @Nullable String obstacle(Sightings seen) {
+      Set<Integer> open = possibleMembers(row);
+      open.addAll(seen.holders(row.getId()));
+      open.removeIf(
+          node ->
+              seen.runs(node)
+                  ? seen.hasEnded(node, row.getId(), catalogInstance)
+                  : isGone.test(node));
+      boolean isPatient = clock.nanos() - began < leaseNanos && open.stream().anyMatch(seen::runs);
+      return isPatient || open.size() >= leastMajority(row)
+          ? "the nodes " + open + " have not closed their replicas"
+          : null;
+    }
+
+    private void giveUp(String obstacle) {
+      done.completeExceptionally(
+          new NodeException(
+              Status.TIMEOUT,
+              "the catalog has ended group "
+                  + row.getId()
+                  + " (\""
+                  + row.getName()
+                  + "\"), but that group may still answer requests: "
+                  + obstacle));
+    }
+  }
+
+  private CompletableFuture<Void> pause(long nanos) {
+    CompletableFuture<Void> pause = new CompletableFuture<>();
+    pauses.add(pause);
+    loop.at(
+        clock.nanos() + nanos,
+        () -> {
+          pauses.remove(pause);
+          pause.complete(null);
+        });
+    return pause;
+  }
+
+  /** Fails the calls that wait for other nodes. Thread: management loop. */
+  void stop() {
+    surveys.stop();
+    List.copyOf(pauses).forEach(pause -> pause.complete(null));
+  }
+}

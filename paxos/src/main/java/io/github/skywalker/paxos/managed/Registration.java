@@ -1,0 +1,106 @@
+package io.github.skywalker.paxos.managed;
+
+import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.proto.CatalogCommand;
+import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.proto.PlacedNode;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the row of this node in the catalog up to date: its address, its zone, and whether its disk
+ * has room for further replicas. Rule G14.
+ *
+ * <p>Thread: management loop.
+ */
+final class Registration {
+
+  private static final Logger log = LoggerFactory.getLogger(Registration.class);
+
+  private final NodeResources resources;
+  private final PlacedNode self;
+  private final ClusterView view;
+  private final Tasks tasks;
+  private final CatalogAccess catalog;
+  private @Nullable Long measuredAt;
+
+  /** Thread: any. */
+  private volatile boolean lacksSpace;
+
+  Registration(
+      NodeResources resources,
+      PlacedNode self,
+      ClusterView view,
+      Tasks tasks,
+      CatalogAccess catalog) {
+    this.resources = resources;
+    this.self = self;
+    this.view = view;
+    this.tasks = tasks;
+    this.catalog = catalog;
+  }
+
+  /** Makes the next step. Returns whether the catalog knows this node. */
+  boolean check(long now) {
+    measure(now);
+    CatalogNode row = view.catalog().node(view.self());
+    if (row == null || !isCurrent(row)) {
+      tasks.run(
+          Tasks.REGISTER,
+          "Registering this node in the catalog",
+          () -> catalog.submit(CatalogCommand.newBuilder().setRegister(self)));
+    } else if (row.getLacksSpace() != lacksSpace && view.hasFormat4()) {
+      CatalogNode.Builder space =
+          CatalogNode.newBuilder().setMember(self.getMember()).setLacksSpace(lacksSpace);
+      tasks.run(
+          Tasks.REGISTER,
+          "Reporting the free space to the catalog",
+          () -> catalog.submit(CatalogCommand.newBuilder().setSpace(space)));
+    } else {
+      tasks.settled(Tasks.REGISTER);
+    }
+    return row != null;
+  }
+
+  private boolean isCurrent(CatalogNode row) {
+    return row.getMember().equals(self.getMember())
+        && row.getZone().equals(self.getZone())
+        && (row.getState() == CatalogNode.State.ACTIVE
+            || row.getState() == CatalogNode.State.DRAINING);
+  }
+
+  /** A disk is full if the log cannot make another file. It has room again if two files fit. */
+  private void measure(long now) {
+    NodeOptions options = resources.options();
+    if (options.storage() == NodeOptions.Storage.MEMORY
+        || (measuredAt != null && now - measuredAt < options.lease().toNanos() / 4)) {
+      return;
+    }
+    measuredAt = now;
+    try {
+      long room =
+          resources.world().disk().usableBytes(options.dataDirectory().toAbsolutePath())
+              - options.diskReserveBytes();
+      lacksSpace = room < (lacksSpace ? 2L : 1L) * resources.world().segmentBytes(options);
+    } catch (IOException failed) {
+      if (!lacksSpace) {
+        log.warn(
+            "The free space of the data directory is unknown, so this node takes no further"
+                + " replicas: {}",
+            failed.getMessage());
+      }
+      lacksSpace = true;
+    }
+  }
+
+  /** Returns why this node gets no further replicas; null if it does. Thread: any. */
+  @Nullable String warning() {
+    return lacksSpace
+        ? "this node takes no further replicas, because its disk has no room for the log beyond"
+            + " NodeOptions.diskReserveBytes"
+        : null;
+  }
+}

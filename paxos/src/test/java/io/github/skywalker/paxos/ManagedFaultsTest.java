@@ -1,0 +1,208 @@
+package io.github.skywalker.paxos;
+
+import static io.github.skywalker.paxos.ManagedCluster.TYPE;
+import static io.github.skywalker.paxos.ManagedCluster.text;
+import static io.github.skywalker.paxos.TestCluster.bytes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.client.Client;
+import io.github.skywalker.client.RemoteGroup;
+import io.github.skywalker.util.Await;
+import io.github.skywalker.util.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Managed clusters with real threads and files, in which code of the application or nodes fail. */
+@Tag("extended")
+final class ManagedFaultsTest {
+
+  @TempDir Path directory;
+
+  private ManagedCluster cluster;
+
+  @BeforeEach
+  void assignAddresses() throws IOException {
+    cluster = new ManagedCluster(directory, 4);
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  private static void append(Node node, int group, String value) {
+    ProposeResult result = node.propose(group, bytes(value)).join();
+    assertEquals(Status.OK, result.status(), result.detail());
+  }
+
+  private int holderOf(String name) {
+    return cluster.placeOf(
+        cluster
+            .awaitSettled(0, layout -> true)
+            .group(name)
+            .orElseThrow()
+            .replicas()
+            .get(0)
+            .nodeId());
+  }
+
+  @Test
+  void aClientNeverReachesTheDeletedGroupOfAName() throws IOException {
+    Catalog catalog = cluster.startFirst(4).catalog(0);
+    try (Client client = Client.connect(cluster.address(0))) {
+      RemoteGroup group = client.group("a");
+      for (int round = 0; round < 8; round++) {
+        int id = catalog.createGroup("a", TYPE, 1).join();
+        String value = "value " + round;
+        // The first proposal may belong to the session with the deleted group.
+        Await.seconds(30).until(() -> group.propose(bytes(value)).join().status() == Status.OK);
+        assertEquals(
+            value,
+            text(cluster.node(0).query(id, new byte[0], ReadConsistency.LINEARIZABLE).join()));
+        catalog.deleteGroup("a").join();
+        List<CompletableFuture<byte[]>> reads =
+            IntStream.range(0, 4)
+                .mapToObj(
+                    place ->
+                        cluster.node(place).query(id, new byte[0], ReadConsistency.LINEARIZABLE))
+                .toList();
+        reads.forEach(read -> assertThrows(CompletionException.class, read::join));
+      }
+    }
+  }
+
+  @Test
+  void aGroupIsDeletedWhileItsOnlyNodeIsStopped() throws IOException {
+    int group = cluster.startFirst(3).catalog(0).createGroup("a", TYPE, 1).join();
+    append(cluster.node(0), group, "old");
+    int holder = holderOf("a");
+    cluster.stop(holder);
+    Catalog catalog = cluster.catalog((holder + 1) % 3);
+    // The call is refused until the node has tried to connect again.
+    Await.seconds(30)
+        .until(() -> catalog.deleteGroup("a").handle((done, failure) -> failure == null).join());
+
+    assertNotEquals(Status.OK, cluster.start(holder).propose(group, bytes("late")).join().status());
+  }
+
+  @Test
+  void aNodeWhoseCallbackBlocksServesOthersAndIsDrained() throws IOException {
+    int group = cluster.startFirst(4).catalog(0).createGroup("a", TYPE, 1).join();
+    int sick = holderOf("a");
+    int other = (sick + 1) % 4;
+    CompletableFuture<Void> blocks = new CompletableFuture<>();
+    CompletableFuture<Void> mayReturn = new CompletableFuture<>();
+    cluster
+        .node(sick)
+        .propose(
+            group,
+            bytes("first"),
+            result -> {
+              blocks.complete(null);
+              mayReturn.join();
+            });
+    try (Client client = Client.connect(cluster.address(sick))) {
+      blocks.join();
+      append(cluster.node(other), group, "of a node");
+      assertEquals(Status.OK, client.group("a").propose(bytes("of a client")).join().status());
+      assertEquals(
+          "first,of a node,of a client", text(client.group("a").query(new byte[0]).join()));
+
+      cluster.catalog(other).drain(cluster.id(sick)).join();
+      cluster.awaitLayout(
+          other, layout -> ManagedCluster.replicasOn(layout, cluster.id(sick)) == 0);
+    } finally {
+      mayReturn.complete(null);
+    }
+  }
+
+  @Test
+  void aReplacedReplicaThatHasHaltedCanBeOpenedAsANodeOfItsOwn() throws IOException {
+    AtomicBoolean mayFail = new AtomicBoolean();
+    cluster.managedOptions =
+        managed ->
+            managed
+                .replaceAfter(Duration.ofSeconds(3))
+                .groupType(
+                    "flaky",
+                    group ->
+                        group.machine(
+                            execution -> {
+                              if (text(execution.copyValue()).equals("fatal")
+                                  && mayFail.getAndSet(false)) {
+                                throw new IllegalStateException("Fails on one node");
+                              }
+                              return null;
+                            }));
+    int group = cluster.startFirst(4).catalog(0).createGroup("a", "flaky", 3).join();
+    append(cluster.node(0), group, "old");
+    mayFail.set(true);
+    append(cluster.node(0), group, "fatal");
+
+    int sick =
+        Await.seconds(60)
+            .until(
+                () ->
+                    IntStream.range(0, 4)
+                        .filter(place -> Files.exists(setAside(place, group)))
+                        .findAny(),
+                OptionalInt::isPresent)
+            .getAsInt();
+    cluster.awaitSettled(sick, layout -> ManagedCluster.replicasOn(layout, cluster.id(sick)) == 0);
+    Await.seconds(30)
+        .until(() -> cluster.node(sick).health().warnings().toString().contains("set aside in"));
+
+    Member only = new Member(1, "127.0.0.1", FreePorts.find());
+    NodeOptions options =
+        NodeOptions.builder()
+            .self(only)
+            .dataDirectory(setAside(sick, group))
+            .segmentBytes(4 << 20)
+            .diskReserveBytes(0)
+            .group(
+                GroupOptions.builder(group)
+                    .foundingMembers(List.of(only))
+                    .machine(new ManagedCluster.ListMachine())
+                    .build())
+            .build();
+    try (Node node = PaxosNode.start(options)) {
+      node.ready().join();
+      assertEquals(
+          "old,fatal", text(node.query(group, new byte[0], ReadConsistency.LINEARIZABLE).join()));
+    }
+  }
+
+  private Path setAside(int place, int group) {
+    return cluster.dataDirectory(place).resolve("set-aside/" + group);
+  }
+
+  @Test
+  void aNewClusterUsesTheNewestFormatAlsoOnNodesThatJoinLater() throws IOException {
+    cluster.startFirst(3).start(3).ready().join();
+    IntStream.range(0, 4).forEach(place -> assertTrue(cluster.node(place).formats().isFinalized()));
+  }
+}
