@@ -122,6 +122,19 @@ final class Convergence {
         return "another state of " + each;
       }
     }
+    Layout.Group catalog = layout.group("").orElseThrow();
+    for (Layout.Host each : layout.nodes()) {
+      int id = each.member().nodeId();
+      // Rule G13: without another node for its place, only an operator removes it from the catalog.
+      if (!each.isUp()
+          && each.state() == Layout.State.ACTIVE
+          && running().size() < catalog.wantedReplicas()
+          && each.replicas() == 1
+          && Evenness.members(catalog).contains(id)) {
+        operator.call(host, "drain", node -> node.control().catalog().drain(id));
+        return "the drain of " + each;
+      }
+    }
     for (CatalogOperator.Created group : operator.groups()) {
       if (group.id == 0) {
         operator.create(host, group);

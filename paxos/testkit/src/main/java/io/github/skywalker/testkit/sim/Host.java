@@ -9,6 +9,7 @@ import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.testkit.disk.CrashDisk;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
@@ -77,6 +78,14 @@ final class Host {
 
   /** The true time until which the apply loops run no task. */
   private long occupiedUntil;
+
+  /**
+   * Matches the roles of the loops on which code of the application hangs; null if there are none.
+   */
+  private Pattern blocked;
+
+  /** The number of times that the host has got a new address. */
+  private int moves;
 
   /** Whether no process is started on this host any more. */
   private boolean givenUp;
@@ -161,7 +170,23 @@ final class Host {
   }
 
   Member member() {
-    return member(id);
+    Member first = member(id);
+    return moves == 0 ? first : new Member(id, first.host() + "-" + moves, first.port());
+  }
+
+  /** Gives the host a new name for its next process. The former name then leads nowhere. */
+  void changeAddress() {
+    moves++;
+  }
+
+  /** Lets code of the application hang for good on the loops whose roles match an expression. */
+  void block(String roles) {
+    blocked = Pattern.compile(".*-(" + roles + ")");
+  }
+
+  /** Returns how long the next task of a loop must wait for code of the application. */
+  long blockedFor(String loop) {
+    return blocked != null && blocked.matcher(loop).matches() ? Duration.ofDays(1).toNanos() : 0;
   }
 
   static Member member(int id) {

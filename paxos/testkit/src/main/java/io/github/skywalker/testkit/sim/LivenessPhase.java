@@ -368,6 +368,9 @@ final class LivenessPhase {
           finalOperations.add(proposeAt(host, group.group()));
           finalOperations.add(readAt(host, group.group()));
         } else if (mustFollow(host)) {
+          if (swarm.followersPropose()) {
+            finalOperations.add(proposeAt(host, group.group()));
+          }
           finalOperations.add(readAt(host, group.group()));
         }
       }
@@ -419,7 +422,9 @@ final class LivenessPhase {
         Host host = each.process.host();
         finalOperations.remove(each);
         // A change that was pending may have removed the node.
-        if (reads ? mayRead(host, each.group) : isMember(host, each.group)) {
+        if (reads || swarm.followersPropose()
+            ? mayRead(host, each.group)
+            : isMember(host, each.group)) {
           finalOperations.add(reads ? readAt(host, each.group) : proposeAt(host, each.group));
         }
         return "an answer at node " + host.id();

@@ -106,6 +106,9 @@ final class ResultChecker {
   private void applied(Operation operation, ProposeResult result) {
     RecordingMachine machine = machines.of(operation.process, operation.group, operation.machine);
     boolean applied = operation.executedAt != 0 && operation.place < machine.executed();
+    if (operation.process.host().swarm().isFollower(operation.process.host().id())) {
+      figures.count("proposals of followers executed");
+    }
     boolean covered = result.instance() == 0 && result.output() == null;
     if (!applied || (!covered && result.instance() != operation.executedAt)) {
       judge.fail(

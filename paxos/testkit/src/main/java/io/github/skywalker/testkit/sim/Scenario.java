@@ -67,6 +67,17 @@ enum Scenario {
   /** Clients and nodes send requests to a managed cluster; see {@link SendersRun}. */
   SENDERS,
 
+  /**
+   * The catalog grows, and its nodes change addresses, hang and fill up; see {@link CatalogRun}.
+   */
+  CATALOGS,
+
+  /** Managed groups are deleted and recovered, and their replicas fail; see {@link RepairsRun}. */
+  REPAIRS,
+
+  /** Followers take proposals, and forward them to the master. */
+  FOLLOWERS,
+
   /** A managed cluster whose nodes and groups come and go; see {@link ManagedRun}. */
   MANAGED,
   /** A managed cluster in which groups often return to nodes that have removed them. */
@@ -97,7 +108,9 @@ enum Scenario {
         || this == FOUNDERS
         || this == FORKS
         || this == NAMESAKES
-        || this == SENDERS;
+        || this == SENDERS
+        || this == CATALOGS
+        || this == REPAIRS;
   }
 
   /**
@@ -107,9 +120,9 @@ enum Scenario {
     return this == BRIDGES || this == STRAGGLERS || this == LINKS;
   }
 
-  /** Whether the time of day may jump. A jump ends sessions, which {@link #SENDERS} relies on. */
+  /** Whether the time of day may jump. A jump ends sessions, which some scripts rely on. */
   boolean hasWrongClocks() {
-    return !placesMasters() && this != SENDERS;
+    return !placesMasters() && this != SENDERS && this != CATALOGS && this != REPAIRS;
   }
 
   /** The random draws that differ from those of {@link #SWARM}. */
@@ -302,7 +315,20 @@ enum Scenario {
       case BRIDGES -> severalMasters();
       case STRAGGLERS -> severalMasters().part("lease", 0.75, 0.8).part("groups", 0.65, 1);
       case FORKS, NAMESAKES -> scripted().part("cluster", 0, 0.6);
-      case SENDERS ->
+      case FOLLOWERS ->
+          small()
+              .always(Fault.WANDERING_CUTS)
+              .often(
+                  Fault.KILLS,
+                  Fault.LOSS,
+                  Fault.REORDERING,
+                  Fault.REPETITION,
+                  Fault.RETIREMENTS,
+                  Fault.CHANGES)
+              .yes("followers")
+              .no("no forwarding")
+              .part("load", 0.2, 0.6);
+      case SENDERS, CATALOGS, REPAIRS ->
           small()
               .always(Fault.CHANGES)
               .part("cluster", 0, 0)
@@ -420,6 +446,8 @@ enum Scenario {
       case FORKS -> List.of("acknowledged values lost");
       case NAMESAKES -> List.of("values in groups with one id");
       case SENDERS -> List.of("steps of senders", "connections of clients");
+      case CATALOGS, REPAIRS -> List.of("steps of managed scripts");
+      case FOLLOWERS -> List.of("proposals of followers executed");
       case LINKS -> List.of("kilobytes caught up over slow links");
       case MANAGED ->
           List.of("membership changes", "replicas dropped", "routed proposal: OK", "query: OK");

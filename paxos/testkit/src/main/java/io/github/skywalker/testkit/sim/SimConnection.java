@@ -108,7 +108,7 @@ final class SimConnection {
       end();
       return;
     }
-    if (there.isMistakenBy(from)) {
+    if (!from.canReach(there) || there.isMistakenBy(from)) {
       end();
       return;
     }

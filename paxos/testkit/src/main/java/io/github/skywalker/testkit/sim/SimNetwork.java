@@ -6,6 +6,9 @@ import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.network.Admission;
 import io.github.skywalker.network.Network;
+import io.github.skywalker.network.Network.AddressSource;
+import io.github.skywalker.network.Network.Lane;
+import io.github.skywalker.network.Network.Receiver;
 import io.github.skywalker.network.Reassembly;
 import io.github.skywalker.network.Visitors;
 import io.github.skywalker.proto.Envelope;
@@ -19,6 +22,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +44,10 @@ final class SimNetwork implements Network {
 
   private static final class Peer {
     Member member;
+
+    /** The host names under which the node is known. */
+    final Set<String> hosts = new HashSet<>();
+
     final Map<Lane, SimConnection> out = new TreeMap<>();
     final Map<Lane, SimConnection> in = new TreeMap<>();
     int boot;
@@ -58,6 +66,7 @@ final class SimNetwork implements Network {
 
     Peer(Member member) {
       this.member = member;
+      hosts.add(member.host());
     }
   }
 
@@ -173,7 +182,7 @@ final class SimNetwork implements Network {
 
   @Override
   public void know(Member member, AddressSource source) {
-    // A simulated node has only one address, so the founding membership in its options adds none.
+    // A node of a static cluster keeps its address, so the founding membership adds none.
     if (closed || member.nodeId() == id() || source == AddressSource.FOUNDING) {
       return;
     }
@@ -182,6 +191,7 @@ final class SimNetwork implements Network {
       return;
     }
     Peer peer = known != null ? known : add(member);
+    peer.hosts.add(member.host());
     peer.isMember |= source == AddressSource.LOG;
     peer.isSeed |= source == AddressSource.SEEDS;
     endRarePause(peer);
@@ -214,6 +224,18 @@ final class SimNetwork implements Network {
     peers.put(member.nodeId(), peer);
     dial(peer, Lane.PROMPT);
     return peer;
+  }
+
+  /** Whether this node knows the present address of another one. */
+  boolean canReach(SimNetwork other) {
+    Peer peer = peers.get(other.id());
+    return peer == null || peer.hosts.contains(other.self.host());
+  }
+
+  @Override
+  public Optional<Member> presentAddress(int node) {
+    Peer peer = peers.get(node);
+    return peer == null || !peer.connected ? Optional.empty() : Optional.of(peer.member);
   }
 
   @Override
@@ -344,6 +366,8 @@ final class SimNetwork implements Network {
   void arrived(SimConnection connection) {
     Peer known = peers.get(connection.from().id());
     Peer peer = known != null ? known : add(connection.from().self);
+    peer.member = connection.from().self;
+    peer.hosts.add(peer.member.host());
     noteBoot(peer, connection.from().boot);
     SimConnection older = peer.in.put(connection.lane(), connection);
     if (older != null) {

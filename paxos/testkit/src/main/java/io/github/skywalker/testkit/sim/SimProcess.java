@@ -240,6 +240,7 @@ final class SimProcess implements SimulatedNode.Surroundings {
           long most = own.nextInt(64) == 0 ? 20 * typical : typical;
           long delay = 1 + own.nextLong(most);
           delay = name.contains("apply") ? Math.max(delay, host.occupiedFor()) : delay;
+          delay = Math.max(delay, host.blockedFor(name));
           return name.endsWith("-log") ? Math.max(delay, host.hangsFor()) : delay;
         });
   }

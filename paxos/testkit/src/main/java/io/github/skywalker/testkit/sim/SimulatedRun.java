@@ -79,6 +79,9 @@ public final class SimulatedRun {
   /** Null in all other scenarios. */
   private final SendersRun senders;
 
+  /** Null except in the scenarios of {@link CatalogRun} and {@link RepairsRun}. */
+  private final ManagedScript scripted;
+
   private SimulatedRun(Seed seed, boolean keepsLines, Reduction reduction, Experiment experiment) {
     draws = new Draws(seed.number());
     swarm = new Swarm(draws, seed, reduction, experiment);
@@ -101,6 +104,10 @@ public final class SimulatedRun {
     }
     script = new Script(swarm, fabric, hosts, draws.of("script"), this::step);
     senders = seed.scenario() == Scenario.SENDERS ? new SendersRun(script) : null;
+    scripted =
+        seed.scenario() == Scenario.CATALOGS || seed.scenario() == Scenario.REPAIRS
+            ? new ManagedScript(script)
+            : null;
     if (!seed.scenario().isScripted() && !seed.scenario().isManaged()) {
       hosts.forEach(oracle::watchDisk);
     }
@@ -197,6 +204,8 @@ public final class SimulatedRun {
       case FORKS -> new Fork(script).play();
       case NAMESAKES -> new Namesakes(script).play();
       case SENDERS -> senders.play();
+      case CATALOGS -> new CatalogRun(script, scripted).play();
+      case REPAIRS -> new RepairsRun(script, scripted).play();
       case LINKS -> new SlowLink(script).play();
       case MANAGED, RETURNS -> managed.play();
       default -> playRandomly();
@@ -302,6 +311,9 @@ public final class SimulatedRun {
     if (managed != null) {
       return node.managed(managed.options(process, this::limit)).build();
     }
+    if (scripted != null) {
+      return node.managed(scripted.options(process.host(), this::limit)).build();
+    }
     if (senders != null) {
       return senders.options(process.host(), node, this::limit);
     }
@@ -359,6 +371,7 @@ public final class SimulatedRun {
         limit(GroupOptions.builder(group))
             .useMaster(group >= swarm.groupsWithoutMaster)
             .forwardToMaster(swarm.forwards)
+            .followersPropose(swarm.followersPropose())
             .fastFailover(swarm.hasFastFailover(process.host().id()));
     if (swarm.seed.scenario() == Scenario.NAMESAKES) {
       options.membership(Membership.founding(List.of(process.host().member())));

@@ -163,7 +163,9 @@ final class Swarm {
     faults.removeAll(reduction.without());
     spares = has(Fault.CHANGES) ? 1 + below("spares", 3) : 0;
     boolean mayFollow =
-        (seed.scenario().isSwarm() || seed.scenario() == Scenario.BRIDGES)
+        (seed.scenario().isSwarm()
+                || seed.scenario() == Scenario.BRIDGES
+                || seed.scenario() == Scenario.FOLLOWERS)
             && chance("followers", 4);
     followers = mayFollow ? 1 + below("how many followers", 2) : 0;
 
@@ -313,6 +315,10 @@ final class Swarm {
 
   int allNodes() {
     return allMembers() + followers;
+  }
+
+  boolean followersPropose() {
+    return seed.scenario() == Scenario.FOLLOWERS;
   }
 
   boolean isFollower(int node) {
