@@ -42,8 +42,8 @@ final class GroupEndings {
   private final CatalogAccess access;
   private final Surveys surveys;
 
-  /** The pauses between the surveys of ending groups. */
-  private final Set<CompletableFuture<Void>> pauses = new LinkedHashSet<>();
+  /** The waits that pause between two surveys. */
+  private final Set<Ending> pausing = new LinkedHashSet<>();
 
   GroupEndings(
       NodeResources resources,
@@ -255,7 +255,7 @@ final class GroupEndings {
    */
   private CompletableFuture<Void> awaitEnd(CatalogGroup row, IntPredicate isGone) {
     Ending ending = new Ending(row, isGone);
-    loop.execute(() -> ending.look(FIRST_PAUSE_NANOS));
+    loop.execute(ending::look);
     return ending.done;
   }
 
@@ -266,13 +266,20 @@ final class GroupEndings {
     private final long catalogInstance = view.catalogUpTo();
     private final long began = clock.nanos();
     private final CompletableFuture<Void> done = new CompletableFuture<>();
+    private long pauseNanos = FIRST_PAUSE_NANOS;
 
     Ending(CatalogGroup row, IntPredicate isGone) {
       this.row = row;
       this.isGone = isGone;
     }
 
-    void look(long pauseNanos) {
+    void resume() {
+      if (pausing.remove(this)) {
+        look();
+      }
+    }
+
+    void look() {
       var unused =
           surveys
               .of(List.of(row))
@@ -288,9 +295,9 @@ final class GroupEndings {
                         || clock.nanos() - began > CatalogAccess.TIMEOUT.toNanos()) {
                       giveUp(obstacle);
                     } else {
-                      var unusedToo =
-                          pause(pauseNanos)
-                              .thenRun(() -> look(Math.min(2 * pauseNanos, leaseNanos / 8)));
+                      pausing.add(this);
+                      loop.at(clock.nanos() + pauseNanos, this::resume);
+                      pauseNanos = Math.min(2 * pauseNanos, leaseNanos / 8);
                     }
                   });
     }
@@ -322,21 +329,9 @@ final class GroupEndings {
     }
   }
 
-  private CompletableFuture<Void> pause(long nanos) {
-    CompletableFuture<Void> pause = new CompletableFuture<>();
-    pauses.add(pause);
-    loop.at(
-        clock.nanos() + nanos,
-        () -> {
-          pauses.remove(pause);
-          pause.complete(null);
-        });
-    return pause;
-  }
-
   /** Fails the calls that wait for other nodes. Thread: management loop. */
   void stop() {
     surveys.stop();
-    List.copyOf(pauses).forEach(pause -> pause.complete(null));
+    List.copyOf(pausing).forEach(Ending::resume);
   }
 }

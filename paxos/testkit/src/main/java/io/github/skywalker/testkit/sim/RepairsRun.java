@@ -42,7 +42,8 @@ final class RepairsRun {
                 this::recoveryFromOldReplica,
                 this::haltedReplica,
                 this::unopenableReplica,
-                this::failingReplacements));
+                this::failingReplacements,
+                this::recoveryBehindCut));
     Collections.rotate(steps, (int) (1 - script.swarm.seed.number() % steps.size()));
     steps.add(0, () -> cluster.start(script.hosts.subList(0, 5)));
     cluster.play(steps);
@@ -182,6 +183,30 @@ final class RepairsRun {
         "host %d",
         survivor.id());
     lost.forEach(host -> release(host, group));
+    cluster.delete(NAME);
+  }
+
+  /**
+   * The operator wrongly takes two members for lost, which are only cut off. They must close their
+   * replicas when they hear of the recovery, and keep the values that they have acknowledged. Rules
+   * G6, G11.
+   */
+  private void recoveryBehindCut() {
+    int group = cluster.create(NAME, 3);
+    List<Host> members = members();
+    Host survivor = members.get(0);
+    List<Host> cutOff = members.subList(1, 3);
+    cluster.call("the pause", () -> ManagedScript.catalog(survivor).pauseMoves());
+    cluster.part(cutOff, cluster.runningExcept(cutOff));
+    cluster.call("the recovery", () -> ManagedScript.catalog(survivor).recoverGroup(group));
+    cluster.write(cutOff.get(0), group);
+    script.fabric.conditions().healAll();
+    cluster.await(
+        "the end of the former replicas",
+        () -> cutOff.stream().noneMatch(host -> Script.node(host).groups().contains(group)));
+    cluster.call("the end of the pause", () -> ManagedScript.catalog(survivor).resumeMoves());
+    cutOff.forEach(host -> awaitSetAside(host, group));
+    cutOff.forEach(host -> release(host, group));
     cluster.delete(NAME);
   }
 
