@@ -20,7 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SortedSet;
+import java.util.Set;
 import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,8 +59,8 @@ public final class SetAside {
   }
 
   /** Returns the groups that have a directory. */
-  public SortedSet<Integer> groups() throws IOException {
-    SortedSet<Integer> groups = new TreeSet<>();
+  public Set<Integer> groups() throws IOException {
+    Set<Integer> groups = new TreeSet<>();
     if (disk.exists(parent)) {
       disk.list(parent).stream().map(Ints::tryParse).filter(Objects::nonNull).forEach(groups::add);
     }

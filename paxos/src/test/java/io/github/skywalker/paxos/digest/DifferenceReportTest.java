@@ -12,6 +12,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.network.Network;
+import io.github.skywalker.network.Network.Lane;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.storage.StepLoop;
 import java.io.IOException;
@@ -55,7 +56,7 @@ final class DifferenceReportTest {
       };
 
   private final StateComparison comparison =
-      new StateComparison(1, network, loop, loop, loop, 1_000, NodeObserver.NONE);
+      new StateComparison(1, network, group -> loop, loop, loop, 1_000, NodeObserver.NONE);
 
   @BeforeEach
   void captureLog() {

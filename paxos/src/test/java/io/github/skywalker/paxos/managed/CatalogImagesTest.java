@@ -64,7 +64,13 @@ final class CatalogImagesTest {
       assertEquals(former.getNextGroup() + CatalogImages.SKIPPED_IDS, restored.nextGroup());
       assertEquals(
           List.of(),
-          Placement.plan(sites, restored.groups(), group -> true, Placement.Setbacks.NONE, 8),
+          Placement.plan(
+              sites,
+              restored.groups(),
+              group -> true,
+              (node, group) -> true,
+              Placement.Setbacks.NONE,
+              8),
           count + " nodes");
     }
   }
