@@ -4,6 +4,7 @@ import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -21,6 +22,9 @@ final class BallotReleases {
   private final RetryTimer retry;
   private final Map<Integer, TreeSet<Ballot>> unacknowledged = new TreeMap<>();
   private final Map<Integer, Ballot> last = new TreeMap<>();
+
+  /** The former members to which a release was not repeated until they acknowledged it. */
+  private final Set<Integer> skipped = new TreeSet<>();
 
   BallotReleases(long retryNanos, BuiltInState state, StepOutput out) {
     this.state = state;
@@ -41,6 +45,7 @@ final class BallotReleases {
 
   /** Tells one node that a ballot was released, perhaps again. */
   void release(Ballot ballot, int node, long now) {
+    skipped.remove(node);
     TreeSet<Ballot> ballots =
         unacknowledged.computeIfAbsent(node, id -> new TreeSet<>(Comparator.naturalOrder()));
     ballots.add(ballot);
@@ -69,6 +74,16 @@ final class BallotReleases {
     return ballots != null && ballots.contains(ballot);
   }
 
+  /** Repeats the last release to the skipped nodes that are members again. */
+  void settle(long now) {
+    if (!skipped.isEmpty()) {
+      skipped.stream()
+          .filter(state.membership()::contains)
+          .toList()
+          .forEach(node -> connected(node, now));
+    }
+  }
+
   long deadline() {
     return retry.at();
   }
@@ -76,7 +91,10 @@ final class BallotReleases {
   void due(long now) {
     if (retry.due(now)) {
       // A former member may have removed the group, and then never answers.
-      unacknowledged.keySet().removeIf(node -> !state.membership().contains(node));
+      unacknowledged.keySet().stream()
+          .filter(node -> !state.membership().contains(node))
+          .forEach(skipped::add);
+      unacknowledged.keySet().removeAll(skipped);
       if (unacknowledged.isEmpty()) {
         retry.stop();
       }

@@ -147,6 +147,9 @@ public final class Replica {
   /** Why the group has halted or stopped on this node; null while it runs. */
   private @Nullable String haltReason;
 
+  /** Whether the group was removed from this node. It then answers nothing. */
+  private boolean isDropped;
+
   /** The status of requests that come after the group has halted or stopped. */
   private Status lastStatus = Status.STOPPED;
 
@@ -354,6 +357,7 @@ public final class Replica {
       return;
     }
     considerVoting();
+    releases.settle(now);
     proposer.consider(requests.isWaiting(), now);
     requests.reads().pump(lease, readIndex(), leading().node(), proposer.mayLead(), now);
     proposer.pump(now);
@@ -480,7 +484,7 @@ public final class Replica {
         public void received(Event.Received event) {
           if (haltReason == null) {
             dispatcher.take(event.from(), event.message(), now);
-          } else if (event.message() instanceof Message.Release given) {
+          } else if (!isDropped && event.message() instanceof Message.Release given) {
             // The peer repeats the release until it is acknowledged.
             out.send(event.from(), new Message.Released(given.ballot()));
           }
@@ -636,6 +640,7 @@ public final class Replica {
 
         @Override
         public void drop(Event.Drop event) {
+          isDropped = true;
           Replica.this.stop();
           // Rule D9: the instance that a returning replica must learn before it votes.
           long known = state.membership().contains(options.self()) ? instances.top() : 0;
