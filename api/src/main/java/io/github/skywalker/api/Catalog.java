@@ -47,14 +47,14 @@ public interface Catalog {
   CompletableFuture<Integer> findGroup(String name);
 
   /**
-   * Deletes a group with all its data. When the future has completed, the group acknowledges no
+   * Deletes a group with all its data. When the future has succeeded, the group acknowledges no
    * proposal and answers no linearizable query any more. A new group with the same name gets
    * another id.
    *
    * <p>The future fails with {@link Status#UNAVAILABLE}, and nothing is changed, if a majority of
    * the members may run but cannot be reached. If these nodes are lost for good, {@link #drain}
    * them first. After {@link Status#TIMEOUT}, the group may be deleted while members still serve
-   * it.
+   * it; a repetition on the same node waits for them again.
    */
   CompletableFuture<Void> deleteGroup(String name);
 
@@ -125,8 +125,9 @@ public interface Catalog {
    *
    * @param group the present id of the group
    * @return the new id. The future fails with {@link Status#CONFLICT} if the group has a majority,
-   *     and with {@link Status#UNAVAILABLE} if it has no survivor, or this node does not reach a
-   *     majority of the catalog's members.
+   *     and with {@link Status#UNAVAILABLE} if it has no survivor, a running member has not opened
+   *     its replica, or this node does not reach a majority of the catalog's members. After a
+   *     success, the former id gets {@link Status#INVALID_NODE}.
    */
   CompletableFuture<Integer> recoverGroup(int group);
 

@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.managed;
 
 import com.google.common.base.Splitter;
 import com.google.common.base.Throwables;
+import com.google.common.cache.CacheBuilder;
 import com.google.common.primitives.Longs;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.NodeException;
@@ -17,6 +18,7 @@ import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class GroupEndings {
 
   private static final long FIRST_PAUSE_NANOS = 2_000_000;
+  private static final int MAX_UNCONFIRMED = 1_000;
 
   private final RunLoop loop;
   private final Clock clock;
@@ -44,6 +47,10 @@ final class GroupEndings {
 
   /** The waits that pause between two surveys. */
   private final Set<Ending> pausing = new LinkedHashSet<>();
+
+  /** The deleted groups whose end this node has not seen in time, by name. Thread: any. */
+  private final Map<String, CatalogGroup> unconfirmed =
+      CacheBuilder.newBuilder().maximumSize(MAX_UNCONFIRMED).<String, CatalogGroup>build().asMap();
 
   GroupEndings(
       NodeResources resources,
@@ -150,7 +157,7 @@ final class GroupEndings {
           Status.UNAVAILABLE,
           "no running node has a working replica of the group \""
               + row.getName()
-              + "\". Start one of the nodes "
+              + "\". Start or repair one of the nodes "
               + row.getMembersList()
               + ", or delete the group");
     }
@@ -169,7 +176,10 @@ final class GroupEndings {
     return whenCurrent(
         () -> {
           CatalogGroup row = view.catalog().group(name);
-          if (row == null) {
+          CatalogGroup deleted = unconfirmed.get(name);
+          if (row == null && deleted != null) {
+            return awaitDeletion(deleted);
+          } else if (row == null) {
             throw new NodeException(Status.INVALID_NODE, CatalogCommands.noGroup(name));
           }
           return requireReachable(row)
@@ -178,10 +188,23 @@ final class GroupEndings {
                   done ->
                       // Another call may have given the name to a new group, whose members are
                       // unknown here.
-                      awaitEnd(
-                          done.getGroup() == row.getId() ? row : onAllNodes(name, done.getGroup()),
-                          this::isGone));
+                      awaitDeletion(
+                          done.getGroup() == row.getId()
+                              ? row
+                              : onAllNodes(name, done.getGroup())));
         });
+  }
+
+  /** A repetition of the call waits again, although the catalog no longer has the name. */
+  private CompletableFuture<Void> awaitDeletion(CatalogGroup row) {
+    return awaitEnd(row, this::isGone)
+        .whenComplete(
+            (ended, failure) -> {
+              var unused =
+                  failure == null
+                      ? unconfirmed.remove(row.getName())
+                      : unconfirmed.put(row.getName(), row);
+            });
   }
 
   private CatalogGroup onAllNodes(String name, int group) {

@@ -126,7 +126,10 @@ final class LocalReplicas {
       former.keep(id, recovery);
     } else if (isDeleted) {
       former.forget(id);
-      tasks.run(id, "Deleting the replica", () -> removal.delete(id, state.copiedFrom(id)));
+      tasks.run(
+          id,
+          "Removing the replica of the former group",
+          () -> removal.delete(id, state.copiedFrom(id)));
     } else if (row != null && hasFailed(id) && isReplaced(row)) {
       tasks.run(id, "Setting the failed replica aside", () -> setAside(id));
     } else if (row != null

@@ -451,13 +451,11 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   @Override
   public List<Health.Problem> warnings() {
     SortedMap<String, SortedSet<Integer>> found = new TreeMap<>();
-    tasks
-        .failures()
-        .forEach(
-            (key, why) ->
-                found
-                    .computeIfAbsent(why, none -> new TreeSet<>())
-                    .add(key < 0 ? Catalog.GROUP : key));
+    SortedMap<Integer, String> steps = tasks.slow();
+    steps.putAll(tasks.failures());
+    steps.forEach(
+        (key, why) ->
+            found.computeIfAbsent(why, none -> new TreeSet<>()).add(key < 0 ? Catalog.GROUP : key));
     Stream.of(isConverting ? whyNotStarted() : null, outages.held(), registration.warning())
         .filter(Objects::nonNull)
         .forEach(why -> found.put(why, new TreeSet<>(List.of(Catalog.GROUP))));

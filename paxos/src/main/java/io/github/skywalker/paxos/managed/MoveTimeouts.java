@@ -5,8 +5,10 @@ import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +30,9 @@ final class MoveTimeouts implements Placement.Setbacks {
 
     /** The time until which each former target is avoided. */
     final Map<Integer, Long> avoided = new HashMap<>();
+
+    /** All former targets. */
+    final Set<Integer> tried = new HashSet<>();
 
     @Nullable CatalogMove move;
     long deadline;
@@ -82,6 +87,7 @@ final class MoveTimeouts implements Placement.Setbacks {
     } else if (move != null && !attempts.isOverdue && attempts.deadline - now <= 0) {
       attempts.isOverdue = true;
       attempts.timeouts++;
+      attempts.tried.add(move.getTo());
       attempts.avoided.put(move.getTo(), now + allowed);
       log.warn(
           "Group {}: the move from node {} to node {} has not ended within {} s, and is cancelled."
@@ -111,6 +117,12 @@ final class MoveTimeouts implements Placement.Setbacks {
   public int timeoutsOf(int group) {
     Attempts attempts = byGroup.get(group);
     return attempts == null ? 0 : attempts.timeouts;
+  }
+
+  @Override
+  public boolean hasTimedOut(int group, int node) {
+    Attempts attempts = byGroup.get(group);
+    return attempts != null && attempts.tried.contains(node);
   }
 
   @Override

@@ -87,6 +87,11 @@ final class Placement {
           public boolean avoids(int group, int node) {
             return false;
           }
+
+          @Override
+          public boolean hasTimedOut(int group, int node) {
+            return false;
+          }
         };
 
     /** Returns the number of timeouts since the members of a group have last changed. */
@@ -94,6 +99,9 @@ final class Placement {
 
     /** Whether a group must not move to a node now. */
     boolean avoids(int group, int node);
+
+    /** Whether a move to a node has timed out since the members of a group have last changed. */
+    boolean hasTimedOut(int group, int node);
   }
 
   /** A node, as if all moves that are planned so far had ended. */
@@ -421,7 +429,11 @@ final class Placement {
     return targets.stream()
         .filter(spot -> mayGet(spot, spread))
         .min(
-            Comparator.<Spot>comparingInt(spot -> spread.in(spot.site.zone))
+            Comparator.<Spot, Boolean>comparing(
+                    spot ->
+                        spread.leaves(replaced)
+                            && setbacks.hasTimedOut(spread.group.getId(), spot.site.id))
+                .thenComparingInt(spot -> spread.in(spot.site.zone))
                 .thenComparingInt(spot -> spot.load)
                 .thenComparingInt(spot -> scatter(spread.group.getId(), spot.site.id)))
         .orElse(null);

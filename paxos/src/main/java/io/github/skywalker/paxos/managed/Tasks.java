@@ -5,8 +5,10 @@ import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
@@ -25,6 +27,9 @@ final class Tasks {
   static final int REGISTER = -2;
   static final int LIST = -3;
 
+  /** Is longer than the time in which a command to the catalog fails. */
+  private static final Duration SLOW = Duration.ofSeconds(30);
+
   private static final Logger log = LoggerFactory.getLogger(Tasks.class);
 
   private final RunLoop loop;
@@ -32,6 +37,12 @@ final class Tasks {
   private final long pauseNanos;
   private final Runnable ended;
   private final Set<Integer> busy = new HashSet<>();
+
+  private record Step(String description, long began) {}
+
+  /** The steps in progress. Thread: any. */
+  private final Map<Integer, Step> running = new ConcurrentSkipListMap<>();
+
   private final SortedMap<Integer, String> failures = new ConcurrentSkipListMap<>();
   private boolean isStopped;
 
@@ -56,10 +67,12 @@ final class Tasks {
     if (isStopped || !busy.add(key)) {
       return;
     }
+    running.put(key, new Step(description, clock.nanos()));
     var unused =
         step.get()
             .whenCompleteAsync(
                 (result, failure) -> {
+                  running.remove(key);
                   if (failure == null) {
                     failures.remove(key);
                     busy.remove(key);
@@ -94,6 +107,25 @@ final class Tasks {
   /** Returns the reason of each step whose last attempt has failed, by key. Thread: any. */
   SortedMap<Integer, String> failures() {
     return failures;
+  }
+
+  /** Describes each step that has not ended for a long time, by key. Thread: any. */
+  SortedMap<Integer, String> slow() {
+    SortedMap<Integer, String> slow = new TreeMap<>();
+    long now = clock.nanos();
+    running.forEach(
+        (key, step) -> {
+          if (now - step.began > SLOW.toNanos()) {
+            slow.put(
+                key,
+                step.description
+                    + " has not ended within "
+                    + SLOW.toSeconds()
+                    + " s. If that lasts, look for a GroupType or a snapshot that does not return"
+                    + " on this node");
+          }
+        });
+    return slow;
   }
 
   void stop() {

@@ -3,9 +3,13 @@ package io.github.skywalker.testkit.sim;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.api.ProposeResult;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The script for the catalog of a managed cluster. It must keep its strength through outages and
@@ -43,6 +47,8 @@ final class CatalogRun {
               this::newAddresses,
               this::growth,
               this::fullDisk,
+              this::cancelledMove,
+              this::expiredSession,
               this::hangingApplication));
     }
   }
@@ -168,7 +174,6 @@ final class CatalogRun {
     cluster.write(caller, group);
     cluster.call("a query", () -> ManagedScript.count(caller, group));
 
-    mayShrink = true;
     sick.block("callbacks|apply-\\d+|checkpoints|digests|group-types");
     cluster.call("the drain", () -> ManagedScript.catalog(caller).drain(sick.nodeId()));
     cluster.await(
@@ -176,6 +181,70 @@ final class CatalogRun {
         () ->
             ManagedHosts.layout(caller).groups().stream()
                 .noneMatch(row -> Evenness.members(row).contains(sick.nodeId())));
+  }
+
+  /**
+   * The only member of a group replaces itself, but the move is cancelled before the new member
+   * learns of that. So the group has no master that could report the change. Rule G1.
+   */
+  private void cancelledMove() {
+    Host caller = founders.get(0);
+    int group = cluster.create("moved", 1);
+    cluster.settle();
+    Host from = cluster.members(caller, "moved").get(0);
+    mayShrink = true;
+    cluster.call("the drain", () -> ManagedScript.catalog(caller).drain(from.nodeId()));
+    for (int left = 200_000; Script.node(from).membership(group).version() == 0; left--) {
+      cluster.require(left > 0, "liveness", "group %d does not move", group);
+      script.pass(script.swarm.leaseNanos / 5_000);
+    }
+    int next = Script.node(from).membership(group).members().first().nodeId();
+    Host to =
+        cluster.running().stream().filter(host -> host.nodeId() == next).findFirst().orElseThrow();
+    cluster.part(List.of(from), List.of(to));
+    Host other = cluster.anyOf(cluster.runningExcept(List.of(from, to)));
+    cluster.call("the pause", () -> ManagedScript.catalog(other).pauseMoves());
+    cluster.pass(3);
+    script.fabric.conditions().healAll();
+    cluster.write(other, group);
+    cluster.call("the end of the drain", () -> ManagedScript.catalog(other).undrain(from.nodeId()));
+    cluster.call("the end of the pause", () -> ManagedScript.catalog(other).resumeMoves());
+    cluster.settle();
+  }
+
+  /**
+   * The result of a first proposal is lost, and its session ends before the repetition. Rule E11.
+   */
+  private void expiredSession() {
+    int group =
+        cluster.call("the creation", () -> ManagedScript.create(founders.get(0), "expiring", 1));
+    cluster.settle();
+    cluster.call("the pause", () -> ManagedScript.catalog(founders.get(0)).pauseMoves());
+    Host holder = cluster.members(founders.get(0), "expiring").get(0);
+    Host sender = cluster.anyOf(cluster.runningExcept(List.of(holder)));
+    cluster.onExecution = () -> cluster.part(List.of(sender), List.of(holder));
+    CompletableFuture<ProposeResult> first =
+        Script.node(sender)
+            .propose(group, new byte[1], ProposeOptions.DEFAULT.withTimeout(Duration.ofHours(1)));
+    cluster.await(
+        "the first execution", () -> script.fabric.conditions().isCut(sender.id(), holder.id()));
+    cluster.onExecution = () -> {};
+    cluster.write(holder, group);
+    holder.kill();
+    holder.clock().setAhead(Duration.ofMinutes(11).toMillis());
+    holder.start();
+    cluster.write(holder, group);
+    int before = cluster.call("a query", () -> ManagedScript.count(holder, group));
+    script.fabric.conditions().healAll();
+    cluster.await("the result of the first proposal", first::isDone);
+    int after = cluster.call("a query", () -> ManagedScript.count(holder, group));
+    cluster.require(
+        after == before,
+        "execution without gap or repetition",
+        "%d executions became %d",
+        before,
+        after);
+    cluster.call("the end of the pause", () -> ManagedScript.catalog(holder).resumeMoves());
   }
 
   private int groupOnlyOn(Host host, Host caller) {

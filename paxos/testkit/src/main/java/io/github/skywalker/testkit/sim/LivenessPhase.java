@@ -422,9 +422,8 @@ final class LivenessPhase {
         Host host = each.process.host();
         finalOperations.remove(each);
         // A change that was pending may have removed the node.
-        if (reads || swarm.followersPropose()
-            ? mayRead(host, each.group)
-            : isMember(host, each.group)) {
+        boolean followerMay = reads || swarm.followersPropose();
+        if (followerMay ? mayRead(host, each.group) : isMember(host, each.group)) {
           finalOperations.add(reads ? readAt(host, each.group) : proposeAt(host, each.group));
         }
         return "an answer at node " + host.id();

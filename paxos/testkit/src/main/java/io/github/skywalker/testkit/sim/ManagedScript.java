@@ -48,6 +48,9 @@ final class ManagedScript {
   /** The join addresses of the next processes. */
   List<Host> join;
 
+  /** Runs after each execution on any replica. */
+  Runnable onExecution = () -> {};
+
   private final Script script;
 
   ManagedScript(Script script) {
@@ -102,6 +105,7 @@ final class ManagedScript {
         throw new IllegalStateException("The machine fails on this host");
       }
       count++;
+      onExecution.run();
       return null;
     }
 

@@ -43,7 +43,8 @@ final class RepairsRun {
                 this::haltedReplica,
                 this::unopenableReplica,
                 this::failingReplacements,
-                this::recoveryBehindCut));
+                this::recoveryBehindCut,
+                this::repeatedDeletion));
     Collections.rotate(steps, (int) (1 - script.swarm.seed.number() % steps.size()));
     steps.add(0, () -> cluster.start(script.hosts.subList(0, 5)));
     cluster.play(steps);
@@ -111,6 +112,24 @@ final class RepairsRun {
     cluster.require(
         !members().isEmpty(), "a refused deletion changes nothing", "group %d is gone", group);
     cluster.delete(NAME);
+  }
+
+  /** The only member is cut off just before the call, which cannot know that yet. */
+  private void repeatedDeletion() {
+    int group = cluster.create(NAME, 1);
+    List<Host> members = members();
+    List<Host> others = cluster.runningExcept(members);
+    Host caller = cluster.anyOf(others);
+
+    cluster.part(members, others);
+    requireSilence(
+        ManagedScript.catalog(caller)
+            .deleteGroup(NAME)
+            .thenCompose(done -> answers(members, group)),
+        group);
+    cluster.heal();
+    cluster.call("the repeated deletion", () -> ManagedScript.catalog(caller).deleteGroup(NAME));
+    requireSilence(answers(members, group), group);
   }
 
   /* Recoveries. */
