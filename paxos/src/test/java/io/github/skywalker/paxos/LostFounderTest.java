@@ -83,6 +83,8 @@ final class LostFounderTest {
       assertEquals(Status.OK, cluster.propose(1, "earlier").status());
       cluster.start(3);
       cluster.catchUp(3);
+      // It can learn from one founder, and would take the other one for new.
+      await(() -> cluster.node(3).statistics().connections().nodes() == 2);
       List.of(1, 2, 3).forEach(cluster::stop);
       for (int id = 1; id <= 2; id++) {
         MoreFiles.deleteRecursively(
