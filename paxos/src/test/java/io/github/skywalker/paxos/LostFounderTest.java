@@ -84,7 +84,8 @@ final class LostFounderTest {
       cluster.start(3);
       cluster.catchUp(3);
       // It can learn from one founder, and would take the other one for new.
-      await(() -> cluster.node(3).statistics().connections().nodes() == 2);
+      PeerAdmission admission = ((PaxosNode) cluster.node(3)).peerAdmission();
+      await(() -> admission.startOf(1) != null && admission.startOf(2) != null);
       List.of(1, 2, 3).forEach(cluster::stop);
       for (int id = 1; id <= 2; id++) {
         MoreFiles.deleteRecursively(

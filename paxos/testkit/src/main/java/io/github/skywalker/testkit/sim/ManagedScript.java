@@ -1,6 +1,5 @@
 package io.github.skywalker.testkit.sim;
 
-import com.google.common.primitives.Ints;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupOptions;
@@ -11,6 +10,7 @@ import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -111,7 +111,7 @@ final class ManagedScript {
 
     @Override
     public byte[] query(byte[] question) {
-      return Ints.toByteArray(count);
+      return ByteBuffer.allocate(Integer.BYTES).putInt(count).array();
     }
   }
 
@@ -262,7 +262,7 @@ final class ManagedScript {
   static CompletableFuture<Integer> count(Host host, int group) {
     return Script.node(host)
         .query(group, new byte[0], ReadConsistency.LINEARIZABLE)
-        .thenApply(Ints::fromByteArray);
+        .thenApply(answer -> ByteBuffer.wrap(answer).getInt());
   }
 
   /** Returns the members of a group, as a host knows them. The catalog has the empty name. */
