@@ -16,6 +16,7 @@ import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.paxos.runtime.GroupContext;
+import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;

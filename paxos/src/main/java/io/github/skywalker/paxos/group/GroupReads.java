@@ -11,6 +11,7 @@ import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.WaitingReads;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.Interrupts;
+import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.paxos.runtime.Quota;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.MemoryAlarm;

@@ -11,6 +11,7 @@ import io.github.skywalker.machine.SessionStep;
 import io.github.skywalker.machine.Timestamp;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.runtime.Interrupts;
+import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.paxos.runtime.StuckThreads;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.MemoryAlarm;
