@@ -73,6 +73,9 @@ public final class LayoutRows {
     int unmovable;
 
     int withoutMajority;
+
+    /** 1 if the catalog is to shrink, which it does only after all other groups have left. */
+    int leavingLast;
   }
 
   /** Returns a row for each node, ordered by zone and address. */
@@ -99,6 +102,8 @@ public final class LayoutRows {
       for (Layout.Replica replica : group.replicas()) {
         Counts counts = of.apply(replica.nodeId());
         counts.unmovable += isUnmovable ? 1 : 0;
+        counts.leavingLast +=
+            group.id() == Catalog.GROUP && group.replicas().size() > group.wantedReplicas() ? 1 : 0;
         counts.withoutMajority += hasMajority ? 0 : 1;
       }
     }
@@ -138,8 +143,9 @@ public final class LayoutRows {
       obstacles.add(
           "the groups of " + counts.withoutMajority + " of the replicas have no majority");
     }
-    return row.with("stuck", layout.isPaused() || counts.unmovable >= host.replicas())
-        .with("obstacle", obstacles);
+    boolean isStuck =
+        counts.unmovable > 0 && counts.unmovable + counts.leavingLast >= host.replicas();
+    return row.with("stuck", layout.isPaused() || isStuck).with("obstacle", obstacles);
   }
 
   /* Groups. */
