@@ -98,12 +98,13 @@ public final class LayoutRows {
           staying == active
               && group.replicas().size() <= group.wantedReplicas()
               && group.move().isEmpty();
+      boolean shrinksLast =
+          group.id() == Catalog.GROUP && group.replicas().size() > group.wantedReplicas();
       boolean hasMajority = hasMajority(group);
       for (Layout.Replica replica : group.replicas()) {
         Counts counts = of.apply(replica.nodeId());
         counts.unmovable += isUnmovable ? 1 : 0;
-        counts.leavingLast +=
-            group.id() == Catalog.GROUP && group.replicas().size() > group.wantedReplicas() ? 1 : 0;
+        counts.leavingLast += shrinksLast ? 1 : 0;
         counts.withoutMajority += hasMajority ? 0 : 1;
       }
     }
