@@ -36,6 +36,15 @@ public interface StateMachine {
   }
 
   /**
+   * The version of the machine's behaviour. Raise it in a release that adds a command or changes
+   * the effect of one. Called once, before the first execution. Default: 0, for a machine without
+   * versions.
+   */
+  default int version() {
+    return 0;
+  }
+
+  /**
    * Executes one value.
    *
    * @param execution the value, with its instance and origin
