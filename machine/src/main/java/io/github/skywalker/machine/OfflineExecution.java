@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Executes the values of a group on one machine, without a node. Not thread-safe. */
+/** Executes the values of a group on its machines, without a node. Not thread-safe. */
 public final class OfflineExecution {
 
   private final StateMachines machines;
@@ -23,11 +23,23 @@ public final class OfflineExecution {
   public OfflineExecution(
       int group, StateMachine machine, BuiltInState state, byte @Nullable [] requests)
       throws IOException {
-    this.machines =
-        new StateMachines(group, List.of(machine), new StoredResults(), () -> 0, () -> false);
+    this(group, List.of(machine), state, new OnlyRequests(requests));
+  }
+
+  /**
+   * Loads a checkpoint into new machines, for the execution of the values after it.
+   *
+   * @param state the built-in state of the checkpoint; it is changed
+   * @param checkpoint null if the state is that before the first instance
+   */
+  public OfflineExecution(
+      int group, List<StateMachine> all, BuiltInState state, @Nullable CheckpointSource checkpoint)
+      throws IOException {
+    this.machines = new StateMachines(group, all, new StoredResults(), () -> 0, () -> false);
     this.state = state;
     try {
-      machines.restore(state.executedUpTo(), state.time(), new OnlyRequests(requests), false);
+      CheckpointSource source = checkpoint != null ? checkpoint : new OnlyRequests(null);
+      machines.restore(state.executedUpTo(), state.time(), source, false);
     } catch (StateMachines.ExecutionFailedException failed) {
       throw new IOException(failed.getMessage(), failed);
     }
