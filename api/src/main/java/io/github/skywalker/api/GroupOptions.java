@@ -415,6 +415,11 @@ public final class GroupOptions {
       return this;
     }
 
+    /** The state machines that were added so far. */
+    public List<StateMachine> machines() {
+      return List.copyOf(machines);
+    }
+
     /** Adds a state machine to {@link GroupOptions#machines}. */
     public Builder machine(StateMachine machine) {
       Checks.atLeast(
