@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
  *
  * <p>After each instance, all replicas must have the same {@link StateMachine#stateDigest} and
  * outputs. After the run, all commands are executed again on other machines, which also load a
- * checkpoint.
+ * checkpoint, and must give the same answers to queries.
  *
  * <p>A run uses only the calling thread.
  */
@@ -53,9 +53,11 @@ public final class Simulation {
     }
     return new SimulationReport(
         seed,
-        result.figures().getOrDefault("entries executed", 0L),
+        result.figures().getOrDefault(ExperimentRunner.EXECUTIONS, 0L),
         result.figures().getOrDefault("checkpoints loaded", 0L),
         options.unchecked(),
-        result.events());
+        result.events(),
+        result.figures().getOrDefault(ExperimentRunner.QUERIES, 0L),
+        result.figures().getOrDefault(ExperimentRunner.MOVES, 0L));
   }
 }

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -57,10 +58,26 @@ public final class SimulationOptions {
   /** Sets the options. A value outside the stated range is refused with an exception. */
   public static final class Builder {
 
-    private record Machine(MachineFactory factory, Function<RandomGenerator, byte[]> commands) {}
+    /** A managed group has three replicas, and needs one more node to move to. */
+    private static final int LEAST_MANAGED_NODES = 4;
+
+    private static final class Machine {
+      final MachineFactory factory;
+      final Function<RandomGenerator, byte[]> commands;
+      @Nullable Function<RandomGenerator, byte[]> questions;
+
+      Machine(MachineFactory factory, Function<RandomGenerator, byte[]> commands) {
+        this.factory = factory;
+        this.commands = commands;
+      }
+    }
 
     private final List<Machine> machines = new ArrayList<>();
-    private int nodes = 3;
+
+    /** 0 for the default. */
+    private int nodes;
+
+    private boolean isManaged;
     private int groups = 1;
     private int operations = 300;
     private int faults = 30;
@@ -82,7 +99,31 @@ public final class SimulationOptions {
       return this;
     }
 
-    /** Sets the number of nodes: 1 to 7. Default: 3. */
+    /**
+     * Lets clients query the machine that was added last, about as often as it gets commands. It
+     * must be a {@link QueryMachine}. A query must not change the state, and a second machine must
+     * give the same answer, or throw the same exception, after the same commands. Except with
+     * {@link ReadConsistency#LOCAL}, these include all commands that were executed before the query
+     * began. Default: no queries.
+     *
+     * @param questions draws a question of at most 1 MiB. It must depend only on the generator.
+     */
+    public Builder queries(Function<RandomGenerator, byte[]> questions) {
+      machines.get(machines.size() - 1).questions = Objects.requireNonNull(questions);
+      return this;
+    }
+
+    /**
+     * Sets whether the cluster is managed. Each group then has three replicas, and moves while
+     * nodes are drained or down. A machine that leaves a node is closed, and its directory is
+     * deleted. Commands and queries go to any nodes. Default: false.
+     */
+    public Builder managed(boolean managed) {
+      isManaged = managed;
+      return this;
+    }
+
+    /** Sets the number of nodes: 1 to 7, or 4 to 7 if they are managed. Default: 3 or 4. */
     public Builder nodes(int count) {
       nodes = between("nodes", count, 1, 7);
       return this;
@@ -140,23 +181,37 @@ public final class SimulationOptions {
     /**
      * Returns the options. Creates one instance of each machine to find out what it supports.
      *
-     * @throws IllegalArgumentException if two machines have the same id
+     * @throws IllegalArgumentException if two machines have the same id, if a machine with
+     *     questions is no {@link QueryMachine}, or if a managed cluster has too few nodes
      */
     public SimulationOptions build() {
+      int size = nodes != 0 ? nodes : isManaged ? LEAST_MANAGED_NODES : 3;
+      if (isManaged) {
+        between("nodes of a managed cluster", size, LEAST_MANAGED_NODES, 7);
+      }
       List<Experiment.Subject> subjects = new ArrayList<>();
       List<String> unchecked = new ArrayList<>();
       Set<Integer> ids = new HashSet<>();
       for (Machine each : machines) {
-        ExperimentRunner.Traits traits = ExperimentRunner.inspect(each.factory()::create);
+        ExperimentRunner.Traits traits = ExperimentRunner.inspect(each.factory::create);
         if (!ids.add(traits.machineId())) {
           throw new IllegalArgumentException(
               "Two machines have the id "
                   + traits.machineId()
                   + ". Override machineId() in one of them.");
         }
+        if (each.questions != null && !traits.hasQueries()) {
+          throw new IllegalArgumentException(
+              traits.name()
+                  + " has questions, and does not implement QueryMachine. queries() applies to the"
+                  + " machine that was added last.");
+        }
         subjects.add(
             new Experiment.Subject(
-                traits.machineId(), each.factory()::create, random -> draw(each, random)));
+                traits.machineId(),
+                each.factory::create,
+                limited("command", each.commands),
+                each.questions == null ? null : limited("question", each.questions)));
         if (!traits.hasDigest()) {
           unchecked.add(
               traits.name()
@@ -172,26 +227,32 @@ public final class SimulationOptions {
       Experiment experiment =
           new Experiment(
               List.copyOf(subjects),
-              nodes,
+              size,
               groups,
               operations,
               faults,
+              isManaged,
               duration.toNanos(),
               outputCheck,
               commandText);
       return new SimulationOptions(experiment, List.copyOf(unchecked));
     }
 
-    private static byte[] draw(Machine machine, RandomGenerator random) {
-      byte[] command = machine.commands().apply(random);
-      if (command.length > Experiment.MAX_COMMAND_BYTES) {
-        throw new IllegalArgumentException(
-            "A command has "
-                + command.length
-                + " bytes; the simulation accepts at most "
-                + Experiment.MAX_COMMAND_BYTES);
-      }
-      return command;
+    private static Function<RandomGenerator, byte[]> limited(
+        String kind, Function<RandomGenerator, byte[]> draw) {
+      return random -> {
+        byte[] bytes = draw.apply(random);
+        if (bytes.length > Experiment.MAX_COMMAND_BYTES) {
+          throw new IllegalArgumentException(
+              "A "
+                  + kind
+                  + " has "
+                  + bytes.length
+                  + " bytes; the simulation accepts at most "
+                  + Experiment.MAX_COMMAND_BYTES);
+        }
+        return bytes;
+      };
     }
 
     private static int between(String name, int value, int least, int most) {

@@ -11,10 +11,25 @@ import java.util.List;
  * @param unchecked a sentence for each check that was not possible, because a machine has no {@code
  *     stateDigest()} or no {@code checkpoint()}
  * @param trace the events in their order, one per line, each with its virtual time and its node
+ * @param queries the number of queries that were answered
+ * @param moves how often a managed group has changed its members
  */
 public record SimulationReport(
     long seed,
     long executions,
     long checkpointsLoaded,
     List<String> unchecked,
-    List<String> trace) {}
+    List<String> trace,
+    long queries,
+    long moves) {
+
+  /** Creates the report of a run without queries and moves. */
+  public SimulationReport(
+      long seed,
+      long executions,
+      long checkpointsLoaded,
+      List<String> unchecked,
+      List<String> trace) {
+    this(seed, executions, checkpointsLoaded, unchecked, trace, 0, 0);
+  }
+}

@@ -427,7 +427,7 @@ class SimulationKitTest {
     assertContains(failure.error(), "no more machines");
   }
 
-  private static void assertContains(String text, String part) {
+  static void assertContains(String text, String part) {
     assertTrue(text.contains(part), text);
   }
 }

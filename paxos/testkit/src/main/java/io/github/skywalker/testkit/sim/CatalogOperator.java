@@ -96,6 +96,18 @@ final class CatalogOperator {
     }
   }
 
+  /** Adds the groups of an {@link Experiment}, which {@link Convergence} creates. */
+  void nameGroups() {
+    for (int i = 0; i < swarm.groups; i++) {
+      groups.add(new Created("group-" + i, 3));
+    }
+  }
+
+  /** Begins only to drain nodes. */
+  void beginMoves() {
+    recur("drain", swarm.runNanos / 6, this::drain);
+  }
+
   private void recur(String name, long meanNanos, BiConsumer<SplittableRandom, Host> action) {
     agenda.recur(
         name,
@@ -207,7 +219,9 @@ final class CatalogOperator {
 
   /** Drains a node for a few leases. */
   private void drain(SplittableRandom random, Host host) {
-    int drained = anyHost(random).nodeId();
+    Host target = anyHost(random);
+    int drained = target.nodeId();
+    script.fabric.trace().event(target.id(), "is drained for a while");
     call(host, "drain", node -> node.control().catalog().drain(drained));
     later(random, host, "undrain", node -> node.control().catalog().undrain(drained));
   }

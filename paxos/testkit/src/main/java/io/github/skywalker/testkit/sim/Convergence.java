@@ -3,6 +3,7 @@ package io.github.skywalker.testkit.sim;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import java.util.List;
@@ -211,23 +212,27 @@ final class Convergence {
               }
             });
     for (Host host : running()) {
-      Status[] status = new Status[1];
+      ProposeResult[] last = new ProposeResult[1];
       script.await(
           () -> {
             // A jump of the group's time can end the session of the first attempt.
-            if (status[0] != Status.OK && clients.unanswered() == null) {
-              clients.propose(host, group.id, 0, result -> status[0] = result.status());
+            if (!isOk(last[0]) && clients.unanswered() == null) {
+              clients.propose(host, group.id, 0, result -> last[0] = result);
               clients.query(host, group.id, ReadConsistency.LINEARIZABLE, count -> {});
             }
-            return status[0] == Status.OK && clients.unanswered() == null
+            return isOk(last[0]) && clients.unanswered() == null
                 ? null
                 : "a proposal of host "
                     + host.id()
                     + " in group "
                     + group.id
                     + "; it got "
-                    + status[0];
+                    + last[0];
           });
     }
+  }
+
+  private static boolean isOk(ProposeResult result) {
+    return result != null && result.status() == Status.OK;
   }
 }

@@ -18,6 +18,7 @@ final class CountingMachine implements QueryMachine, Checkpoint {
 
   private static final String FILE = "count";
 
+  private final int id;
   private final int group;
   private final Host host;
   private final Disk disk;
@@ -25,12 +26,20 @@ final class CountingMachine implements QueryMachine, Checkpoint {
   private final Judge judge;
   private int count;
 
-  CountingMachine(Host host, GroupHistory history, Judge judge) {
+  /** Creates a machine that contains the instances up to {@code durableUpTo}. */
+  CountingMachine(int id, Host host, GroupHistory history, long durableUpTo, Judge judge) {
+    this.id = id;
+    this.count = (int) history.executionsUpTo(durableUpTo);
     this.group = history.group();
     this.host = host;
     this.disk = host.disk();
     this.history = history;
     this.judge = judge;
+  }
+
+  @Override
+  public int machineId() {
+    return id;
   }
 
   @Override

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param subjects the machines of each group
  * @param operations the approximate number of proposals
  * @param faults the approximate number of faults; 0 for none
+ * @param isManaged whether the cluster places the groups itself, and moves them
  * @param nanos the virtual time until the faults end
  * @param outputCheck called with each command that was answered, and its output
  * @param commandText formats a command for messages; null to show its bytes
@@ -26,6 +27,7 @@ public record Experiment(
     int groups,
     int operations,
     int faults,
+    boolean isManaged,
     long nanos,
     BiConsumer<byte[], @Nullable Object> outputCheck,
     @Nullable Function<byte[], String> commandText) {
@@ -38,8 +40,13 @@ public record Experiment(
    *
    * @param id the result of {@link StateMachine#machineId}
    * @param commands draws a command
+   * @param questions draws a question; null if the machine is not asked
    */
-  public record Subject(int id, Factory factory, Function<RandomGenerator, byte[]> commands) {}
+  public record Subject(
+      int id,
+      Factory factory,
+      Function<RandomGenerator, byte[]> commands,
+      @Nullable Function<RandomGenerator, byte[]> questions) {}
 
   /** Creates a machine for one start of a node. */
   @FunctionalInterface

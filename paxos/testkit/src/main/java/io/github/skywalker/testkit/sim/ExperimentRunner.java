@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim;
 
+import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.StateMachine;
 import java.util.List;
 import java.util.Set;
@@ -11,6 +12,11 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class ExperimentRunner {
 
+  /* The names of some figures of a result. */
+  public static final String EXECUTIONS = "commands executed";
+  public static final String QUERIES = "questions answered";
+  public static final String MOVES = "replicas moved";
+
   /** Limits for the search for a smaller run, which takes some seconds at most. */
   private static final long MAX_EVENTS = 2_000_000;
 
@@ -21,8 +27,9 @@ public final class ExperimentRunner {
       Set.of(
           ReplicaStates.EQUAL_STATES,
           ReplicaStates.EQUAL_OUTPUTS,
+          ReplicaStates.EQUAL_ANSWERS,
           HostedMachine.NO_EXCEPTION,
-          HostedMachine.CHECKED_OUTPUTS);
+          HostedMachines.CHECKED_OUTPUTS);
 
   /**
    * The result of a run.
@@ -36,7 +43,8 @@ public final class ExperimentRunner {
       @Nullable String failure, List<String> events, SortedMap<String, Long> figures) {}
 
   /** The parts of a machine that the simulator can use. */
-  public record Traits(String name, int machineId, boolean hasCheckpoint, boolean hasDigest) {}
+  public record Traits(
+      String name, int machineId, boolean hasCheckpoint, boolean hasDigest, boolean hasQueries) {}
 
   private ExperimentRunner() {}
 
@@ -49,7 +57,8 @@ public final class ExperimentRunner {
             machine.getClass().getName(),
             machine.machineId(),
             machine.checkpoint().isPresent(),
-            ReplicaStates.digestOf(machine) != null);
+            ReplicaStates.digestOf(machine) != null,
+            machine instanceof QueryMachine);
       } finally {
         if (machine instanceof AutoCloseable closeable) {
           closeable.close();
@@ -64,7 +73,7 @@ public final class ExperimentRunner {
 
   /** Runs a seed. */
   public static Result run(long number, Experiment experiment) {
-    Seed seed = new Seed(Scenario.MACHINES, number);
+    Seed seed = new Seed(experiment.isManaged() ? Scenario.RETURNS : Scenario.MACHINES, number);
     SimulatedRun run = SimulatedRun.run(seed, experiment, Reduction.NOTHING);
     if (run.result().failure() != null) {
       Shrinker shrinker =

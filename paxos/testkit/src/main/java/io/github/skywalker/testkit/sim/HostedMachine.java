@@ -2,27 +2,27 @@ package io.github.skywalker.testkit.sim;
 
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.StateMachine;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A user's machine on a simulated node. After each call, its state and outputs are compared with
- * those of the other nodes. A {@link RecordingMachine} beside it checks the order of the calls.
+ * those of the other nodes. A {@link RecordingMachine} or {@link CountingMachine} beside it checks
+ * the order of the calls, and provides the outputs that the node gets.
  */
 @NullMarked
-final class HostedMachine implements StateMachine {
+final class HostedMachine implements QueryMachine {
 
   static final String NO_EXCEPTION = "no exception";
-  static final String CHECKED_OUTPUTS = "checked outputs";
 
   /** The largest number of commands in an event. */
   private static final int SHOWN_COMMANDS = 4;
@@ -30,83 +30,51 @@ final class HostedMachine implements StateMachine {
   /** The part of a checkpoint that belongs to the user's machine. */
   private static final String FILES = "files";
 
+  private final Host host;
   private final String node;
   private final int nodeId;
   private final int group;
   private final StateMachine machine;
-  private final RecordingMachine recorder;
+  private final StateMachine recorder;
+  private final HostedMachines all;
   private final ReplicaStates states;
   private final CheckpointFiles files;
-  private final BiConsumer<byte[], @Nullable Object> outputCheck;
+
   private final CommandText text;
   private final Judge judge;
   private final Trace trace;
   private final long durableUpTo;
-  private final LongSupplier appliedUpTo;
 
-  /** The output of an execution. */
-  final class Output {
-    private final Object recorded;
-    private final byte[] command;
-    private final @Nullable Object output;
-
-    private Output(Object recorded, byte[] command, @Nullable Object output) {
-      this.recorded = recorded;
-      this.command = command;
-      this.output = output;
-    }
-
-    /** Returns the output of the {@link RecordingMachine}. */
-    Object recorded() {
-      return recorded;
-    }
-
-    /** Calls the user's check, and fails the run if it throws. */
-    void check() {
-      try {
-        outputCheck.accept(command.clone(), output);
-      } catch (RuntimeException | Error refused) {
-        judge.fail(
-            CHECKED_OUTPUTS,
-            "the check of an output has failed: %s\n  command  %s\n  output   %s",
-            refused,
-            text.of(command),
-            text.ofOutput(output));
-      }
-    }
-  }
+  /** The last instance whose effects the machine contains. */
+  private long heldUpTo;
 
   /**
    * Takes over a new machine.
    *
    * @param durableUpTo the result of {@link StateMachine#executedUpTo}
-   * @param appliedUpTo the last instance that the group has applied on this node
+   * @param recorder a machine of the simulator that has executed the same instances
    */
   HostedMachine(
-      int nodeId,
+      Host host,
       int group,
       StateMachine machine,
       long durableUpTo,
-      LongSupplier appliedUpTo,
-      RecordingMachine recorder,
-      ReplicaStates states,
-      CheckpointFiles files,
-      Experiment experiment,
-      Judge judge,
-      Trace trace) {
-    this.nodeId = nodeId;
+      StateMachine recorder,
+      HostedMachines all) {
+    this.host = host;
+    this.nodeId = host.id();
     this.node = "node " + nodeId;
     this.machine = machine;
     this.group = group;
     this.durableUpTo = durableUpTo;
-    this.appliedUpTo = appliedUpTo;
+    this.heldUpTo = durableUpTo;
     this.recorder = recorder;
-    this.states = states;
-    this.files = files;
-    this.outputCheck = experiment.outputCheck();
-    this.text = new CommandText(experiment.commandText());
-    this.judge = judge;
-    this.trace = trace;
+    this.all = all;
+    this.states = all.statesOf(new HostedMachines.Key(group, recorder.machineId()));
+    this.files = new CheckpointFiles(host.disk(), all.scratch());
+    this.text = all.text;
+    this.judge = all.judge;
+    this.trace = all.trace;
   }
 
   /** Fails the run because a method of the user's machine has thrown an exception. */
@@ -150,25 +118,27 @@ final class HostedMachine implements StateMachine {
 
   @Override
   public void wakeUp(Instant time) throws Exception {
-    make(new MachineCall(group, appliedUpTo.getAsLong() + 1, time, true, List.of()));
+    make(new MachineCall(group, all.appliedUpTo(host, group) + 1, time, true, List.of()));
   }
 
   @Override
-  public Object execute(Execution execution) throws Exception {
+  public @Nullable Object execute(Execution execution) throws Exception {
     return executeAll(List.of(execution))[0];
   }
 
   @Override
-  public Object[] executeAll(List<Execution> executions) throws Exception {
-    Object[] recorded = recorder.executeAll(executions);
+  public @Nullable Object[] executeAll(List<Execution> executions) throws Exception {
+    @Nullable Object[] recorded = recorder.executeAll(executions);
     MachineCall call = MachineCall.of(executions);
     List<@Nullable Object> outputs = make(call);
-    Object[] all = new Object[recorded.length];
-    for (int i = 0; i < all.length; i++) {
-      byte[] command = call.commands().get(i).bytes();
-      all[i] = new Output(recorded[i], command, outputs.get(i));
+    for (int i = 0; i < outputs.size(); i++) {
+      all.executed(
+          new HostedMachines.Key(group, machineId()),
+          Payload.operation(executions.get(i).value()),
+          call.commands().get(i).bytes(),
+          outputs.get(i));
     }
-    return all;
+    return recorded;
   }
 
   private List<@Nullable Object> make(MachineCall call) throws Exception {
@@ -186,8 +156,33 @@ final class HostedMachine implements StateMachine {
       failed(judge, node, "instance " + call.instance() + " (" + commands + ")", thrown);
       throw thrown;
     }
+    heldUpTo = call.instance();
     states.called(node, call, outputs, digest());
     return outputs;
+  }
+
+  /**
+   * Returns the last instance that the machine contains, and notes its answer. The recorder answers
+   * an empty payload.
+   */
+  @Override
+  public byte[] query(byte[] payload) throws Exception {
+    if (payload.length == 0) {
+      return ((QueryMachine) recorder).query(payload);
+    }
+    byte[] question = Payload.command(ByteBuffer.wrap(payload));
+    String asked = text.ofOutput(question);
+    Answer answer;
+    try {
+      answer = Answer.of(node, heldUpTo, machine, question);
+    } catch (RuntimeException | Error thrown) {
+      failed(judge, node, "the query " + asked, thrown);
+      throw thrown;
+    }
+    trace.event(nodeId, "answers %s: %s", asked, answer.text(text));
+    states.answered(answer);
+    states.loaded(node, heldUpTo, digest(), "after it has answered the question " + asked);
+    return ByteBuffer.allocate(Long.BYTES).putLong(heldUpTo).array();
   }
 
   private byte @Nullable [] digest() throws Exception {
@@ -200,7 +195,7 @@ final class HostedMachine implements StateMachine {
   }
 
   @Override
-  public Optional<StateDigest> stateDigest() {
+  public Optional<StateDigest> stateDigest() throws IOException {
     return recorder.stateDigest();
   }
 
@@ -256,6 +251,7 @@ final class HostedMachine implements StateMachine {
     @Override
     public void restore(long instance, Path directory) throws IOException {
       ofRecorder.restore(instance, directory);
+      heldUpTo = instance;
       trace.event(nodeId, "loads the checkpoint of instance %d", instance);
       files.load(directory.resolve(FILES), local -> restoreFrom(instance, local));
     }

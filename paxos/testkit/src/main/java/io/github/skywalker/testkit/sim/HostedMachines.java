@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim;
 
+import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.StateMachine;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -9,6 +10,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /** Creates and closes the user's machines of a run. */
 @NullMarked
 final class HostedMachines implements AutoCloseable {
+
+  static final String CHECKED_OUTPUTS = "checked outputs";
 
   /** Identifies the machine with an id in a group. */
   record Key(int group, int machine) implements Comparable<Key> {
@@ -32,11 +36,20 @@ final class HostedMachines implements AutoCloseable {
 
   private record Home(int host, Key key) {}
 
+  private record Replica(SimProcess process, int group) {}
+
+  private record Proposal(Key key, long number) {}
+
+  private record Output(byte[] command, @Nullable Object output) {}
+
+  final Judge judge;
+  final Trace trace;
+  final CommandText text;
+
   private final Experiment experiment;
   private final Oracle oracle;
   private final Machines machines;
-  private final Judge judge;
-  private final Trace trace;
+
   private final ScratchDirectory scratch = new ScratchDirectory();
   private final Map<Key, ReplicaStates> states = new TreeMap<>();
 
@@ -45,8 +58,11 @@ final class HostedMachines implements AutoCloseable {
 
   private final Set<StateMachine> created = Collections.newSetFromMap(new IdentityHashMap<>());
 
-  /** The machines that are not closed yet, by process. */
-  private final Map<SimProcess, List<StateMachine>> open = new HashMap<>();
+  /** The machines that are not closed yet. */
+  private final Map<Replica, List<StateMachine>> open = new LinkedHashMap<>();
+
+  /** The output of the last execution of each proposal. */
+  private final Map<Proposal, Output> outputs = new HashMap<>();
 
   HostedMachines(
       Experiment experiment, Oracle oracle, Machines machines, Judge judge, Trace trace) {
@@ -55,6 +71,7 @@ final class HostedMachines implements AutoCloseable {
     this.machines = machines;
     this.judge = judge;
     this.trace = trace;
+    this.text = new CommandText(experiment.commandText());
   }
 
   /** Returns the states of each machine. */
@@ -62,14 +79,49 @@ final class HostedMachines implements AutoCloseable {
     return states;
   }
 
-  /** Creates a machine for a process of a node. */
-  StateMachine create(SimProcess process, int group, int id) {
+  /** Returns the groups that any node has opened. */
+  List<Integer> groups() {
+    return states.keySet().stream().map(Key::group).distinct().toList();
+  }
+
+  /** Creates the machine of the simulator that runs beside a user's machine. */
+  interface Recorders {
+    /** Returns a machine that has executed the instances up to {@code durableUpTo}. */
+    StateMachine create(int id, long durableUpTo);
+  }
+
+  /** Adds the machines of a static group. */
+  void addTo(GroupOptions.Builder options, SimProcess process) {
+    GroupOracle checks = oracle.group(options.id());
+    addTo(
+        options,
+        process,
+        (id, durableUpTo) -> {
+          MachineDisk held =
+              durableUpTo == 0
+                  ? null
+                  : MachineDisk.holding(durableUpTo, checks.executions(id, durableUpTo));
+          RecordingMachine recorder = checks.machine(id, process.host(), held);
+          machines.add(process, options.id(), recorder);
+          return recorder;
+        });
+  }
+
+  /** Adds new machines to a group, in place of those that the process had for it. */
+  void addTo(GroupOptions.Builder options, SimProcess process, Recorders recorders) {
+    process.atEnd(() -> ended(process));
+    close(new Replica(process, options.id()));
+    for (Experiment.Subject subject : experiment.subjects()) {
+      options.machine(create(process, new Key(options.id(), subject.id()), recorders));
+    }
+  }
+
+  private StateMachine create(SimProcess process, Key key, Recorders recorders) {
     Host host = process.host();
-    Key key = new Key(group, id);
     Path home = homes.computeIfAbsent(new Home(host.id(), key), one -> scratch.fresh());
     String replica = "node " + host.id();
-    StateMachine machine = create(replica, id, home);
-    open.computeIfAbsent(process, one -> new ArrayList<>()).add(machine);
+    StateMachine machine = create(replica, key.machine(), home);
+    open.computeIfAbsent(new Replica(process, key.group()), one -> new ArrayList<>()).add(machine);
     ReplicaStates all = statesOf(key);
     long durableUpTo = machine.executedUpTo();
     if (durableUpTo == 0) {
@@ -81,31 +133,66 @@ final class HostedMachines implements AutoCloseable {
           digest(replica, machine),
           "after a restart with the state of instance " + durableUpTo);
     }
-    GroupOracle checks = oracle.group(group);
-    MachineDisk held =
-        durableUpTo == 0
-            ? null
-            : MachineDisk.holding(durableUpTo, checks.executions(id, durableUpTo));
-    RecordingMachine recorder = checks.machine(id, host, held);
-    machines.add(process, group, recorder);
-    return new HostedMachine(
-        host.id(),
-        group,
-        machine,
-        durableUpTo,
-        () -> checks.observed(host).appliedUpTo(),
-        recorder,
-        all,
-        new CheckpointFiles(host.disk(), scratch),
-        experiment,
-        judge,
-        trace);
+    StateMachine recorder = recorders.create(key.machine(), durableUpTo);
+    return new HostedMachine(host, key.group(), machine, durableUpTo, recorder, this);
   }
 
-  private ReplicaStates statesOf(Key key) {
-    return states.computeIfAbsent(
-        key,
-        one -> new ReplicaStates(key.group(), judge, new CommandText(experiment.commandText())));
+  /** Closes the machines of a managed group that has left a node, and deletes their files. */
+  void removed(SimProcess process, int group) {
+    close(new Replica(process, group));
+    boolean hadFiles = false;
+    for (Experiment.Subject subject : experiment.subjects()) {
+      Path home = homes.remove(new Home(process.host().id(), new Key(group, subject.id())));
+      if (home != null) {
+        ScratchDirectory.delete(home);
+        hadFiles = true;
+      }
+    }
+    if (hadFiles) {
+      trace.event(process.host().id(), "removes its replica of group %d", group);
+    }
+  }
+
+  ReplicaStates statesOf(Key key) {
+    return states.computeIfAbsent(key, one -> new ReplicaStates(key.group(), judge, text));
+  }
+
+  /** Returns the last instance that a group has applied on a node. */
+  long appliedUpTo(Host host, int group) {
+    return oracle.group(group).observed(host).appliedUpTo();
+  }
+
+  /** Notes the output of a proposal. */
+  void executed(Key key, long proposal, byte[] command, @Nullable Object output) {
+    outputs.put(new Proposal(key, proposal), new Output(command, output));
+  }
+
+  /** Adds the numbers that the report of the run shows. */
+  void count(Figures figures) {
+    figures.add(ExperimentRunner.EXECUTIONS, outputs.size());
+    for (int group : groups()) {
+      GroupOracle checks = oracle.group(group);
+      figures.add(
+          ExperimentRunner.MOVES, checks == null ? 0 : checks.chosen().memberships().size() - 1);
+    }
+  }
+
+  /** Calls the user's check for a proposal that was answered, and fails the run if it throws. */
+  void checkOutput(Key key, long proposal) {
+    Output last = outputs.get(new Proposal(key, proposal));
+    if (last == null) {
+      return; // The answer is wrong, which the simulator has reported.
+    }
+    try {
+      experiment.outputCheck().accept(last.command().clone(), last.output());
+    } catch (RuntimeException | Error refused) {
+      judge.fail(
+          CHECKED_OUTPUTS,
+          "the check of an output has failed: %s\n  command  %s\n  output   %s",
+          refused,
+          text.of(last.command()),
+          text.ofOutput(last.output()));
+    }
   }
 
   private byte @Nullable [] digest(String replica, StateMachine machine) {
@@ -154,9 +241,13 @@ final class HostedMachines implements AutoCloseable {
   }
 
   /** Closes the machines of a process that has ended. */
-  void ended(SimProcess process) {
-    closeAll(open.getOrDefault(process, List.of()));
-    open.remove(process);
+  private void ended(SimProcess process) {
+    groups().forEach(group -> close(new Replica(process, group)));
+  }
+
+  private void close(Replica replica) {
+    closeAll(open.getOrDefault(replica, List.of()));
+    open.remove(replica);
   }
 
   /** Closes machines that are closeable. */

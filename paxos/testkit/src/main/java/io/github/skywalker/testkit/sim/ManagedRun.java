@@ -2,6 +2,7 @@ package io.github.skywalker.testkit.sim;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.GroupType;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.ManagedOptions;
 import java.util.IntSummaryStatistics;
@@ -32,13 +33,18 @@ final class ManagedRun {
   private final Convergence convergence;
   private final Oracle oracle;
 
+  /** The machines of a user; null in the tests of the protocol. */
+  private final HostedMachines hosted;
+
   /** Whether the next host that opens a group becomes {@link #broken}. */
   private boolean breaksNextTarget;
 
   /** The host that cannot open groups; null if there is none. */
   private Host broken;
 
-  ManagedRun(Script script, Agenda agenda, Oracle oracle, FaultInjector faults) {
+  ManagedRun(
+      Script script, Agenda agenda, Oracle oracle, FaultInjector faults, HostedMachines hosted) {
+    this.hosted = hosted;
     this.script = script;
     this.swarm = script.swarm;
     this.fabric = script.fabric;
@@ -48,20 +54,41 @@ final class ManagedRun {
     this.faults = faults;
     this.oracle = oracle;
     this.managed = new ManagedHosts(script);
-    this.clients = new RoutedClients(script, agenda);
+    this.clients = new RoutedClients(script, agenda, hosted);
     this.operator = new CatalogOperator(script, agenda, oracle, faults.crashes(), managed);
     this.convergence = new Convergence(script, oracle, managed, operator, clients);
   }
 
   /** Returns the options of a process, whose groups get some limits. */
   ManagedOptions options(SimProcess process, UnaryOperator<GroupOptions.Builder> limits) {
-    Host host = process.host();
     return managed.options(
-        host,
-        group ->
-            limits
-                .apply(unlessBroken(host, group))
-                .machine(new CountingMachine(host, clients.history(group.id()), fabric.judge())));
+        process.host(),
+        new GroupType() {
+          @Override
+          public void configure(GroupOptions.Builder group) {
+            addMachines(process, limits.apply(unlessBroken(process.host(), group)));
+          }
+
+          @Override
+          public void removed(int group) {
+            if (hosted != null) {
+              hosted.removed(process, group);
+            }
+          }
+        });
+  }
+
+  private void addMachines(SimProcess process, GroupOptions.Builder group) {
+    HostedMachines.Recorders counters =
+        (id, durableUpTo) ->
+            new CountingMachine(
+                id, process.host(), clients.history(group.id(), id), durableUpTo, fabric.judge());
+    if (hosted == null) {
+      group.machine(counters.create(swarm.machineId(0), 0));
+    } else {
+      fabric.trace().event(process.host().id(), "opens group %d", group.id());
+      hosted.addTo(group, process, counters);
+    }
   }
 
   private GroupOptions.Builder unlessBroken(Host host, GroupOptions.Builder group) {
@@ -76,6 +103,10 @@ final class ManagedRun {
   }
 
   void play() {
+    if (hosted != null) {
+      playExperiment();
+      return;
+    }
     for (Host host : hosts) {
       boolean isLate = host.id() > 3 && random.nextBoolean();
       fabric
@@ -101,6 +132,25 @@ final class ManagedRun {
       fabric.figures().count("managed clusters converged");
       awaitSilence();
       playLastTask();
+    }
+  }
+
+  /** The groups exist before the faults begin, and a last drain moves at least one of them. */
+  private void playExperiment() {
+    hosts.forEach(Host::start);
+    managed.watch();
+    operator.nameGroups();
+    if (!convergence.await(0)) {
+      return;
+    }
+    operator.beginMoves();
+    clients.begin(operator);
+    faults.begin();
+    script.pass(swarm.runNanos);
+    agenda.stop();
+    if (endFaults() && convergence.await(0)) {
+      ChosenLog log = oracle.group(operator.groups().get(0).id).chosen();
+      convergence.await(log.members(log.version()).first());
     }
   }
 

@@ -6,6 +6,7 @@ import java.lang.reflect.Method;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,6 +25,7 @@ final class ReplicaStates {
 
   static final String EQUAL_STATES = "equal states";
   static final String EQUAL_OUTPUTS = "equal outputs";
+  static final String EQUAL_ANSWERS = "equal answers";
 
   /** The largest number of commands in a message. */
   static final int MAX_COMMANDS = 100;
@@ -42,6 +44,9 @@ final class ReplicaStates {
   private final CommandText text;
   private final TreeMap<Long, Result> results = new TreeMap<>();
 
+  /** The answers of the nodes, by the {@link MachineCall#order} of the last call before them. */
+  private final Map<Long, List<Answer>> answers = new HashMap<>();
+
   /** The replica that was created first, and the digest of its state. */
   private @Nullable Result initial;
 
@@ -54,6 +59,11 @@ final class ReplicaStates {
   /** All calls so far, in order. */
   List<Result> results() {
     return new ArrayList<>(results.values());
+  }
+
+  /** The instance of the last call on any replica; 0 if there was none. */
+  long lastInstance() {
+    return results.isEmpty() ? 0 : results.lastEntry().getValue().call().instance();
   }
 
   /** Returns the digest of a machine; null if it has none. */
@@ -119,8 +129,47 @@ final class ReplicaStates {
     }
   }
 
+  /** Notes the answer of a node, for the {@link SecondRun}. */
+  void answered(Answer answer) {
+    Long last = results.floorKey(2 * answer.instance() + 1);
+    answers.computeIfAbsent(last == null ? 0 : last, order -> new ArrayList<>()).add(answer);
+  }
+
+  /** Returns the answers that nodes have given after a call, or before the first one for 0. */
+  List<Answer> answersAfter(long order) {
+    return answers.getOrDefault(order, List.of());
+  }
+
+  /** Compares the answer of a node with that of another machine in the same state. */
+  void compareAnswers(Answer first, Answer again) {
+    String question = "\n  question: " + text.ofOutput(first.question());
+    if (!Arrays.equals(first.bytes(), first.original())) {
+      judge.fail(
+          EQUAL_ANSWERS,
+          "%s has changed the array of an answer after query has returned%s",
+          first.replica(),
+          question);
+    } else if (!first.agreesWith(again)) {
+      judge.fail(
+          EQUAL_ANSWERS,
+          "%s gives another answer than %s%s%s\n  %s: %s\n  %s: %s",
+          first.replica(),
+          again.replica(),
+          at(first.instance()),
+          question,
+          first.replica(),
+          first.text(text),
+          again.replica(),
+          again.text(text));
+    }
+  }
+
   private String after(MachineCall call) {
-    return " at instance " + call.instance() + (group == 0 ? "" : " of group " + group);
+    return at(call.instance());
+  }
+
+  private String at(long instance) {
+    return " at instance " + instance + (group == 0 ? "" : " of group " + group);
   }
 
   private void compareStates(

@@ -29,15 +29,26 @@ final class ResultChecker {
   private final Figures figures;
   private final Trace trace;
   private final Machines machines;
+
+  /** The machines of a user; null in the tests of the protocol. */
+  private final HostedMachines hosted;
+
   private final Map<ProposalSequence, Long> lastAnswered = new HashMap<>();
   private Operation calling;
 
-  ResultChecker(Judge judge, Oracle oracle, Figures figures, Trace trace, Machines machines) {
+  ResultChecker(
+      Judge judge,
+      Oracle oracle,
+      Figures figures,
+      Trace trace,
+      Machines machines,
+      HostedMachines hosted) {
     this.judge = judge;
     this.oracle = oracle;
     this.figures = figures;
     this.trace = trace;
     this.machines = machines;
+    this.hosted = hosted;
   }
 
   /**
@@ -120,16 +131,13 @@ final class ResultChecker {
           machine.executed());
     } else if (covered) {
       figures.count("entries answered by a checkpoint");
-    } else if (!machine.stateAt(operation.place).equals(recorded(result.output()))) {
+    } else if (!machine.stateAt(operation.place).equals(result.output())) {
       judge.fail(
           "correct results", "%s was answered with the output of another operation", operation);
-    } else if (result.output() instanceof HostedMachine.Output ofUser) {
-      ofUser.check();
+    } else if (hosted != null) {
+      hosted.checkOutput(
+          new HostedMachines.Key(operation.group, operation.machine), operation.number);
     }
-  }
-
-  private static Object recorded(Object output) {
-    return output instanceof HostedMachine.Output ofUser ? ofUser.recorded() : output;
   }
 
   /** Checks the result of a membership change. */

@@ -1,6 +1,7 @@
 package io.github.skywalker.testkit.sim;
 
 import io.github.skywalker.api.ProposeCallback;
+import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
@@ -25,7 +26,13 @@ final class RoutedClients {
   private final Agenda agenda;
   private final Judge judge;
   private final Figures figures;
-  private final Map<Integer, GroupHistory> histories = new TreeMap<>();
+  private final Map<HostedMachines.Key, GroupHistory> histories = new TreeMap<>();
+
+  /** The machines of a user; null in the tests of the protocol. */
+  private final HostedMachines hosted;
+
+  /** Draws the commands of a user for the proposals that no action of the agenda makes. */
+  private final SplittableRandom lastCommands;
 
   /** The process of each query that waits. */
   private final List<SimProcess> asking = new ArrayList<>();
@@ -33,16 +40,24 @@ final class RoutedClients {
   /** The history that new groups continue; null if each has its own. */
   private GroupHistory recovered;
 
-  RoutedClients(Script script, Agenda agenda) {
+  RoutedClients(Script script, Agenda agenda, HostedMachines hosted) {
+    this.hosted = hosted;
+    this.lastCommands = agenda.draws().of("last commands");
     this.script = script;
     this.agenda = agenda;
     this.judge = script.fabric.judge();
     this.figures = script.fabric.figures();
   }
 
+  /** Returns the history of the first machine of a group. */
   GroupHistory history(int group) {
+    return history(group, script.swarm.machineId(0));
+  }
+
+  GroupHistory history(int group, int machine) {
     return histories.computeIfAbsent(
-        group, id -> recovered != null ? recovered : new GroupHistory(id, judge));
+        new HostedMachines.Key(group, machine),
+        key -> recovered != null ? recovered : new GroupHistory(group, judge));
   }
 
   /** Lets all later groups continue the history of a group, as its recoveries without a loss do. */
@@ -54,9 +69,15 @@ final class RoutedClients {
   void begin(CatalogOperator operator) {
     recur(
         "propose",
-        script.swarm.proposeEveryNanos,
+        hosted == null
+            ? script.swarm.proposeEveryNanos
+            : (long) (script.swarm.proposeEveryNanos / Clients.MEAN_BURST) + 1,
         operator,
         (random, host, group) -> {
+          if (hosted != null) {
+            proposeCommand(random, host, group.id, result -> checkExists(group, host, result));
+            return;
+          }
           for (int left = 1 + random.nextInt(MAX_BURST); left > 0; left--) {
             propose(
                 host,
@@ -107,13 +128,43 @@ final class RoutedClients {
   }
 
   void propose(Host host, int group, int bytes, ProposeCallback callback) {
-    GroupHistory history = history(group);
-    int number = history.proposed(host.process());
+    if (hosted != null) {
+      proposeCommand(lastCommands, host, group, callback);
+      return;
+    }
+    int number = history(group).proposed(host.process());
+    propose(host, group, script.swarm.machineId(0), number, Payload.of(number, bytes), callback);
+  }
+
+  /** Proposes a command of a user to any of the machines. */
+  private void proposeCommand(
+      SplittableRandom random, Host host, int group, ProposeCallback callback) {
+    int machine = script.swarm.machineId(random.nextInt(script.swarm.machines));
+    byte[] command = script.swarm.experiment.subject(machine).commands().apply(random);
+    int number = history(group, machine).proposed(host.process());
+    propose(
+        host,
+        group,
+        machine,
+        number,
+        Payload.carrying(number, command),
+        result -> {
+          if (result.status() == Status.OK) {
+            hosted.checkOutput(new HostedMachines.Key(group, machine), number);
+          }
+          callback.done(result);
+        });
+  }
+
+  private void propose(
+      Host host, int group, int machine, int number, byte[] payload, ProposeCallback callback) {
+    GroupHistory history = history(group, machine);
     AtomicBoolean hasReturned = new AtomicBoolean();
     Script.node(host)
         .propose(
             group,
-            Payload.of(number, bytes),
+            payload,
+            hosted == null ? ProposeOptions.DEFAULT : ProposeOptions.DEFAULT.withMachine(machine),
             result -> {
               figures.count("routed proposal: " + result.status());
               history.answered(number, result, !hasReturned.get());

@@ -239,24 +239,7 @@ enum Scenario {
               .part("segments", 0, 0.3)
               .part("load", 0.4, 1)
               .no("no checkpoints");
-      case MACHINES ->
-          small()
-              .always(Fault.KILLS, Fault.POWER_CUTS, Fault.RESTARTS, Fault.PAUSES)
-              .always(Fault.PARTITIONS, Fault.WANDERING_CUTS, Fault.SLOW_DISKS)
-              .always(Fault.SLOW_MACHINES)
-              .part("lease", 0.5, 0.6)
-              .part("writes that attract a crash", 1, 1)
-              .no("no forwarding")
-              .no("few pending")
-              .no("few pending bytes")
-              .no("small values")
-              .no("no checkpoints")
-              .part("distance", 0, 0.5)
-              .part("kept checkpoints", 0, 0)
-              .no("kept instances")
-              .part("fill", 0, 0)
-              .part("window", 0, 0.5)
-              .part("reads", 1, 1);
+      case MACHINES -> forUsers(small());
       case STATES ->
           small()
               .always(Fault.KILLS, Fault.POWER_CUTS, Fault.WANDERING_CUTS)
@@ -364,6 +347,32 @@ enum Scenario {
               .part("timeout", 1, 1)
               .part("delay", 0, 0.2);
     };
+  }
+
+  /** The random draws of an {@link Experiment}. */
+  Bias biasOfExperiment() {
+    // A routed proposal needs several round trips before its deadline.
+    return isManaged() ? forUsers(managed()).no("long ways").part("timeout", 0.8, 1) : bias();
+  }
+
+  private static Bias forUsers(Bias cluster) {
+    return cluster
+        .always(Fault.KILLS, Fault.POWER_CUTS, Fault.RESTARTS, Fault.PAUSES)
+        .always(Fault.PARTITIONS, Fault.WANDERING_CUTS, Fault.SLOW_DISKS)
+        .always(Fault.SLOW_MACHINES)
+        .part("lease", 0.5, 0.6)
+        .part("writes that attract a crash", 1, 1)
+        .no("no forwarding")
+        .no("few pending")
+        .no("few pending bytes")
+        .no("small values")
+        .no("no checkpoints")
+        .part("distance", 0, 0.5)
+        .part("kept checkpoints", 0, 0)
+        .no("kept instances")
+        .part("fill", 0, 0)
+        .part("window", 0, 0.5)
+        .part("reads", 1, 1);
   }
 
   /** The bias that all scenarios except {@link #SWARM} share. */

@@ -113,7 +113,7 @@ public final class SimulatedRun {
     }
     latencyCheck =
         new LatencyCheck(swarm, scheduler, agenda, fabric, hosts, oracle, judge, figures);
-    ResultChecker results = new ResultChecker(judge, oracle, figures, trace, machines);
+    ResultChecker results = new ResultChecker(judge, oracle, figures, trace, machines, hosted);
     clients = new Clients(swarm, agenda, hosts, oracle, operations, results, figures, latencyCheck);
     operator =
         new Operator(
@@ -129,7 +129,9 @@ public final class SimulatedRun {
     faultInjector =
         new FaultInjector(swarm, scheduler, agenda, fabric, hosts, oracle, figures, trace);
     managed =
-        seed.scenario().isManaged() ? new ManagedRun(script, agenda, oracle, faultInjector) : null;
+        seed.scenario().isManaged()
+            ? new ManagedRun(script, agenda, oracle, faultInjector, hosted)
+            : null;
   }
 
   /**
@@ -153,8 +155,9 @@ public final class SimulatedRun {
     SimulatedRun simulation = new SimulatedRun(seed, false, reduction, experiment);
     try (HostedMachines hosted = simulation.hosted) {
       simulation.play();
+      hosted.count(simulation.figures);
       if (!simulation.judge.hasFailed()) {
-        new Replay(hosted, simulation.judge, simulation.draws.of("replay")).run();
+        new SecondRun(hosted, simulation.judge, simulation.draws.of("replay")).run();
       }
     }
     return simulation;
@@ -197,6 +200,9 @@ public final class SimulatedRun {
   }
 
   private void play() {
+    if (hosted != null) {
+      new Questions(script, agenda, hosted).begin();
+    }
     switch (swarm.seed.scenario()) {
       case FOUNDERS -> new LostFounder(script).play();
       case BRIDGES -> new PartialPartition(script).play();
@@ -391,13 +397,12 @@ public final class SimulatedRun {
                   : new ListMachine(new ListMachine.Stored(), process.host().disk()))
           .build();
     }
+    if (hosted != null) {
+      hosted.addTo(options, process);
+      return options.build();
+    }
     for (int i = 0; i < swarm.machines; i++) {
       int id = swarm.machineId(i);
-      if (hosted != null) {
-        process.atEnd(() -> hosted.ended(process));
-        options.machine(hosted.create(process, group, id));
-        continue;
-      }
       MachineDisk held = machines.disk(process.host(), group, id);
       RecordingMachine machine = oracle.group(group).machine(id, process.host(), held);
       machines.add(process, group, machine);

@@ -125,7 +125,7 @@ final class Swarm {
     this.draws = draws;
     this.experiment = experiment;
     this.seed = seed;
-    this.bias = seed.scenario().bias();
+    this.bias = experiment == null ? seed.scenario().bias() : seed.scenario().biasOfExperiment();
     int dice = below("cluster", 10);
     int drawnFounders = dice < 4 ? 3 : dice < 7 ? 5 : new int[] {1, 2, 4, 7}[below("odd", 4)];
     founders = experiment == null ? drawnFounders : experiment.nodes();
@@ -161,7 +161,7 @@ final class Swarm {
       faults.clear();
     }
     faults.removeAll(reduction.without());
-    spares = has(Fault.CHANGES) ? 1 + below("spares", 3) : 0;
+    spares = has(Fault.CHANGES) && experiment == null ? 1 + below("spares", 3) : 0;
     boolean mayFollow =
         (seed.scenario().isSwarm()
                 || seed.scenario() == Scenario.BRIDGES

@@ -4,7 +4,10 @@ import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.StateMachine;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -12,10 +15,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Repeats all calls of a run on machines that belong to no node, after the nodes have agreed. So
  * each run finds some errors that need a rare fault otherwise: a machine that depends on the time,
- * and a checkpoint that misses a part of the state or does not replace all of it.
+ * and a checkpoint that misses a part of the state or does not replace all of it. The machines are
+ * also asked the questions that the nodes have answered in the same states.
  */
 @NullMarked
-final class Replay {
+final class SecondRun {
 
   /** The number of calls between the capture of a checkpoint and the writing of its files. */
   private static final int CALLS_BEFORE_WRITING = 3;
@@ -25,7 +29,12 @@ final class Replay {
   private final SplittableRandom random;
   private final List<StateMachine> open = new ArrayList<>();
 
-  Replay(HostedMachines hosted, Judge judge, SplittableRandom random) {
+  /** The answers that the first repetition has checked. */
+  private final Set<Answer> asked = Collections.newSetFromMap(new IdentityHashMap<>());
+
+  private boolean isFirstRepetition;
+
+  SecondRun(HostedMachines hosted, Judge judge, SplittableRandom random) {
     this.hosted = hosted;
     this.judge = judge;
     this.random = random;
@@ -40,7 +49,9 @@ final class Replay {
               if (calls > 0) {
                 // An early checkpoint differs much from the state of a used machine, and a late one
                 // contains more.
+                isFirstRepetition = true;
                 repeatAndClose(key.machine(), states, random.nextInt(calls / 4 + 1));
+                isFirstRepetition = false;
                 repeatAndClose(key.machine(), states, random.nextInt(calls));
               }
             });
@@ -65,6 +76,7 @@ final class Replay {
     List<ReplicaStates.Result> rest = calls.subList(next, calls.size());
     String replica = "a second run of the same commands";
     StateMachine machine = create(replica, id);
+    ask(replica, machine, states, 0);
     call(replica, machine, states, calls.subList(0, next));
     Path files = save(replica, machine, states, rest);
     if (files != null) {
@@ -107,7 +119,29 @@ final class Replay {
             List<@Nullable Object> outputs = call.make(machine, (byte) -1);
             states.called(replica, call, outputs, ReplicaStates.digestOf(machine));
           });
+      ask(replica, machine, states, call.order());
     }
+  }
+
+  /**
+   * Repeats a part of the questions after a call. A machine that wrongly caches answers has then
+   * cached others than on the nodes.
+   */
+  private void ask(String replica, StateMachine machine, ReplicaStates states, long order) {
+    for (Answer first : states.answersAfter(order)) {
+      if (isAsked(first)) {
+        guard(
+            replica,
+            () ->
+                states.compareAnswers(
+                    first, Answer.of(replica, first.instance(), machine, first.question())));
+      }
+    }
+  }
+
+  /** Picks an answer at random in the first repetition, and all others in the second one. */
+  private boolean isAsked(Answer answer) {
+    return isFirstRepetition ? random.nextBoolean() && asked.add(answer) : !asked.contains(answer);
   }
 
   /**
