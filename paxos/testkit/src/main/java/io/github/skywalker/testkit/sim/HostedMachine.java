@@ -97,6 +97,11 @@ final class HostedMachine implements QueryMachine {
   }
 
   @Override
+  public int version() {
+    return machine.version();
+  }
+
+  @Override
   public long executedUpTo() {
     return durableUpTo;
   }
