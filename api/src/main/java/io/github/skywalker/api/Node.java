@@ -257,6 +257,9 @@ public interface Node extends AutoCloseable {
    * port is free. The data directory is unlocked too, unless a machine is writing or loading a
    * checkpoint: then it stays locked until that machine returns.
    *
+   * <p>Each {@link CloseableMachine} is closed. If one of its calls outlasts the timeout, it is
+   * closed when that call returns.
+   *
    * <p>A shutdown hook can close the node. {@code System.exit} waits for this hook. So if a machine
    * or callback has called {@code System.exit} on a thread of the library, the node does not wait
    * for that machine or callback.

@@ -249,7 +249,10 @@ public final class NodeOptions {
    * thread at a time runs a given loop. So the thread that has run a machine can also run the
    * callback. Under light load, the thread that serves the connections runs these loops, too.
    *
-   * <p>Default: 2. Increase it if machines are slow.
+   * <p>If a group has waited for 100 ms behind the calls of other groups, a spare thread continues
+   * with the waiting groups. Each loop has up to 128 spare threads.
+   *
+   * <p>Default: 2. Increase it if machines need much processor time.
    */
   public int applyLoops() {
     return values.applyLoops;

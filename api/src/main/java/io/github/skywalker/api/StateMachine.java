@@ -12,9 +12,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code execute} must be deterministic: the same values in the same order must produce the same
  * state on every node. So it must not depend on clocks, random numbers or anything else outside the
- * machine. For the time, use {@link Execution#time}. A slow {@code execute} delays only the groups
- * on the same apply loop. {@code execute} must not wait for a proposal in its own group, because
- * that proposal is executed only after {@code execute} has returned.
+ * machine. For the time, use {@link Execution#time}. A slow {@code execute} delays other groups
+ * only for a moment: see {@link NodeOptions#applyLoops}. {@code execute} must not wait for a
+ * proposal in its own group, because that proposal is executed only after {@code execute} has
+ * returned.
+ *
+ * <p>A machine that holds resources implements {@link CloseableMachine}.
  *
  * <p>Thread: apply loop, from the first execution on. {@link #machineId}, {@link #usesTime} and
  * {@link #storesOwnState} may also be called on other threads. The thread of the apply loop can

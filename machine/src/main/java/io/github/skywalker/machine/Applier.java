@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +57,8 @@ public final class Applier {
   private final Executor loop;
   private final ApplyQueue queue;
   private final StateMachines machines;
+  private final List<StateMachine> inOrderOfOptions;
+  private final CapturedStates captured = new CapturedStates();
   private final ValueReader log;
   private final ApplyListener listener;
   private volatile long appliedUpTo;
@@ -79,7 +82,7 @@ public final class Applier {
   /**
    * Creates an applier. Asks each machine for the last instance that it has executed.
    *
-   * @param loop the apply loop of the group; several groups may share one
+   * @param loop runs the tasks of the group on its apply loop, one after the other
    */
   public Applier(
       int group,
@@ -94,6 +97,7 @@ public final class Applier {
     this.loop = loop;
     this.queue = new ApplyQueue(loop, new BacklogSteps());
     this.machines = new StateMachines(group, machines, results, clock, () -> stopped);
+    this.inOrderOfOptions = machines;
     this.listener = listener;
   }
 
@@ -233,6 +237,13 @@ public final class Applier {
             then.failed(fault);
             return;
           }
+          if (stopped) { // The node may have closed the loop that would write the capture.
+            try (capture) {
+              then.failed(new IOException("The state machines have stopped"));
+            }
+            return;
+          }
+          captured.add(capture);
           then.captured(capture);
         });
   }
@@ -244,7 +255,23 @@ public final class Applier {
    * @return the captured states by machine id; empty if a machine is ahead of the instance
    */
   public SortedMap<Integer, StateDigest> captureDigests() throws IOException {
-    return machines.captureDigests(appliedUpTo);
+    SortedMap<Integer, StateDigest> digests = machines.captureDigests(appliedUpTo);
+    if (stopped) { // The node may have closed the loop that would compute them.
+      digests.values().forEach(StateDigest::close);
+      digests.clear();
+    }
+    digests.replaceAll((machine, digest) -> captured.add(digest));
+    return digests;
+  }
+
+  /** Returns a future that completes when all snapshots and digests are closed. Thread: any. */
+  public CompletableFuture<Void> capturesClosed() {
+    return captured.closed();
+  }
+
+  /** Returns the machines, in the order of the options. Thread: any. */
+  public List<StateMachine> machines() {
+    return inOrderOfOptions;
   }
 
   /**

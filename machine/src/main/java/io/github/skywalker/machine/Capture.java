@@ -20,6 +20,8 @@ public final class Capture implements AutoCloseable {
 
   private final RequestTable.@Nullable Copy requests;
 
+  private Runnable whenClosed = () -> {};
+
   private Capture(long instance, RequestTable.@Nullable Copy requests) {
     this.instance = instance;
     this.requests = requests;
@@ -48,6 +50,11 @@ public final class Capture implements AutoCloseable {
         throw failed;
       }
     }
+  }
+
+  /** Sets the task that runs once, after the snapshots were closed. */
+  void whenClosed(Runnable task) {
+    whenClosed = task;
   }
 
   /** Returns the last instance that the state contains. */
@@ -106,6 +113,9 @@ public final class Capture implements AutoCloseable {
           }
         });
     snapshots.clear();
+    Runnable task = whenClosed;
+    whenClosed = () -> {};
+    task.run();
     return faults;
   }
 }

@@ -12,10 +12,13 @@ import io.github.skywalker.paxos.group.GroupOpener;
 import io.github.skywalker.paxos.group.NodeServices;
 import io.github.skywalker.paxos.group.ProposalCheck;
 import io.github.skywalker.paxos.monitoring.ReplicaCheck;
+import io.github.skywalker.paxos.runtime.Loops;
+import io.github.skywalker.paxos.runtime.MachineLife;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;
+import io.github.skywalker.util.MemoryAlarm;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,9 +26,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,7 +137,10 @@ final class GroupRegistry {
       // A group that was converted to a managed one may have left this node.
       if (options.managed().isEmpty() || !wasRemoved(group.id())) {
         wanted.add(group);
+        resources.machines().of(group).requireNew();
         opened.add(new GroupOpener(group, services).open(false));
+      } else {
+        MachineLife.discard(group.id(), group.machines());
       }
     }
     noteStoredGroups();
@@ -250,23 +258,49 @@ final class GroupRegistry {
    * io.github.skywalker.api.ClusterControl#createGroup}.
    */
   CompletableFuture<Void> create(GroupOptions group) {
-    return resources
-        .loops()
-        .call(
-            resources.loops().ofOpening(group.id()),
-            () -> {
-              openNew(group);
-              return null;
-            });
+    Loops loops = resources.loops();
+    return loops.report(
+        CompletableFuture.completedFuture(group)
+            .thenComposeAsync(
+                its -> open(its, () -> openNew(its), opened -> {}), loops.ofOpening(group.id())));
   }
 
-  private void openNew(GroupOptions group) throws IOException {
-    requireOpenable(group.id());
+  private Group openNew(GroupOptions group) throws IOException {
     if (removed.contains(group.id())) {
       throw new IOException(
           "Group " + group.id() + " was removed from this node. Give the new group another id");
     }
-    takePart(new GroupOpener(group, services).open(true), group, () -> {});
+    return new GroupOpener(group, services).open(true);
+  }
+
+  /**
+   * Opens a group on the running node. Thread: the loop that opens it.
+   *
+   * @param started called when the group takes part
+   * @return completed when the group is open. If it fails, the machines are closed.
+   */
+  CompletableFuture<Void> open(
+      GroupOptions group, Callable<Group> opener, Consumer<Group> started) {
+    try {
+      requireOpenable(group.id());
+    } catch (IOException refused) {
+      MachineLife.discard(group.id(), group.machines()); // The open group may have these options.
+      return CompletableFuture.failedFuture(refused);
+    }
+    MachineLife life = resources.machines().of(group);
+    CompletableFuture<Void> opening = life.beginOpening();
+    Group opened;
+    try {
+      life.requireNew();
+      opened = opener.call();
+    } catch (Exception | Error failed) {
+      MemoryAlarm.check(failed);
+      return life.end().thenCompose(closed -> CompletableFuture.failedFuture(failed));
+    } finally {
+      opening.complete(null);
+    }
+    takePart(opened, group, () -> started.accept(opened));
+    return CompletableFuture.completedFuture(null);
   }
 
   /** Throws unless a group can be opened now. Thread: the loop that opens it. */
@@ -280,12 +314,7 @@ final class GroupRegistry {
     }
   }
 
-  /**
-   * Adds a group that was opened on the running node. Thread: the loop that opens it.
-   *
-   * @param started runs when it takes part
-   */
-  void takePart(Group opened, GroupOptions group, Runnable started) {
+  private void takePart(Group opened, GroupOptions group, Runnable started) {
     peers.directory.addFounders(List.of(group));
     add(opened, group);
     whenChecked(

@@ -91,52 +91,49 @@ final class ManagedRegistry implements HostedGroups {
             })
         .thenCompose(
             returns ->
-                returns
-                    ? erase(group, List.of())
-                        .thenCompose(
-                            nothing ->
-                                call(
-                                    loops.background(),
-                                    resources.storage().directory()::reserveBootCount))
-                        .thenCompose(
-                            boot ->
-                                call(
-                                    loops.ofOpening(group),
-                                    () -> {
-                                      cleanUp.run();
-                                      return open(options.call(), opener -> opener.openAgain(boot));
-                                    }))
-                    : openKept(group, options, isCopy))
-        .thenAccept(opened -> {});
+                returns ? openAgain(group, options, cleanUp) : openKept(group, options, isCopy));
   }
 
-  private CompletableFuture<Group> openKept(
+  private CompletableFuture<Void> openAgain(
+      int group, Callable<GroupOptions> options, Runnable cleanUp) {
+    Callable<GroupOptions> afterCleanUp =
+        () -> {
+          cleanUp.run();
+          return options.call();
+        };
+    return erase(group, List.of())
+        .thenCompose(nothing -> reserveBootCount())
+        .thenCompose(boot -> open(group, afterCleanUp, opener -> opener.openAgain(boot)));
+  }
+
+  private CompletableFuture<Void> openKept(
       int group, Callable<GroupOptions> options, boolean isCopy) {
     return isCopy
-        ? call(loops.background(), resources.storage().directory()::reserveBootCount)
-            .thenCompose(
-                boot ->
-                    call(
-                        loops.ofOpening(group),
-                        () -> open(options.call(), opener -> opener.openCopy(boot))))
-        : call(loops.ofOpening(group), () -> open(options.call(), opener -> opener.open(false)));
+        ? reserveBootCount()
+            .thenCompose(boot -> open(group, options, opener -> opener.openCopy(boot)))
+        : open(group, options, opener -> opener.open(false));
+  }
+
+  private CompletableFuture<Integer> reserveBootCount() {
+    return call(loops.background(), resources.storage().directory()::reserveBootCount);
   }
 
   private interface Opening {
     Group open(GroupOpener opener) throws IOException;
   }
 
+  private CompletableFuture<Void> open(int group, Callable<GroupOptions> options, Opening opening) {
+    return call(loops.ofOpening(group), () -> open(options.call(), opening))
+        .thenCompose(opened -> opened);
+  }
+
   /** Opens a group. Thread: the loop that opens it. */
-  private Group open(GroupOptions options, Opening opening) throws IOException {
-    registry.requireOpenable(options.id());
-    Group group =
-        opening.open(
-            new GroupOpener(
-                options,
-                options.id() == Catalog.GROUP ? services.withOwnQuotas(options) : services));
-    registry.takePart(
-        group, options, () -> loops.ofHeartbeats().execute(() -> repeatHeartbeats(group)));
-    return group;
+  private CompletableFuture<Void> open(GroupOptions options, Opening opening) {
+    NodeServices its = options.id() == Catalog.GROUP ? services.withOwnQuotas(options) : services;
+    return registry.open(
+        options,
+        () -> opening.open(new GroupOpener(options, its)),
+        group -> loops.ofHeartbeats().execute(() -> repeatHeartbeats(group)));
   }
 
   /**

@@ -174,7 +174,7 @@ final class NodeGroups {
         .thenCompose(nothing -> resources.loops().stepped()); // If stopAll() has not ended in time.
   }
 
-  private static CompletableFuture<Void> unlessLate(
+  static CompletableFuture<Void> unlessLate(
       CompletableFuture<Void> step, CompletableFuture<Void> late) {
     return CompletableFuture.anyOf(step, late).thenApply(nothing -> null);
   }

@@ -71,6 +71,7 @@ final class NodeShutdown {
    *   <li>The log is closed.
    *   <li>The results pass through the loops that run code of the application.
    *   <li>The network is closed. The releases have left by then.
+   *   <li>The machines are closed, each after its last call, snapshot and digest.
    * </ol>
    *
    * @return completes after the last step; the threads still run, and the data directory is locked
@@ -83,8 +84,7 @@ final class NodeShutdown {
               .thenCompose(nothing -> nodeGroups.close(late))
               .thenCompose(nothing -> managed == null ? none : managed.endRequests())
               .thenCompose(nothing -> resources.closeLog())
-              .thenCompose(nothing -> loops.answered())
-              .thenRun(peers::close)
+              .thenCompose(nothing -> finish())
               .whenComplete(
                   (nothing, failed) -> {
                     if (failed != null) {
@@ -94,6 +94,14 @@ final class NodeShutdown {
                   });
     }
     return stopped;
+  }
+
+  private CompletableFuture<Void> finish() {
+    CompletableFuture<Void> closed = resources.machines().endAll();
+    return loops
+        .answered()
+        .thenRun(peers::close)
+        .thenCompose(nothing -> NodeGroups.unlessLate(closed, late));
   }
 
   /**
@@ -155,6 +163,7 @@ final class NodeShutdown {
 
   private void goOnWithoutApplication() {
     groups.forEach(group -> group.shutdown().abandonMachines());
+    var unused = resources.machines().endAll(); // Also if the log does not close.
     late.complete(null);
     log.error(
         "Node {} closes although code of the application has not returned:{}",

@@ -2,6 +2,7 @@ package io.github.skywalker.paxos;
 
 import com.google.common.collect.Collections2;
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.CloseableMachine;
 import io.github.skywalker.api.Cluster;
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.Formats;
@@ -25,6 +26,7 @@ import io.github.skywalker.paxos.group.ProposalCheck;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.managed.ManagedNode;
 import io.github.skywalker.paxos.monitoring.NodeReporter;
+import io.github.skywalker.paxos.runtime.MachineLife;
 import io.github.skywalker.paxos.runtime.Mailbox;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.SystemWorld;
@@ -106,10 +108,19 @@ public final class PaxosNode implements Node {
    * @param options the node's identity, its data directory and its groups
    * @return the node, which the caller must close
    * @throws IOException if the data directory, the log or the address cannot be used; the message
-   *     names the problem, the place and the remedy
+   *     names the problem, the place and the remedy. Each {@link CloseableMachine} of the options
+   *     is closed then.
    */
   public static Node start(NodeOptions options) throws IOException {
-    World world = new SystemWorld();
+    try {
+      return start(options, new SystemWorld());
+    } catch (IOException | RuntimeException | Error failed) {
+      options.groups().forEach(group -> MachineLife.discard(group.id(), group.machines()));
+      throw failed;
+    }
+  }
+
+  private static Node start(NodeOptions options, World world) throws IOException {
     NodeOptions identified = withNodeId(options, world);
     AddressWarnings.of(identified.self(), foundingMembers(options)).ifPresent(log::warn);
     PaxosNode node = new PaxosNode(identified, world, Probe.NONE);

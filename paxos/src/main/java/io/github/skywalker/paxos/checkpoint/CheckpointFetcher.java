@@ -19,6 +19,7 @@ import io.github.skywalker.util.Checksum;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
+import java.util.concurrent.Executor;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,7 +46,7 @@ public final class CheckpointFetcher {
   private final CheckpointReceiver group;
   private final GroupCheckpoints checkpoints;
   private final RunLoop loop;
-  private final RunLoop sealing;
+  private final Executor sealing;
   private final Clock clock;
   private final Network network;
   private final NodeObserver observer;
@@ -91,7 +92,7 @@ public final class CheckpointFetcher {
       CheckpointReceiver group,
       GroupCheckpoints checkpoints,
       RunLoop loop,
-      RunLoop sealing,
+      Executor sealing,
       Clock clock,
       Network network,
       NodeObserver observer,

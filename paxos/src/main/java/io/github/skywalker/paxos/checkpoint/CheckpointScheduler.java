@@ -53,7 +53,7 @@ public final class CheckpointScheduler {
   private final NewMachines newMachines;
   private final Disk disk;
   private final RunLoop loop;
-  private final RunLoop background;
+  private final Executor background;
   private final LogCleaner cleaner;
   private final CheckpointPins inUse;
   private final Clock clock;

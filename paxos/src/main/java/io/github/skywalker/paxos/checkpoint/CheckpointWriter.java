@@ -7,12 +7,12 @@ import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.util.MemoryAlarm;
-import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,7 +39,7 @@ final class CheckpointWriter {
   private final GroupImage image;
   private final Capture capture;
   private final NewMachines.Completion completion;
-  private final RunLoop background;
+  private final Executor background;
   private final BooleanSupplier isWanted;
   private final Listener listener;
   private final Iterator<Map.Entry<Integer, Checkpoint.Snapshot>> left;
@@ -57,7 +57,7 @@ final class CheckpointWriter {
       GroupImage image,
       Capture capture,
       NewMachines.Completion completion,
-      RunLoop background,
+      Executor background,
       BooleanSupplier isWanted,
       Listener listener) {
     this.checkpoints = checkpoints;

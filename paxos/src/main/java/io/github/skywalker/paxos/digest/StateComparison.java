@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.Executor;
 import java.util.function.IntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,7 +62,7 @@ public final class StateComparison {
 
   private final int node;
   private final Network network;
-  private final IntFunction<RunLoop> computing;
+  private final IntFunction<Executor> computing;
   private final RunLoop reporting;
   private final Clock clock;
   private final long pauseNanos;
@@ -86,7 +87,7 @@ public final class StateComparison {
   public StateComparison(
       int node,
       Network network,
-      IntFunction<RunLoop> computing,
+      IntFunction<Executor> computing,
       RunLoop reporting,
       Clock clock,
       long pauseNanos,

@@ -16,7 +16,9 @@ import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.paxos.runtime.GroupContext;
+import io.github.skywalker.paxos.runtime.Lanes;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
+import io.github.skywalker.paxos.runtime.MachineLife;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
@@ -77,12 +79,13 @@ public final class Group {
             this::logFailed);
     this.proposals = createProposals();
     MachineResults results = new MachineResults(options, services, this, proposals);
+    Lanes.Lane lane = resources.loops().newMachineLane(id);
     this.applier =
         new Applier(
             id,
             options.machines(),
             resources.storedResults(),
-            resources.loops().ofMachines(id),
+            lane,
             context.clock(),
             this::readFromLog,
             results);
@@ -96,7 +99,9 @@ public final class Group {
         new OutcomeHandler(context, services.changes(), this, applier, checkpoints);
     this.groupLoop =
         new GroupLoop(context, services, replica, groupLog, outcomes, checkpoints, this::announce);
-    this.shutdown = new GroupShutdown(this, context.loop(), results, services.peers().comparison());
+    MachineLife life = resources.machines().of(options);
+    this.shutdown =
+        new GroupShutdown(this, context.loop(), results, services.peers().comparison(), lane, life);
   }
 
   private Proposals createProposals() {

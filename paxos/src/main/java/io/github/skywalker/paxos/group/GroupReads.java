@@ -166,6 +166,9 @@ public final class GroupReads {
   /** Why the replica finds no more read indexes; null while it runs. Thread: group loop. */
   private @Nullable Supplier<NodeException> groupEnd;
 
+  /** Whether the machines answer no further local reads. Thread: group loop. */
+  private boolean isClosed;
+
   /**
    * Creates the reads of one group.
    *
@@ -238,7 +241,7 @@ public final class GroupReads {
   private CompletableFuture<byte[]> query(
       byte[] question, ReadConsistency consistency, boolean isOfLibrary) {
     int group = context.options().id();
-    for (StateMachine machine : context.options().machines()) {
+    for (StateMachine machine : applier.machines()) {
       if (machine instanceof QueryMachine asked) {
         return begin(consistency, null, () -> answerOf(asked, group, question), isOfLibrary);
       }
@@ -288,7 +291,7 @@ public final class GroupReads {
     }
     waiting.add(batch);
     sweepLater();
-    if (batch.consistency == ReadConsistency.LOCAL) {
+    if (batch.consistency == ReadConsistency.LOCAL && !isClosed) {
       batch.indexFound(0);
     } else if (groupEnd != null) {
       fail(batch, groupEnd);
@@ -353,6 +356,7 @@ public final class GroupReads {
   void end(Status status, String detail) {
     Supplier<NodeException> why = groupEnd != null ? groupEnd : () -> failure(status, detail);
     groupEnd = why;
+    isClosed |= status == Status.STOPPED;
     for (Batch batch = waiting.poll(); batch != null; batch = waiting.poll()) {
       fail(batch, why);
     }

@@ -5,6 +5,8 @@ import io.github.skywalker.machine.Applier;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.digest.StateComparison;
+import io.github.skywalker.paxos.runtime.Lanes;
+import io.github.skywalker.paxos.runtime.MachineLife;
 import io.github.skywalker.util.RunLoop;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +24,16 @@ public final class GroupShutdown {
   private final RunLoop loop;
   private final MachineResults results;
   private final StateComparison comparison;
+  private final Lanes.Lane lane;
+  private volatile MachineLife life;
 
-  GroupShutdown(Group group, RunLoop loop, MachineResults results, StateComparison comparison) {
+  GroupShutdown(
+      Group group,
+      RunLoop loop,
+      MachineResults results,
+      StateComparison comparison,
+      Lanes.Lane lane,
+      MachineLife life) {
     this.group = group;
     this.groupLoop = group.groupLoop();
     this.applier = group.applier();
@@ -31,6 +41,9 @@ public final class GroupShutdown {
     this.loop = loop;
     this.results = results;
     this.comparison = comparison;
+    this.lane = lane;
+    this.life = life;
+    life.use(this::stopMachines);
   }
 
   /** Whether all groups of the node halt, for a reason that the node has logged. */
@@ -58,18 +71,16 @@ public final class GroupShutdown {
   /**
    * Stops the group on a node that keeps running.
    *
-   * @return completed when its checkpoints no longer change, and no machine is called any more
+   * @return completed when its checkpoints no longer change, and its machines are closed
    */
   public CompletableFuture<Void> close(String why) {
-    CompletableFuture<Void> closed = new CompletableFuture<>();
     return stop(why)
         .thenCompose(
             stopped -> {
               group.announce();
-              comparison.forget(group.id());
-              applier.inOrder(() -> closed.complete(null));
-              return closed;
-            });
+              return life.end();
+            })
+        .thenRun(() -> comparison.forget(group.id()));
   }
 
   private CompletableFuture<Void> stop(String why) {
@@ -89,6 +100,26 @@ public final class GroupShutdown {
     return stopped;
   }
 
+  /**
+   * Stops calling the machines after the values that wait in memory.
+   *
+   * @return completed when all calls have returned, and all snapshots and digests are closed
+   */
+  private CompletableFuture<Void> stopMachines() {
+    CompletableFuture<Void> passed = new CompletableFuture<>();
+    CompletableFuture<Void> free =
+        passed
+            .thenCompose(nothing -> lane.overtaken())
+            .thenCompose(nothing -> applier.capturesClosed());
+    applier.abandon();
+    applier.inOrder(
+        () -> {
+          applier.close();
+          passed.complete(null);
+        });
+    return free;
+  }
+
   /** Like {@link #leave}, but also stops calling the machines at once. */
   public void leaveAtOnce(String why) {
     results.noteNodeLeaves();
@@ -106,14 +137,21 @@ public final class GroupShutdown {
   /**
    * Removes the group from this node.
    *
-   * @return completed when the removal is on disk and no machine is called any more
+   * @return completed when the removal is on disk and the machines are closed
    */
   public CompletableFuture<Void> drop() {
     loop.execute(
         () -> {
           var unused = dropNow();
         });
-    return groupLoop.removal();
+    return removed();
+  }
+
+  /** The machines are also closed if the removal cannot be written. */
+  private CompletableFuture<Void> removed() {
+    return groupLoop
+        .removal()
+        .exceptionallyCompose(failed -> life.end().thenCompose(closed -> groupLoop.removal()));
   }
 
   /** Like {@link #drop}, without a step of the replica in between. Thread: group loop. */
@@ -125,19 +163,21 @@ public final class GroupShutdown {
     if (checkpointing != null) {
       checkpointing.checkpoints().end(() -> {});
     }
-    return groupLoop.removal();
+    return removed();
   }
 
   /** Deletes the checkpoints of the group. Called when its removal is on disk. */
   private void dropped() {
-    comparison.forget(group.id());
-    applier.inOrder(
-        () -> { // Until then, a machine may be loading a checkpoint.
-          if (checkpointing != null) {
-            loop.execute(checkpointing.checkpoints()::drop);
-          }
-          groupLoop.removal().complete(null);
-        });
+    var unused =
+        life.end()
+            .thenRun(
+                () -> { // Until then, a machine may be loading a checkpoint.
+                  comparison.forget(group.id());
+                  if (checkpointing != null) {
+                    loop.execute(checkpointing.checkpoints()::drop);
+                  }
+                  groupLoop.removal().complete(null);
+                });
   }
 
   private void endRequests(String why) {

@@ -8,6 +8,7 @@ import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupView;
+import io.github.skywalker.paxos.runtime.MachineLife;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
@@ -245,21 +246,31 @@ final class LocalReplicas {
             throw new IOException(
                 "an earlier replica is set aside on this node. Delete its directory");
           }
-          GroupOptions.Builder builder = GroupOptions.builder(row.getId());
-          type.configure(builder);
-          listen.accept(builder);
-          GroupOptions group =
-              builder
-                  .foundingMembers(founders)
-                  .useMaster(true)
-                  .forwardToMaster(true)
-                  .fastFailover(true)
-                  .build();
-          options.checkFits(group);
-          return group;
+          return configure(row.getId(), type, founders);
         },
         () -> removal.tellTypes(row.getId()),
         row.hasRecoveredFrom());
+  }
+
+  /** Thread: the loop that opens the group. */
+  private GroupOptions configure(int id, GroupType type, List<Member> founders) throws Exception {
+    GroupOptions.Builder builder = GroupOptions.builder(id);
+    try {
+      type.configure(builder);
+      listen.accept(builder);
+      GroupOptions group =
+          builder
+              .foundingMembers(founders)
+              .useMaster(true)
+              .forwardToMaster(true)
+              .fastFailover(true)
+              .build();
+      options.checkFits(group);
+      return group;
+    } catch (Exception | Error failed) {
+      MachineLife.discard(id, builder.machines());
+      throw failed;
+    }
   }
 
   private Member member(int id) {

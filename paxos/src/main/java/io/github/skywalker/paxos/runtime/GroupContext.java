@@ -19,7 +19,7 @@ public record GroupContext(
     int node,
     GroupOptions options,
     RunLoop loop,
-    RunLoop checkpointLoop,
+    Executor checkpointLoop,
     Executor callbacks,
     Clock clock,
     Disk disk,

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -34,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Under light load, the network thread runs the log, the groups and the team itself: see {@link
  * io.github.skywalker.util.InlineRunner}.
  *
+ * <p>The loops that call machines, snapshots, digests and types are shared through {@link Lanes},
+ * so that a call which blocks delays only its own group.
+ *
  * <p>Thread: any.
  */
 public final class Loops implements AutoCloseable {
@@ -47,6 +51,13 @@ public final class Loops implements AutoCloseable {
   /** A group loop with more work after each pause keeps it on its own thread. */
   private static final Duration INLINE_GROUPS_LIMIT = Duration.ofNanos(100_000);
 
+  private static final Lanes.Limits MACHINE_LIMITS =
+      new Lanes.Limits(Duration.ofMillis(100), Duration.ofMillis(2), 128);
+
+  /** Long tasks are normal in the background, and many at once would slow down the log's disk. */
+  private static final Lanes.Limits BACKGROUND_LIMITS =
+      new Lanes.Limits(Duration.ofMillis(100), Duration.ofSeconds(1), 16);
+
   /**
    * The further loops of a managed node. Only {@code groupTypes} runs code of the application.
    *
@@ -54,13 +65,14 @@ public final class Loops implements AutoCloseable {
    * @param catalogFiles opens the catalog, and writes its checkpoints and digests
    */
   private record ManagedLoops(
-      RunLoop management, RunLoop catalog, RunLoop catalogFiles, RunLoop groupTypes) {}
+      RunLoop management, Lanes catalog, RunLoop catalogFiles, GroupLanes groupTypes) {}
 
   private final String threadPrefix;
   private final List<RunLoop> groups = new ArrayList<>();
   private final List<Mailbox> mailboxes = new ArrayList<>();
   private final List<LogHandoff> logHandoffs = new ArrayList<>();
-  private final List<? extends TaskLoop> apply;
+  private final List<? extends TaskLoop> team;
+  private final List<Lanes> apply = new ArrayList<>();
 
   /** For each group loop, one executor for each apply loop. */
   private final List<List<BatchingExecutor>> machines = new ArrayList<>();
@@ -68,8 +80,8 @@ public final class Loops implements AutoCloseable {
   private final List<RunLoop> background = new ArrayList<>();
   private final RunLoop network;
   private final RunLoop writer;
-  private final RunLoop checkpoints;
-  private final RunLoop digests;
+  private final GroupLanes checkpoints;
+  private final GroupLanes digests;
   private final @Nullable ManagedLoops managed;
   private final TaskLoop callbackLoop;
   private final Executor callbacks;
@@ -87,16 +99,6 @@ public final class Loops implements AutoCloseable {
       background.add(world.loop(name + "-background-" + i));
     }
     this.writer = world.inlineLoop(name + "-log", INLINE_LOG_LIMIT);
-    this.checkpoints = world.loop(name + "-checkpoints");
-    this.digests = world.loop(name + "-digests");
-    this.managed =
-        options.managed().isEmpty()
-            ? null
-            : new ManagedLoops(
-                world.loop(name + "-management"),
-                world.loop(name + "-catalog"),
-                world.loop(name + "-catalog-files"),
-                world.loop(name + "-group-types"));
     if (shared) {
       groups.add(network);
     } else {
@@ -104,6 +106,17 @@ public final class Loops implements AutoCloseable {
         groups.add(world.inlineLoop(name + "-groups-" + i, INLINE_GROUPS_LIMIT));
       }
     }
+    Lanes.Surroundings node = new Lanes.Surroundings(world.clock(), groups.get(0), world::loop);
+    this.checkpoints = backgroundLanes(name + "-checkpoints", node);
+    this.digests = backgroundLanes(name + "-digests", node);
+    this.managed =
+        options.managed().isEmpty()
+            ? null
+            : new ManagedLoops(
+                world.loop(name + "-management"),
+                new Lanes(name + "-catalog", world.loop(name + "-catalog"), MACHINE_LIMITS, node),
+                world.loop(name + "-catalog-files"),
+                backgroundLanes(name + "-group-types", node));
     for (int i = 0; i < groups.size(); i++) {
       logHandoffs.add(new LogHandoff(groups.get(i)));
       mailboxes.add(
@@ -118,13 +131,20 @@ public final class Loops implements AutoCloseable {
       roles.add("apply-" + i);
     }
     roles.add("callbacks");
-    List<? extends TaskLoop> team = world.team(name, roles);
-    this.apply = team.subList(0, options.applyLoops());
+    this.team = world.team(name, roles);
+    List<? extends TaskLoop> homes = team.subList(0, options.applyLoops());
+    for (int i = 0; i < homes.size(); i++) {
+      apply.add(new Lanes(name + "-machines", homes.get(i), MACHINE_LIMITS, node));
+    }
     for (RunLoop from : groups) {
-      machines.add(apply.stream().map(to -> new BatchingExecutor(from, to)).toList());
+      machines.add(homes.stream().map(to -> new BatchingExecutor(from, to)).toList());
     }
     this.callbackLoop = team.get(options.applyLoops());
     this.callbacks = options.callbackExecutor().map(this::withFallback).orElse(callbackLoop);
+  }
+
+  private static GroupLanes backgroundLanes(String name, Lanes.Surroundings node) {
+    return new GroupLanes(new Lanes(name, node.loops().apply(name), BACKGROUND_LIMITS, node));
   }
 
   /**
@@ -169,14 +189,13 @@ public final class Loops implements AutoCloseable {
     return mailboxes.get(Math.floorMod(group, mailboxes.size()));
   }
 
-  /** Returns the executor that runs the machines of a group. */
-  public Executor ofMachines(int group) {
+  /** Creates the lane that runs the machines of a replica. */
+  public Lanes.Lane newMachineLane(int group) {
     if (managed != null && group == Catalog.GROUP) {
-      return managed.catalog;
+      return managed.catalog.newLane();
     }
-    return machines
-        .get(Math.floorMod(group, groups.size()))
-        .get(Math.floorMod(group, apply.size()));
+    int loop = Math.floorMod(group, apply.size());
+    return apply.get(loop).newLane(machines.get(Math.floorMod(group, groups.size())).get(loop));
   }
 
   /**
@@ -214,13 +233,13 @@ public final class Loops implements AutoCloseable {
   /**
    * Returns the loop that writes checkpoints, which can take as long as the user's machines need.
    */
-  public RunLoop ofCheckpoints(int group) {
-    return managed != null && group == Catalog.GROUP ? managed.catalogFiles : checkpoints;
+  public Executor ofCheckpoints(int group) {
+    return managed != null && group == Catalog.GROUP ? managed.catalogFiles : checkpoints.of(group);
   }
 
   /** Returns the loop that computes digests. Each one can read the whole state of a machine. */
-  public RunLoop ofDigests(int group) {
-    return managed != null && group == Catalog.GROUP ? managed.catalogFiles : digests;
+  public Executor ofDigests(int group) {
+    return managed != null && group == Catalog.GROUP ? managed.catalogFiles : digests.of(group);
   }
 
   /** Returns the loop that joins a managed cluster, and places its groups. */
@@ -229,17 +248,19 @@ public final class Loops implements AutoCloseable {
   }
 
   /** Returns the loop that opens a group on the running node, and calls its type. */
-  public RunLoop ofOpening(int group) {
+  public Executor ofOpening(int group) {
     if (managed == null) {
       return slowTasks();
     }
-    return group == Catalog.GROUP ? managed.catalogFiles : managed.groupTypes;
+    return group == Catalog.GROUP ? managed.catalogFiles : managed.groupTypes.of(group);
   }
 
   /** Returns a future that completes when the groups that are being opened now are open. */
   public CompletableFuture<Void> opened() {
-    return passed(
-        managed == null ? List.of(slowTasks()) : List.of(managed.catalogFiles, managed.groupTypes));
+    return managed == null
+        ? passed(List.of(slowTasks()))
+        : CompletableFuture.allOf(
+            passed(List.of(managed.catalogFiles)), managed.groupTypes.all.idle());
   }
 
   /** Returns the loop for tasks that can take long. */
@@ -247,30 +268,45 @@ public final class Loops implements AutoCloseable {
     return background.get(background.size() - 1);
   }
 
-  /**
-   * Runs a task that can take long. The result is passed on by the executor of callbacks. If the
-   * task throws, the future fails with a {@link NodeException} with {@link Status#INVALID_NODE}.
-   */
+  /** Runs a task that can take long, and {@link #report}s its result. */
   public <T extends @Nullable Object> CompletableFuture<T> callSlowTask(Callable<T> task) {
-    return call(slowTasks(), task);
+    CompletableFuture<T> result = new CompletableFuture<>();
+    CompletableFuture<T> answer = report(result);
+    slowTasks()
+        .execute(
+            () -> {
+              try {
+                result.complete(task.call());
+              } catch (Exception | Error failed) {
+                MemoryAlarm.check(failed);
+                result.completeExceptionally(failed);
+              }
+            });
+    return answer;
   }
 
-  /** Like {@link #callSlowTask}, on a given loop. */
-  public <T extends @Nullable Object> CompletableFuture<T> call(Executor loop, Callable<T> task) {
+  /**
+   * Passes a result on by the executor of callbacks. A failure becomes a {@link NodeException} with
+   * {@link Status#INVALID_NODE}.
+   */
+  public <T extends @Nullable Object> CompletableFuture<T> report(CompletableFuture<T> result) {
     CompletableFuture<T> answer = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          try {
-            T result = task.call();
-            callbacks().execute(() -> answer.complete(result));
-          } catch (Exception | Error failed) {
-            MemoryAlarm.check(failed);
-            NodeException why =
-                new NodeException(Status.INVALID_NODE, String.valueOf(failed.getMessage()));
-            why.initCause(failed);
-            callbacks().execute(() -> answer.completeExceptionally(why));
-          }
-        });
+    var unused =
+        result.whenComplete(
+            (value, failure) -> {
+              if (failure == null) {
+                callbacks().execute(() -> answer.complete(value));
+                return;
+              }
+              Throwable cause =
+                  failure instanceof CompletionException
+                      ? Objects.requireNonNullElse(failure.getCause(), failure)
+                      : failure;
+              NodeException why =
+                  new NodeException(Status.INVALID_NODE, String.valueOf(cause.getMessage()));
+              why.initCause(cause);
+              callbacks().execute(() -> answer.completeExceptionally(why));
+            });
     return answer;
   }
 
@@ -291,11 +327,14 @@ public final class Loops implements AutoCloseable {
 
   /** Returns a future that completes when all present machine calls and callbacks have run. */
   public CompletableFuture<Void> answered() {
-    List<TaskLoop> first = new ArrayList<>(apply);
+    List<CompletableFuture<Void>> first = new ArrayList<>();
+    apply.forEach(lanes -> first.add(lanes.idle()));
     if (managed != null) {
-      first.addAll(List.of(managed.catalog, managed.management));
+      first.add(managed.catalog.idle());
+      first.add(passed(List.of(managed.management)));
     }
-    return passed(first).thenCompose(nothing -> passed(List.of(callbackLoop)));
+    return CompletableFuture.allOf(first.toArray(CompletableFuture<?>[]::new))
+        .thenCompose(nothing -> passed(List.of(callbackLoop)));
   }
 
   private static CompletableFuture<Void> passed(List<? extends TaskLoop> loops) {
@@ -318,13 +357,15 @@ public final class Loops implements AutoCloseable {
     if (!groups.contains(network)) {
       all.add(network);
     }
-    all.addAll(apply);
+    apply.forEach(lanes -> all.addAll(lanes.loops()));
     all.add(writer);
-    all.add(checkpoints);
-    all.add(digests);
+    all.addAll(checkpoints.all.loops());
+    all.addAll(digests.all.loops());
     if (managed != null) {
-      all.addAll(
-          List.of(managed.management, managed.catalog, managed.catalogFiles, managed.groupTypes));
+      all.add(managed.management);
+      all.addAll(managed.catalog.loops());
+      all.add(managed.catalogFiles);
+      all.addAll(managed.groupTypes.all.loops());
     }
     all.addAll(background);
     all.add(callbackLoop);
@@ -343,21 +384,31 @@ public final class Loops implements AutoCloseable {
    * @param nanos the time after which a thread is replaced
    */
   public void replaceStuckThreads(long nanos) {
-    List<TaskLoop> team = new ArrayList<>(apply);
-    team.add(callbackLoop);
     for (TaskLoop loop : team) {
       CountDownLatch passed = new CountDownLatch(1);
       loop.execute(passed::countDown);
-      if (!Uninterruptibles.awaitUninterruptibly(passed, nanos, TimeUnit.NANOSECONDS)) {
+      boolean isStuck = !Uninterruptibles.awaitUninterruptibly(passed, nanos, TimeUnit.NANOSECONDS);
+      apply.forEach(lanes -> lanes.overtake(nanos));
+      if (isStuck) {
         loop.replaceThread();
       }
     }
   }
 
+  private List<TaskLoop> prepareToClose() {
+    apply.forEach(Lanes::prepareToClose);
+    checkpoints.all.prepareToClose();
+    digests.all.prepareToClose();
+    if (managed != null) {
+      managed.groupTypes.all.prepareToClose();
+    }
+    return all();
+  }
+
   /** Ends all threads, and waits for them. */
   @Override
   public void close() {
-    all().forEach(TaskLoop::close);
+    prepareToClose().forEach(TaskLoop::close);
   }
 
   /**
@@ -366,7 +417,7 @@ public final class Loops implements AutoCloseable {
    * @return whether all threads have ended
    */
   public boolean close(long timeoutNanos) {
-    return close(all(), timeoutNanos);
+    return close(prepareToClose(), timeoutNanos);
   }
 
   /**
@@ -375,9 +426,9 @@ public final class Loops implements AutoCloseable {
    */
   public boolean haveWritersEnded() {
     List<TaskLoop> writers = all();
-    writers.removeAll(apply);
+    apply.forEach(lanes -> writers.removeAll(lanes.loops()));
     writers.remove(callbackLoop);
-    writers.remove(digests);
+    writers.removeAll(digests.all.loops());
     return close(writers, 0);
   }
 

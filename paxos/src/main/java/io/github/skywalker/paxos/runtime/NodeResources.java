@@ -30,6 +30,7 @@ public final class NodeResources {
   private final NodeStorage storage;
   private final LogWriter writer;
   private final StoredResults storedResults = new StoredResults();
+  private final OpenMachines machines = new OpenMachines();
 
   /**
    * Starts the threads, binds the address, and opens the data directory.
@@ -101,6 +102,10 @@ public final class NodeResources {
     return storedResults;
   }
 
+  public OpenMachines machines() {
+    return machines;
+  }
+
   /** The totals of the log writer, and its failure. */
   public LogObserver written() {
     return written;
@@ -146,6 +151,7 @@ public final class NodeResources {
     address.close();
     var unused = closeLog(); // By its writer, since open groups may have appended records.
     loops.close();
+    machines.closeAll();
     closeStorage();
   }
 }

@@ -1,0 +1,26 @@
+package io.github.skywalker.api;
+
+/**
+ * A state machine that the node closes, for example because it has opened a database.
+ *
+ * <p>The node closes only machines with this interface. It never calls a method {@code close} of
+ * another machine, not even of one that implements {@link AutoCloseable}.
+ *
+ * <p>Such a machine serves one replica, once. A node refuses a machine that was given to a node
+ * before, so create new machines for each start.
+ */
+public interface CloseableMachine extends StateMachine {
+  /**
+   * Releases the resources of the machine, and keeps its files. It is called exactly once: when the
+   * replica leaves the node or is replaced, when the node closes, or when the replica cannot be
+   * opened. All other calls have returned before, and all snapshots and digests are closed. {@link
+   * GroupType#removed} comes later.
+   *
+   * <p>Afterwards the node calls only methods that describe the machine, such as {@link
+   * #machineId}. Thread: any thread of the node, or the caller of a start or creation that fails.
+   * The call sees the effects of all earlier calls, and may block.
+   *
+   * @throws Exception if that fails. The node logs it, and does not repeat the call.
+   */
+  void close() throws Exception;
+}

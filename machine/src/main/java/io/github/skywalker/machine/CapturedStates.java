@@ -1,0 +1,62 @@
+package io.github.skywalker.machine;
+
+import io.github.skywalker.api.StateDigest;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+
+/** Counts the snapshots and digests of a group's machines that are not closed yet. Thread: any. */
+final class CapturedStates {
+  /** Guarded by this object. */
+  private int open;
+
+  /** Completes when {@link #open} falls to 0. Guarded by this object. */
+  private CompletableFuture<Void> closed = CompletableFuture.completedFuture(null);
+
+  /** Counts a capture until it is closed. */
+  void add(Capture capture) {
+    add();
+    capture.whenClosed(this::remove);
+  }
+
+  /** Counts a digest until the returned one is closed. */
+  StateDigest add(StateDigest digest) {
+    add();
+    return new StateDigest() {
+      @Override
+      public byte[] compute() throws IOException {
+        return digest.compute();
+      }
+
+      @Override
+      public void close() {
+        try {
+          digest.close();
+        } finally {
+          remove();
+        }
+      }
+    };
+  }
+
+  private synchronized void add() {
+    if (open++ == 0) {
+      closed = new CompletableFuture<>();
+    }
+  }
+
+  private void remove() {
+    CompletableFuture<Void> all;
+    synchronized (this) {
+      if (--open > 0) {
+        return;
+      }
+      all = closed;
+    }
+    all.complete(null); // Outside the lock, because it can close machines.
+  }
+
+  /** Returns a future that completes when no capture is open. */
+  synchronized CompletableFuture<Void> closed() {
+    return closed;
+  }
+}

@@ -1,0 +1,122 @@
+package io.github.skywalker.paxos.runtime;
+
+import com.google.common.collect.Lists;
+import com.google.common.collect.MapMaker;
+import io.github.skywalker.api.CloseableMachine;
+import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.util.MemoryAlarm;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The machines of one replica, from the moment at which the node takes them until they are closed.
+ * Thread: any.
+ */
+public final class MachineLife {
+  private static final Logger log = LoggerFactory.getLogger(MachineLife.class);
+
+  /** The machines that any node in this JVM has taken, compared by identity. */
+  private static final Set<CloseableMachine> taken =
+      Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
+
+  private final int group;
+  private final List<CloseableMachine> own = new ArrayList<>();
+  private final List<Integer> takenBefore = new ArrayList<>();
+  private final AtomicBoolean isEnding = new AtomicBoolean();
+  private final AtomicBoolean isClosing = new AtomicBoolean();
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
+  private volatile CompletableFuture<Void> opened = CompletableFuture.completedFuture(null);
+  private volatile Supplier<CompletableFuture<Void>> stopUse =
+      () -> CompletableFuture.completedFuture(null);
+
+  MachineLife(int group, List<StateMachine> machines) {
+    this.group = group;
+    for (StateMachine machine : machines) {
+      if (machine instanceof CloseableMachine closeable) {
+        if (taken.add(closeable)) {
+          own.add(closeable);
+        } else {
+          takenBefore.add(machine.machineId());
+        }
+      }
+    }
+  }
+
+  /** Closes the machines of a replica that will not be opened, unless a node has taken them. */
+  public static void discard(int group, List<StateMachine> machines) {
+    new MachineLife(group, machines).close();
+  }
+
+  /** Throws if a machine belongs to another replica, or is closed. */
+  public void requireNew() throws IOException {
+    if (!takenBefore.isEmpty()) {
+      throw new IOException(
+          "Machine "
+              + takenBefore.get(0)
+              + " of group "
+              + group
+              + " was given to a node before. A CloseableMachine serves one replica, once: create a"
+              + " new one");
+    }
+  }
+
+  /** Makes {@link #end} wait until the caller, which opens the replica, completes the future. */
+  public CompletableFuture<Void> beginOpening() {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    opened = done;
+    return done;
+  }
+
+  /**
+   * Notes that the machines are in use.
+   *
+   * @param stop ends the use. Its future completes when no call or captured state is left.
+   */
+  public void use(Supplier<CompletableFuture<Void>> stop) {
+    stopUse = stop;
+  }
+
+  /** Ends the use of the machines, and then closes them. Can be repeated. Never fails. */
+  public CompletableFuture<Void> end() {
+    if (isEnding.compareAndSet(false, true)) {
+      var unused = opened.thenCompose(nothing -> stopUse.get()).thenRun(this::close);
+    }
+    return closed;
+  }
+
+  CompletableFuture<Void> closed() {
+    return closed;
+  }
+
+  /** Closes the machines, the last one first. No thread may use them any more. */
+  void close() {
+    if (!isClosing.compareAndSet(false, true)) {
+      return;
+    }
+    boolean wasInterrupted = Thread.currentThread().isInterrupted();
+    for (CloseableMachine machine : Lists.reverse(own)) {
+      try {
+        machine.close();
+      } catch (Exception | Error fault) {
+        MemoryAlarm.check(fault);
+        log.error(
+            "Group {}: the machine {} has failed to close.",
+            group,
+            machine.getClass().getName(),
+            fault);
+      }
+      if (!wasInterrupted) {
+        boolean unused = Thread.interrupted(); // Set by the machine; it would disturb later writes.
+      }
+    }
+    closed.complete(null);
+  }
+}

@@ -1,0 +1,46 @@
+package io.github.skywalker.paxos.runtime;
+
+import io.github.skywalker.api.GroupOptions;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The machines of a node that are not closed yet, including those of replicas that are being opened
+ * or removed. Thread: any.
+ */
+public final class OpenMachines {
+  /** By the options of each replica, which are compared by identity. Guarded by this object. */
+  private final Map<GroupOptions, MachineLife> lives = new LinkedHashMap<>();
+
+  /** Returns the life of the machines in some options. The first call takes the machines. */
+  public synchronized MachineLife of(GroupOptions options) {
+    MachineLife life = lives.get(options);
+    if (life == null) {
+      life = new MachineLife(options.id(), options.machines());
+      lives.put(options, life);
+      var unused = life.closed().thenRun(() -> forget(options));
+    }
+    return life;
+  }
+
+  private synchronized void forget(GroupOptions options) {
+    lives.remove(options);
+  }
+
+  private synchronized List<MachineLife> all() {
+    return List.copyOf(lives.values());
+  }
+
+  /** Calls {@link MachineLife#end} for all machines. */
+  public CompletableFuture<Void> endAll() {
+    return CompletableFuture.allOf(
+        all().stream().map(MachineLife::end).toArray(CompletableFuture<?>[]::new));
+  }
+
+  /** Closes all machines on the calling thread. All threads of the node must have ended. */
+  void closeAll() {
+    all().forEach(MachineLife::close);
+  }
+}
