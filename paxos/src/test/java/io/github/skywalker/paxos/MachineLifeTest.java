@@ -108,11 +108,11 @@ class MachineLifeTest {
         var unused = node.query(group, VALUE, ReadConsistency.LOCAL);
       }
       case "capture", "writeTo" -> {
-        var unused =
-            proposed.thenCompose(result -> node.control().checkpoint(self.nodeId(), group));
+        var unused = proposed.thenCompose(result -> node.control().local().checkpoint(group));
       }
       default -> {}
     }
+    Await.seconds(20).until(() -> machines.containsKey(group)); // A type creates it later.
     machines.get(group).awaitBlocked();
   }
 
@@ -168,7 +168,7 @@ class MachineLifeTest {
         assertThrows(
             CompletionException.class, node.control().createGroup(group(4, machines.get(0)))::join);
     assertTrue(shared.getMessage().contains("was given to a node before"), shared.getMessage());
-    node.control().removeGroup(self.nodeId(), 1).join();
+    node.control().local().removeGroup(1).join();
     assertEquals(List.of("close"), machines.get(1).sinceClose());
     GatedMachine refused = new GatedMachine("nothing");
     assertThrows(CompletionException.class, node.control().createGroup(group(1, refused))::join);
@@ -187,7 +187,7 @@ class MachineLifeTest {
   @Test
   void aFailedStartClosesOpenedAndUnopenedMachines() throws Exception {
     Node node = start(List.of("nothing", "nothing"));
-    node.control().removeGroup(self.nodeId(), 1).join();
+    node.control().local().removeGroup(1).join();
     node.close();
 
     assertThrows(IOException.class, () -> start(List.of("nothing", "nothing", "nothing")));
@@ -267,7 +267,7 @@ class MachineLifeTest {
     Node first = start(Collections.nCopies(blocksIn.size(), "nothing"));
     first.ready().get(20, TimeUnit.SECONDS);
     first.propose(loading, VALUE).join();
-    first.control().checkpoint(self.nodeId(), loading).join();
+    first.control().local().checkpoint(loading).join();
     first.close();
     Node node = start(blocksIn);
     machines.get(loading).awaitBlocked();
@@ -279,7 +279,7 @@ class MachineLifeTest {
 
     assertEquals(Status.OK, node.propose(free, VALUE).join().status());
     node.query(free, VALUE, ReadConsistency.LINEARIZABLE).join();
-    node.control().checkpoint(self.nodeId(), free).get(20, TimeUnit.SECONDS);
+    node.control().local().checkpoint(free).get(20, TimeUnit.SECONDS);
     assertEquals(Status.OK, node.propose(free, VALUE).join().status());
     Await.seconds(20).until(() -> machines.get(free).calls.containsAll(CALLS));
   }

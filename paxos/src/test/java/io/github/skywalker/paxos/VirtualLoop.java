@@ -3,7 +3,6 @@ package io.github.skywalker.paxos;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import io.github.skywalker.util.TimerQueue;
-import java.util.Timer;
 import java.util.concurrent.TimeUnit;
 
 /** A loop in virtual time, whose tasks run on the thread that advances the time. */

@@ -293,6 +293,11 @@ public final class Lanes {
         boolean unused = blocked.lane.endTurn();
       }
     }
+    passBlocked(nanos);
+  }
+
+  /** Lets another loop take over at once if lanes wait behind a task that has run for a time. */
+  synchronized void passBlocked(long nanos) {
     if (current.blockedFor(nanos) == null || ready.isEmpty()) {
       switchTo(current);
     } else {

@@ -393,6 +393,9 @@ public final class Loops implements AutoCloseable {
         loop.replaceThread();
       }
     }
+    // A machine is closed only after its snapshots and digests, which may wait behind another's.
+    checkpoints.all.passBlocked(nanos);
+    digests.all.passBlocked(nanos);
   }
 
   private List<TaskLoop> prepareToClose() {
