@@ -14,8 +14,17 @@ import java.time.Instant;
  * @param time the time of the group, in milliseconds of precision. It is the same on every node and
  *     after a restart, and decreases only by {@link ClusterControl#resetTime}. {@link
  *     Instant#EPOCH} as long as the group has no time; see {@link StateMachine#usesTime}.
+ * @param version the version in which the machine must execute the value: the group's version of
+ *     this machine before the instance. It is the same on every node and after a restart, never
+ *     decreases, and is at most {@link StateMachine#version}. Each group begins with 0.
  */
-public record Execution(int group, long instance, int origin, ByteBuffer value, Instant time) {
+public record Execution(
+    int group, long instance, int origin, ByteBuffer value, Instant time, int version) {
+
+  /** Creates an execution in version 0. */
+  public Execution(int group, long instance, int origin, ByteBuffer value, Instant time) {
+    this(group, instance, origin, value, time, 0);
+  }
 
   /** Creates an execution in a group without a time. */
   public Execution(int group, long instance, int origin, ByteBuffer value) {

@@ -106,6 +106,18 @@ public final class GroupOptions {
   }
 
   /**
+   * Whether the group's version of a machine rises by itself when all its nodes have a higher
+   * {@link StateMachine#version}. If false, it rises only by {@link ClusterControl#raiseVersions},
+   * also in a new group. Until it has risen, the nodes can return to the previous release. It must
+   * be the same on all nodes of one release.
+   *
+   * <p>Default: true.
+   */
+  public boolean autoRaiseVersions() {
+    return values.autoRaiseVersions;
+  }
+
+  /**
    * Whether the master of this group may move to another member, so that all members lead an equal
    * number of groups. It has an effect only if {@link #useMaster} and {@link #forwardToMaster} are
    * true. Use the same value on all nodes. {@link NodeOptions#masterPriority} prefers some members.
@@ -350,6 +362,7 @@ public final class GroupOptions {
     private boolean useMaster = true;
     private boolean forwardToMaster = true;
     private boolean followersPropose;
+    private boolean autoRaiseVersions = true;
     private boolean balanceMaster = true;
     private boolean fastFailover;
     private int windowInstances = 32;
@@ -443,6 +456,12 @@ public final class GroupOptions {
     /** Sets {@link GroupOptions#followersPropose}. */
     public Builder followersPropose(boolean propose) {
       this.followersPropose = propose;
+      return this;
+    }
+
+    /** Sets {@link GroupOptions#autoRaiseVersions}. */
+    public Builder autoRaiseVersions(boolean raise) {
+      this.autoRaiseVersions = raise;
       return this;
     }
 
@@ -579,8 +598,8 @@ public final class GroupOptions {
      *
      * @return the options; later calls on this builder do not change them
      * @throws IllegalArgumentException if there is no state machine, two machines have the same id,
-     *     or {@link GroupOptions#maxPendingBytes} is less than {@link
-     *     GroupOptions#maxProposalBytes}
+     *     a machine has a negative version, or {@link GroupOptions#maxPendingBytes} is less than
+     *     {@link GroupOptions#maxProposalBytes}
      */
     public GroupOptions build() {
       Checks.that(
@@ -594,6 +613,8 @@ public final class GroupOptions {
                 + id
                 + " has two state machines with the id "
                 + machine.machineId());
+        Checks.atLeast(
+            "StateMachine.version of machine " + machine.machineId(), machine.version(), 0);
         Checks.that(
             useMaster || !machine.usesTime(),
             "GroupOptions.useMaster: group "

@@ -23,17 +23,31 @@ import java.util.OptionalLong;
  *     is false. Each group remembers the requests of the last 10 minutes, but at most the last
  *     100,000. An older request is not executed, and gets {@link Status#TIMEOUT}. Like {@link
  *     StateMachine#usesTime}, it needs a group with a time.
+ * @param requiredVersion the lowest {@link Execution#version} in which the proposal may be
+ *     executed. Default: 0. Set it for a command that earlier versions of the machine do not know.
+ *     While the group has a lower version, the proposal is refused with {@link Status#UNAVAILABLE},
+ *     and the detail names the nodes that lack the version.
  */
 public record ProposeOptions(
     OptionalInt machineId,
     Optional<Duration> timeout,
     OptionalLong masterVersion,
-    Optional<RequestId> requestId) {
+    Optional<RequestId> requestId,
+    int requiredVersion) {
 
   /** Options with all defaults. */
   public static final ProposeOptions DEFAULT =
       new ProposeOptions(
           OptionalInt.empty(), Optional.empty(), OptionalLong.empty(), Optional.empty());
+
+  /** Creates options that require no version of the machine. */
+  public ProposeOptions(
+      OptionalInt machineId,
+      Optional<Duration> timeout,
+      OptionalLong masterVersion,
+      Optional<RequestId> requestId) {
+    this(machineId, timeout, masterVersion, requestId, 0);
+  }
 
   /** Creates options without a request id. */
   public ProposeOptions(
@@ -42,32 +56,42 @@ public record ProposeOptions(
   }
 
   /**
-   * Checks the timeout.
+   * Checks the timeout and the required version.
    *
-   * @throws IllegalArgumentException if the timeout is outside its range
+   * @throws IllegalArgumentException if the timeout is outside its range, or the version is
+   *     negative
    */
   public ProposeOptions {
     timeout.ifPresent(
         t -> Checks.between("ProposeOptions.timeout", t, Duration.ofMillis(1), Duration.ofDays(1)));
+    Checks.atLeast("ProposeOptions.requiredVersion", requiredVersion, 0);
   }
 
   /** Returns a copy with this machine id. */
   public ProposeOptions withMachine(int id) {
-    return new ProposeOptions(OptionalInt.of(id), timeout, masterVersion, requestId);
+    return new ProposeOptions(
+        OptionalInt.of(id), timeout, masterVersion, requestId, requiredVersion);
   }
 
   /** Returns a copy with this timeout. */
   public ProposeOptions withTimeout(Duration time) {
-    return new ProposeOptions(machineId, Optional.of(time), masterVersion, requestId);
+    return new ProposeOptions(
+        machineId, Optional.of(time), masterVersion, requestId, requiredVersion);
   }
 
   /** Returns a copy that requires this master version. */
   public ProposeOptions withMasterVersion(long version) {
-    return new ProposeOptions(machineId, timeout, OptionalLong.of(version), requestId);
+    return new ProposeOptions(
+        machineId, timeout, OptionalLong.of(version), requestId, requiredVersion);
   }
 
   /** Returns a copy with this request id. */
   public ProposeOptions withRequestId(RequestId id) {
-    return new ProposeOptions(machineId, timeout, masterVersion, Optional.of(id));
+    return new ProposeOptions(machineId, timeout, masterVersion, Optional.of(id), requiredVersion);
+  }
+
+  /** Returns a copy that requires at least this version of the machine. */
+  public ProposeOptions withRequiredVersion(int version) {
+    return new ProposeOptions(machineId, timeout, masterVersion, requestId, version);
   }
 }

@@ -18,8 +18,8 @@ public enum Status {
   /**
    * The group had halted or was closed on this node before it accepted the proposal, or pauses
    * there because the disk is nearly full or does not answer. Propose at another node. Also the
-   * result of a proposal to a new machine that not all members have yet. The detail names these
-   * members.
+   * result of a proposal to a new machine that not all members have yet, or with a {@link
+   * ProposeOptions#requiredVersion} that the group has not reached. The detail names these members.
    */
   UNAVAILABLE(Fate.NEVER, Retry.ELSEWHERE),
   /**

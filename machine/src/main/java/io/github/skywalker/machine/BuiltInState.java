@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated state of a group, and the state machines that are built into every group:
- * membership, master, and the table of origins.
+ * membership, master, the table of origins, and the versions of the user's machines.
  *
  * <p>Deterministic and without side effects: the same values in the same order give the same state
  * on every node.
@@ -28,8 +28,8 @@ public final class BuiltInState {
     /** The entry is the next one of its origin, and a tombstone. No machine executes it. */
     CANCEL,
     /**
-     * The entry is the next one of its origin, but the mastership that it requires is over. No
-     * machine executes it. Rule E7.
+     * The entry is the next one of its origin, but the mastership or membership that it requires is
+     * over. No machine executes it. Rules E7, U2.
      */
     FENCED,
     /**
@@ -46,6 +46,7 @@ public final class BuiltInState {
   private Ballot masterBallot = Ballot.ZERO;
   private long executedUpTo;
   private long time;
+  private MachineVersions versions = MachineVersions.NONE;
 
   /** Creates the state before the first instance. */
   public BuiltInState(Membership founding) {
@@ -86,7 +87,7 @@ public final class BuiltInState {
    */
   public GroupImage image() {
     return new GroupImage(
-        executedUpTo, founding, membership, master, masterBallot, origins.rows(), time);
+        executedUpTo, founding, membership, master, masterBallot, origins.rows(), time, versions);
   }
 
   /**
@@ -99,6 +100,7 @@ public final class BuiltInState {
             .allMatch(own -> !isAbove(own.getValue(), image.origins().get(own.getKey())));
     return keepsOrigins
         && time <= image.time()
+        && image.versions().covers(versions)
         && membership.version() <= image.membership().version()
         && !masterBallot.above(image.masterBallot());
   }
@@ -129,6 +131,7 @@ public final class BuiltInState {
     masterBallot = image.masterBallot();
     executedUpTo = image.instance();
     time = image.time();
+    versions = image.versions();
     origins.restore(image.origins());
   }
 
@@ -198,7 +201,18 @@ public final class BuiltInState {
     if (!fenced && entry.machine() == Entry.TIME_RESET) {
       time = Math.max(time, Timestamp.decode(entry.payload())); // Rule T1.
     }
+    if (!fenced && entry.machine() == Entry.RAISE_VERSIONS) {
+      return raise(VersionRaise.of(entry));
+    }
     return fenced ? Verdict.FENCED : Verdict.EXECUTE;
+  }
+
+  private Verdict raise(VersionRaise raise) {
+    if (raise.epoch() != membership.version()) {
+      return Verdict.FENCED;
+    }
+    versions = versions.max(raise.versions());
+    return Verdict.EXECUTE;
   }
 
   private void change(long instance, Value.Change change) {
@@ -256,6 +270,11 @@ public final class BuiltInState {
    */
   public long time() {
     return time;
+  }
+
+  /** Returns the versions in which the machines execute the next instance. Rule U1. */
+  public MachineVersions versions() {
+    return versions;
   }
 
   /** Returns the last executed instance, or 0. */

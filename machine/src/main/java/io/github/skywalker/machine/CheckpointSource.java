@@ -19,6 +19,11 @@ public interface CheckpointSource {
   /** Returns the result of {@link Capture#requests} at the instance of the checkpoint. */
   byte @Nullable [] requests() throws IOException;
 
+  /** Returns the versions of the group at the instance of the checkpoint. */
+  default MachineVersions versions() throws IOException {
+    return MachineVersions.NONE;
+  }
+
   /** Records on disk that the machines begin to load the checkpoint. */
   void begin() throws IOException;
 

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param boot the boot count of the origin
  * @param sequence the sequence number. The entries of one origin and boot count have the numbers 1,
  *     2, 3, … without a gap.
- * @param machine the id of the state machine, {@link #TOMBSTONE}, {@link #TIME_RESET} or {@link
- *     #SESSION}
+ * @param machine the id of the state machine, {@link #TOMBSTONE}, {@link #TIME_RESET}, {@link
+ *     #SESSION} or {@link #RAISE_VERSIONS}
  * @param fence the version of the mastership that must still hold when the entry is executed; 0 for
  *     none
  * @param bytes the array with the payload; may be shared, and is never changed
@@ -59,6 +59,9 @@ public record Entry(
 
   /** The id of an entry whose payload is a {@link SessionStep}. Rule E10. */
   public static final int SESSION = 2;
+
+  /** The id of an entry whose payload is a {@link VersionRaise}. Format 4. Rule U2. */
+  public static final int RAISE_VERSIONS = 3;
 
   private static final byte[] NOTHING = new byte[0];
 

@@ -8,6 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Map;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param masterBallot the ballot of that mastership; {@link Ballot#ZERO} if there was none
  * @param origins the last executed entry of every origin, by node id
  * @param time the {@link Timestamp} of the group; 0 if it has none
+ * @param versions the versions that the machines have reached
  */
 public record GroupImage(
     long instance,
@@ -34,12 +36,28 @@ public record GroupImage(
     @Nullable Master master,
     Ballot masterBallot,
     SortedMap<Integer, OriginTable.Row> origins,
-    long time) {
+    long time,
+    MachineVersions versions) {
 
   private static final byte FORMAT = 1;
 
   /** The format of a state with a time. */
   private static final byte FORMAT_WITH_TIME = 2;
+
+  /** The format of a state in which a machine has a version. Part of format 4 of the cluster. */
+  private static final byte FORMAT_WITH_VERSIONS = 3;
+
+  /** Creates the state of a group whose machines have version 0. */
+  public GroupImage(
+      long instance,
+      Membership founding,
+      Membership membership,
+      @Nullable Master master,
+      Ballot masterBallot,
+      SortedMap<Integer, OriginTable.Row> origins,
+      long time) {
+    this(instance, founding, membership, master, masterBallot, origins, time, MachineVersions.NONE);
+  }
 
   /** Creates the state of a group without a time. */
   public GroupImage(
@@ -86,9 +104,15 @@ public record GroupImage(
   public byte[] encode() {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (DataOutputStream out = new DataOutputStream(bytes)) {
-      out.writeByte(time == 0 ? FORMAT : FORMAT_WITH_TIME);
-      if (time != 0) {
+      byte format = format();
+      out.writeByte(format);
+      if (format >= FORMAT_WITH_TIME) {
         out.writeLong(time);
+      }
+      if (format >= FORMAT_WITH_VERSIONS) {
+        byte[] encoded = versions.encode();
+        out.writeInt(encoded.length);
+        out.write(encoded);
       }
       out.writeLong(instance);
       write(out, founding);
@@ -114,6 +138,14 @@ public record GroupImage(
     return bytes.toByteArray();
   }
 
+  /** Returns the oldest format that can hold this state. */
+  private byte format() {
+    if (!versions.isNone()) {
+      return FORMAT_WITH_VERSIONS;
+    }
+    return time == 0 ? FORMAT : FORMAT_WITH_TIME;
+  }
+
   private static void write(DataOutputStream out, Membership membership) throws IOException {
     out.writeLong(membership.version());
     out.writeInt(membership.members().size());
@@ -136,14 +168,18 @@ public record GroupImage(
   public static GroupImage decode(byte[] bytes) throws MalformedValueException {
     try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
       byte format = in.readByte();
-      if (format != FORMAT && format != FORMAT_WITH_TIME) {
+      if (format < FORMAT || format > FORMAT_WITH_VERSIONS) {
         throw new MalformedValueException(
             "group state has format "
                 + format
                 + ", but this version reads only formats up to "
-                + FORMAT_WITH_TIME);
+                + FORMAT_WITH_VERSIONS);
       }
-      long time = format == FORMAT_WITH_TIME ? in.readLong() : 0;
+      long time = format >= FORMAT_WITH_TIME ? in.readLong() : 0;
+      MachineVersions versions =
+          format >= FORMAT_WITH_VERSIONS
+              ? MachineVersions.decode(ByteBuffer.wrap(in.readNBytes(in.readInt())))
+              : MachineVersions.NONE;
       long instance = in.readLong();
       Membership founding = readMembership(in);
       Membership membership = readMembership(in);
@@ -166,7 +202,8 @@ public record GroupImage(
             "group state is followed by " + in.available() + " extra bytes");
       }
       GroupImage image =
-          new GroupImage(instance, founding, membership, master, masterBallot, origins, time);
+          new GroupImage(
+              instance, founding, membership, master, masterBallot, origins, time, versions);
       if (!Arrays.equals(image.encode(), bytes)) { // For example, a member is repeated.
         throw new MalformedValueException("group state differs from the encoding of its content");
       }

@@ -39,7 +39,7 @@ public final class OfflineExecution {
     this.state = state;
     try {
       CheckpointSource source = checkpoint != null ? checkpoint : new OnlyRequests(null);
-      machines.restore(state.executedUpTo(), state.time(), source, false);
+      machines.restore(state.executedUpTo(), state.time(), state.versions(), source, false);
     } catch (StateMachines.ExecutionFailedException failed) {
       throw new IOException(failed.getMessage(), failed);
     }

@@ -56,6 +56,7 @@ final class StateMachines {
 
   private final RequestTable requests = new RequestTable();
   private final SessionTable sessions;
+  private final ExecutedVersions versions;
 
   /**
    * The machines that have executed a value. Others are not asked for a time, because a new machine
@@ -101,6 +102,7 @@ final class StateMachines {
       this.machines.put(machine.machineId(), machine);
       this.executedUpTo.put(machine.machineId(), machine.executedUpTo());
     }
+    this.versions = new ExecutedVersions(group, this.machines);
     if (!interruptedBefore) {
       // A machine may have interrupted the thread, which must not affect later calls.
       boolean unused = Thread.interrupted();
@@ -154,7 +156,7 @@ final class StateMachines {
     @Nullable Object[] outputs =
         only != null
             ? executeAll(only, instance, now, entries)
-            : executeInSessions(instance, now, entries, verdicts);
+            : executeAndRaise(instance, now, entries, verdicts);
     if (!stopped.getAsBoolean()) {
       findWakeUp(instance, time);
     }
@@ -186,11 +188,24 @@ final class StateMachines {
       throws ExecutionFailedException {
     List<Execution> executions = new ArrayList<>(entries.size());
     Payloads payloads = new Payloads();
+    int version = versions.of(lastId);
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);
-      executions.add(new Execution(group, instance, entry.node(), payloads.of(entry), now));
+      executions.add(
+          new Execution(group, instance, entry.node(), payloads.of(entry), now, version));
     }
     return calls.execute(machine, instance, executions);
+  }
+
+  /** A higher version applies from the next instance on. Rule U1. */
+  private @Nullable Object[] executeAndRaise(
+      long instance, Instant now, List<Entry> entries, List<Verdict> verdicts)
+      throws ExecutionFailedException {
+    MachineVersions next = versions.after(entries, verdicts);
+    versions.requireSupported(next);
+    @Nullable Object[] outputs = executeInSessions(instance, now, entries, verdicts);
+    versions.set(next);
+    return outputs;
   }
 
   private @Nullable Object[] executeInSessions(
@@ -219,7 +234,8 @@ final class StateMachines {
     @Nullable Object[] outputs = new @Nullable Object[entries.size()];
     BitSet due = new BitSet();
     for (int i = 0; i < entries.size(); i++) {
-      boolean isBuiltIn = entries.get(i).machine() == Entry.TIME_RESET;
+      int machine = entries.get(i).machine();
+      boolean isBuiltIn = machine == Entry.TIME_RESET || machine == Entry.RAISE_VERSIONS;
       due.set(i, verdicts.get(i) == Verdict.EXECUTE && !isBuiltIn);
     }
     while (!due.isEmpty() && !stopped.getAsBoolean()) {
@@ -297,6 +313,7 @@ final class StateMachines {
       throws ExecutionFailedException {
     int id = entries.get(due.nextSetBit(0)).machine();
     used.add(id);
+    int version = versions.of(id);
     long time = now.toEpochMilli();
     List<Execution> executions = new ArrayList<>(due.cardinality());
     int[] indexes = new int[due.cardinality()];
@@ -325,7 +342,7 @@ final class StateMachines {
         }
       }
       indexes[executions.size()] = i;
-      executions.add(new Execution(group, instance, entry.node(), entry.payload(), now));
+      executions.add(new Execution(group, instance, entry.node(), entry.payload(), now, version));
     }
     StateMachine machine = machines.get(id);
     if (machine == null) {
@@ -397,6 +414,14 @@ final class StateMachines {
    */
   boolean restore(long instance, long timestamp, CheckpointSource checkpoint, boolean trusted)
       throws IOException, ExecutionFailedException {
+    return restore(instance, timestamp, checkpoint.versions(), checkpoint, trusted);
+  }
+
+  /** Like the other {@code restore}, for a caller that knows the versions at that instance. */
+  boolean restore(long instance, long timestamp, MachineVersions reached, CheckpointSource checkpoint, boolean trusted)
+      throws IOException, ExecutionFailedException {
+    versions.requireSupported(reached);
+    versions.set(reached);
     long time = Timestamp.millis(timestamp);
     era = Timestamp.era(timestamp);
     sessions.restore(requests.restore(checkpoint.requests()));

@@ -13,6 +13,7 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Caller;
+import io.github.skywalker.machine.MachineVersions;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.paxos.runtime.Quota;
@@ -63,6 +64,7 @@ public class ProposalsStress {
             false,
             0,
             0,
+            MachineVersions.NONE,
             0,
             0,
             Map.of(),

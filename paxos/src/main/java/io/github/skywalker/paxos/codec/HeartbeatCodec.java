@@ -1,14 +1,19 @@
 package io.github.skywalker.paxos.codec;
 
+import io.github.skywalker.machine.MachineVersions;
 import io.github.skywalker.paxos.codec.MessageCodec.MalformedMessageException;
 import io.github.skywalker.paxos.peers.Heartbeats;
 import io.github.skywalker.paxos.peers.Hosting;
 import io.github.skywalker.paxos.peers.LinkReport;
 import io.github.skywalker.paxos.peers.Participation;
+import io.github.skywalker.paxos.peers.VersionReport;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.GroupMark;
+import io.github.skywalker.proto.MachineVersionMark;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -52,9 +57,25 @@ public final class HeartbeatCodec {
               .addAllMachines(mark.machines())
               .setFounders(mark.founders())
               .setFastFailover(mark.fastFailover())
+              .addAllVersions(write(mark.versions()))
               .setHosting(io.github.skywalker.proto.Hosting.valueOf(mark.hosting().name())));
     }
     return Envelope.newBuilder().setHeartbeat(out).build();
+  }
+
+  private static List<MachineVersionMark> write(VersionReport versions) {
+    if (versions.isNone()) {
+      return List.of();
+    }
+    return versions.supported().max(versions.reached()).byMachine().keySet().stream()
+        .map(
+            machine ->
+                MachineVersionMark.newBuilder()
+                    .setMachine(machine)
+                    .setSupported(versions.supported().get(machine))
+                    .setReached(versions.reached().get(machine))
+                    .build())
+        .toList();
   }
 
   /** Encodes the answer to a heartbeat. */
@@ -79,6 +100,8 @@ public final class HeartbeatCodec {
           "a heartbeat with more than " + Heartbeats.MAX_GROUPS + " groups", null);
     }
     List<Heartbeats.GroupProgress> marks = new ArrayList<>(in.getMarksCount());
+    // Most groups have equal versions, and share one report.
+    Map<List<MachineVersionMark>, VersionReport> reports = new HashMap<>();
     for (GroupMark mark : in.getMarksList()) {
       marks.add(
           new Heartbeats.GroupProgress(
@@ -88,7 +111,10 @@ public final class HeartbeatCodec {
               new TreeSet<>(mark.getMachinesList()),
               mark.getFounders(),
               hosting(mark),
-              mark.getFastFailover()));
+              mark.getFastFailover(),
+              mark.getVersionsCount() == 0
+                  ? VersionReport.NONE
+                  : reports.computeIfAbsent(mark.getVersionsList(), HeartbeatCodec::readVersions)));
     }
     return new Heartbeats.Heartbeat(
         in.getSentNanos(),
@@ -111,6 +137,16 @@ public final class HeartbeatCodec {
         new TreeMap<>(in.getDelayMillisMap()),
         in.getSlow(),
         in.getCatchingUp());
+  }
+
+  private static VersionReport readVersions(List<MachineVersionMark> marks) {
+    Map<Integer, Integer> supported = new TreeMap<>();
+    Map<Integer, Integer> reached = new TreeMap<>();
+    for (MachineVersionMark mark : marks) {
+      supported.put(mark.getMachine(), mark.getSupported());
+      reached.put(mark.getMachine(), mark.getReached());
+    }
+    return new VersionReport(MachineVersions.of(supported), MachineVersions.of(reached));
   }
 
   private static Hosting hosting(GroupMark mark) {

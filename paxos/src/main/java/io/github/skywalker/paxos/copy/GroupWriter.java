@@ -4,6 +4,7 @@ import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.GroupImage;
+import io.github.skywalker.machine.MachineVersions;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.copy.SavedGroup.SavedCheckpoint;
@@ -94,7 +95,7 @@ public final class GroupWriter {
     Path directory = into.begin(1, List.of(machine));
     DurableFiles.write(
         disk, GroupCheckpoints.machineDirectory(directory, machine).resolve(file), content);
-    into.seal(1, imageOf(1, founding, 0));
+    into.seal(1, imageOf(1, founding, 0, MachineVersions.NONE));
     writeLog(SavedGroup.empty(id, founding), id, founding, 1);
   }
 
@@ -119,11 +120,13 @@ public final class GroupWriter {
       from.place().copy(instance, item, disk, directory.resolve(item.name()));
       copied += item.size();
     }
-    into.seal(instance, imageOf(instance, founding, from.image().time()));
+    into.seal(instance, imageOf(instance, founding, from.image().time(), from.image().versions()));
   }
 
-  private static byte[] imageOf(long instance, Membership founding, long time) {
-    return new GroupImage(instance, founding, founding, null, Ballot.ZERO, new TreeMap<>(), time)
+  private static byte[] imageOf(
+      long instance, Membership founding, long time, MachineVersions versions) {
+    return new GroupImage(
+            instance, founding, founding, null, Ballot.ZERO, new TreeMap<>(), time, versions)
         .encode();
   }
 

@@ -5,6 +5,7 @@ import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.OriginTable.Row;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.machine.VersionRaise;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -23,6 +24,8 @@ import java.util.TreeMap;
  *   <li>The remaining entries of each origin get new numbers without gaps, because the table of
  *       origins of the new cluster begins empty: Rule E1.
  *   <li>The time of a value stays: Rule T1.
+ *   <li>An entry that has raised versions names the founding membership of the new cluster: Rule
+ *       U2.
  * </ul>
  */
 public final class ValueConverter {
@@ -48,10 +51,26 @@ public final class ValueConverter {
     List<Entry> kept = new ArrayList<>();
     for (int i = 0; i < entries.size(); i++) {
       if (verdicts.get(i) == Verdict.EXECUTE) {
-        kept.add(renumber(entries.get(i)));
+        kept.add(renumber(inFirstEpoch(entries.get(i))));
       }
     }
     return kept.isEmpty() && value.time() == 0 ? Value.NOOP : Value.batch(kept, value.time());
+  }
+
+  private static Entry inFirstEpoch(Entry entry) {
+    if (entry.machine() != Entry.RAISE_VERSIONS) {
+      return entry;
+    }
+    byte[] payload = new VersionRaise(0, VersionRaise.of(entry).versions()).encode();
+    return new Entry(
+        entry.node(),
+        entry.boot(),
+        entry.sequence(),
+        entry.machine(),
+        0,
+        payload,
+        0,
+        payload.length);
   }
 
   private Entry renumber(Entry entry) {

@@ -6,6 +6,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.GroupImage;
+import io.github.skywalker.machine.MachineVersions;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.peers.Heartbeats;
 import io.github.skywalker.paxos.peers.Participation;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param promised the highest ballot that this node has promised
  * @param released whether the owner of the promised ballot has released it
  * @param time the time of the group; 0 if it has none (Rule T1)
+ * @param versions the versions that the machines have reached (Rule U1)
  * @param openInstances the instances that are proposed here and not known to be chosen
  * @param pendingProposals the proposals of this node that are neither executed nor cancelled
  * @param peers for each node that was heard of, the highest instance that it is known to have
@@ -44,6 +46,7 @@ public record GroupView(
     boolean released,
     long chosenUpTo,
     long time,
+    MachineVersions versions,
     int openInstances,
     int pendingProposals,
     Map<Integer, Long> peers,
@@ -65,6 +68,7 @@ public record GroupView(
         replica.isReleased(),
         replica.chosenUpTo(),
         replica.state().time(),
+        replica.state().versions(),
         replica.openInstances(),
         replica.pendingProposals(),
         replica.peers(),
@@ -111,14 +115,14 @@ public record GroupView(
   }
 
   /**
-   * Returns whether the state after a later instance lacks the last master entry or time of this
-   * node.
+   * Returns whether the state after a later instance lacks the last master entry, time or versions
+   * of this node.
    */
   boolean isContradictedBy(GroupImage later) {
     if (later.instance() < chosenUpTo) {
       return false;
     }
-    if (later.time() < time) {
+    if (later.time() < time || !later.versions().covers(versions)) {
       return true;
     }
     Master theirs = later.master();

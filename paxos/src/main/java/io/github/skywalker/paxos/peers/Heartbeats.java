@@ -55,7 +55,28 @@ public final class Heartbeats {
       Set<Integer> machines,
       int founders,
       Hosting hosting,
-      boolean fastFailover) {
+      boolean fastFailover,
+      VersionReport versions) {
+
+    /** Creates the state of a group whose machines have no versions. */
+    public GroupProgress(
+        int group,
+        long chosenUpTo,
+        Participation participation,
+        Set<Integer> machines,
+        int founders,
+        Hosting hosting,
+        boolean fastFailover) {
+      this(
+          group,
+          chosenUpTo,
+          participation,
+          machines,
+          founders,
+          hosting,
+          fastFailover,
+          VersionReport.NONE);
+    }
 
     /** Creates the state as version 0.1.0 tells it. */
     public GroupProgress(int group, long chosenUpTo, Participation participation) {

@@ -16,6 +16,7 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Caller;
+import io.github.skywalker.machine.MachineVersions;
 import io.github.skywalker.paxos.StillLoop;
 import io.github.skywalker.paxos.TestCluster;
 import io.github.skywalker.paxos.core.Event;
@@ -67,6 +68,7 @@ final class ProposalsTest {
             false,
             0,
             0,
+            MachineVersions.NONE,
             0,
             0,
             Map.of(),

@@ -1,0 +1,71 @@
+package io.github.skywalker.machine;
+
+import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.machine.BuiltInState.Verdict;
+import io.github.skywalker.machine.StateMachines.ExecutionFailedException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The versions of a group at the instance that its machines have reached. It stops the machines of
+ * a node that are too old. Rules U1, U4.
+ *
+ * <p>Thread: apply loop.
+ */
+final class ExecutedVersions {
+
+  private final int group;
+  private final Set<Integer> machines;
+  private final MachineVersions supported;
+  private MachineVersions reached = MachineVersions.NONE;
+
+  /** Begins with version 0 for the machines of this node, which are given by their ids. */
+  ExecutedVersions(int group, Map<Integer, StateMachine> machines) {
+    this.group = group;
+    this.machines = machines.keySet();
+    this.supported = MachineVersions.supportedBy(machines.values());
+  }
+
+  /** Returns the version in which a machine executes the present value. */
+  int of(int machine) {
+    return reached.isNone() ? 0 : reached.get(machine);
+  }
+
+  /** Returns the versions after a value. */
+  MachineVersions after(List<Entry> entries, List<Verdict> verdicts) {
+    MachineVersions next = reached;
+    for (int i = 0; i < entries.size(); i++) {
+      if (entries.get(i).machine() == Entry.RAISE_VERSIONS && verdicts.get(i) == Verdict.EXECUTE) {
+        next = next.max(VersionRaise.of(entries.get(i)).versions());
+      }
+    }
+    return next;
+  }
+
+  /** Throws if a machine of this node is older than its version in the group. */
+  void requireSupported(MachineVersions versions) throws ExecutionFailedException {
+    if (supported.covers(versions)) {
+      return;
+    }
+    for (int machine : machines) {
+      if (supported.get(machine) < versions.get(machine)) {
+        throw new ExecutionFailedException(
+            "machine "
+                + machine
+                + " is too old: it has version "
+                + supported.get(machine)
+                + " on this node, and group "
+                + group
+                + " has reached version "
+                + versions.get(machine)
+                + ". Start this node with a release that has that version",
+            null);
+      }
+    }
+  }
+
+  void set(MachineVersions versions) {
+    reached = versions;
+  }
+}
