@@ -93,8 +93,10 @@ public interface ClusterControl {
    * @param expectedVersion the {@link Membership#version} to which the changes apply
    * @param changes the changes, at least one; each node id may occur in only one of them
    * @return {@link Status#OK} when this node has executed the change; {@link Status#CONFLICT} if
-   *     the membership has another version; {@link Status#NOT_CAUGHT_UP} if the group could not
-   *     continue, because no majority of the new members is caught up; otherwise as for a proposal
+   *     the membership has another version, or a new member has reported a {@link
+   *     StateMachine#version} that is too old for the group; {@link Status#NOT_CAUGHT_UP} if the
+   *     group could not continue, because no majority of the new members is caught up; otherwise as
+   *     for a proposal
    */
   default CompletableFuture<ControlResult> changeMembership(
       int group, long expectedVersion, List<MembershipChange> changes) {
@@ -221,6 +223,32 @@ public interface ClusterControl {
    *     members, or {@link Formats#enabled} is below 3. Otherwise a status of {@link Node#propose}.
    */
   default CompletableFuture<ControlResult> resetTime(int group) {
+    return unsupported();
+  }
+
+  /**
+   * Returns the versions of a group's machines, ordered by machine id.
+   *
+   * @param group the id of the group
+   * @throws NodeException if the group is not open on this node
+   */
+  default List<MachineVersion> versions(int group) {
+    throw new UnsupportedOperationException("This implementation lacks the call");
+  }
+
+  /**
+   * Raises the group's version of each machine to the highest {@link StateMachine#version} on its
+   * nodes. Call it after a rollout if {@link GroupOptions#autoRaiseVersions} is false. Afterwards,
+   * a node with an older machine cannot run the group. The call can be repeated. For a managed
+   * group, it works on every node; for a static one, on its members.
+   *
+   * @param group the id of the group
+   * @return {@link Status#OK} if the group has these versions now. {@link Status#UNAVAILABLE} if a
+   *     member or a connected follower has a lower version, a member is down or does not vote, or
+   *     {@link Formats#enabled} is below 4; the detail names the nodes, and no version has risen.
+   *     Otherwise a status of {@link Node#propose}.
+   */
+  default CompletableFuture<ControlResult> raiseVersions(int group) {
     return unsupported();
   }
 

@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A machine that holds resources implements {@link CloseableMachine}.
  *
- * <p>Thread: apply loop, from the first execution on. {@link #machineId}, {@link #usesTime} and
- * {@link #storesOwnState} may also be called on other threads. The thread of the apply loop can
- * change, but it never makes two calls at the same time, and each call sees the effects of the
- * previous ones. Under light load, it can be the network thread; another thread then serves the
- * network if a call takes longer than a few milliseconds.
+ * <p>Thread: apply loop, from the first execution on. {@link #machineId}, {@link #version}, {@link
+ * #usesTime} and {@link #storesOwnState} may also be called on other threads. The thread of the
+ * apply loop can change, but it never makes two calls at the same time, and each call sees the
+ * effects of the previous ones. Under light load, it can be the network thread; another thread then
+ * serves the network if a call takes longer than a few milliseconds.
  */
 public interface StateMachine {
 
@@ -39,8 +39,13 @@ public interface StateMachine {
   }
 
   /**
-   * The version of the machine's behaviour. Raise it in a release that adds a command or changes
-   * the effect of one. Called once, before the first execution. Default: 0, for a machine without
+   * The newest version of the machine's behaviour. Raise it in a release that adds a command or
+   * changes the effect of one. The machine must execute each value as the {@link Execution#version}
+   * of that value demands, which is any version from 0 up to this one. The group's version rises
+   * when all members have a higher one: see {@link GroupOptions#autoRaiseVersions}. A node whose
+   * machine is older than its group halts that group.
+   *
+   * <p>The result must not be negative, and must not change. Default: 0, for a machine without
    * versions.
    */
   default int version() {

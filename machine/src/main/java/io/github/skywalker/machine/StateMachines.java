@@ -418,7 +418,12 @@ final class StateMachines {
   }
 
   /** Like the other {@code restore}, for a caller that knows the versions at that instance. */
-  boolean restore(long instance, long timestamp, MachineVersions reached, CheckpointSource checkpoint, boolean trusted)
+  boolean restore(
+      long instance,
+      long timestamp,
+      MachineVersions reached,
+      CheckpointSource checkpoint,
+      boolean trusted)
       throws IOException, ExecutionFailedException {
     versions.requireSupported(reached);
     versions.set(reached);

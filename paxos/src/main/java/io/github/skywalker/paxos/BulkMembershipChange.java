@@ -186,6 +186,8 @@ final class BulkMembershipChange {
         }
         Membership now = group.membership();
         List<MembershipChange> changes = missing.apply(now);
+        Optional<String> tooOld =
+            added == null ? Optional.empty() : group.whyTooOld(added.nodeId());
         if (changes.isEmpty()) {
           finish(
               new ControlResult(
@@ -193,6 +195,8 @@ final class BulkMembershipChange {
                   whyNothing.apply(now),
                   OptionalLong.of(now.version()),
                   Optional.empty()));
+        } else if (tooOld.isPresent()) { // The node has halted, and would never catch up.
+          finish(ControlResult.of(Status.CONFLICT, tooOld.get()));
         } else if (!isReady(now)) {
           againUnlessLate(
               ControlResult.of(

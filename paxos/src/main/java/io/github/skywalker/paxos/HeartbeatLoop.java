@@ -52,6 +52,7 @@ final class HeartbeatLoop {
   private final NodePeers peers;
   private final LogStore log;
   private final Runnable onBeat;
+  private final VersionRaiser raiser;
 
   /** The groups whose progress the next heartbeat reports. */
   private final ConcurrentLinkedQueue<Group> changed = new ConcurrentLinkedQueue<>();
@@ -91,6 +92,7 @@ final class HeartbeatLoop {
     this.log = resources.storage().log();
     this.groups = groups;
     this.onBeat = onBeat;
+    this.raiser = new VersionRaiser(resources.nodeId(), groups);
   }
 
   /** Starts to send heartbeats. Thread: any. */
@@ -132,6 +134,7 @@ final class HeartbeatLoop {
     }
     heartbeats.setTransfers(transfers());
     onBeat.run();
+    raiser.check();
     busy.removeIf(group -> !group.watch());
     peerDirectory.askForLost(
         Collections2.transform(groups.values(), Group::readOnly), clock.nanos());
@@ -174,8 +177,10 @@ final class HeartbeatLoop {
               group.newMachines().told(),
               view.foundersHash(),
               hosting(group, view),
-              group.readOnly().hasFastFailover()));
+              group.readOnly().hasFastFailover(),
+              group.versions().report()));
       busy.add(group);
+      raiser.changed(group);
     }
   }
 

@@ -7,6 +7,7 @@ import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Formats;
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.MachineVersion;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeControl;
@@ -217,6 +218,22 @@ final class LocalControl implements NodeControl {
 
   CompletableFuture<ControlResult> resetTime(int group) {
     return inGroup(group, found -> timeReset.reset(found).thenApply(ControlResult::of));
+  }
+
+  List<MachineVersion> versions(int group) {
+    return groups.find(group).versions().describe();
+  }
+
+  CompletableFuture<ControlResult> raiseVersions(int group) {
+    return inGroup(group, VersionRaiser::raise);
+  }
+
+  /**
+   * Returns the node that takes the calls for a group: another one if the group is managed
+   * elsewhere.
+   */
+  int hostOf(int group) {
+    return managed == null ? options.self().nodeId() : managed.hostOf(group);
   }
 
   /** Makes a call in a group, or refuses it if the group is not open. */

@@ -102,7 +102,9 @@ final class NodeGroups {
         new CatchUpServer(resources.storage().log(), peers.transferRate, peers.network),
         new CheckpointTransport(
             resources.options(), resources.world(), resources.loops(), peers.network),
-        peers.comparison);
+        peers.comparison,
+        new HeardVersions(
+            peers.hosted, peers.grants, resources.clock(), resources.storage().directory()));
   }
 
   private NodeServices.Limits limits() {

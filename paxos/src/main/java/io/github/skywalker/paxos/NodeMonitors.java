@@ -15,8 +15,13 @@ import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.time.TimeCheck;
 import io.github.skywalker.util.Clock;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -35,12 +40,14 @@ final class NodeMonitors {
   private final TimeCheck time;
   private final WarningLog warningLog;
   private final ServiceMonitor service;
+  private final Collection<ReadOnlyGroup> groups;
 
   NodeMonitors(NodeServices services, NodePeers peers, Map<Integer, ReadOnlyGroup> groups) {
     NodeResources resources = services.resources();
     int self = resources.nodeId();
     Clock clock = resources.clock();
     Loops loops = resources.loops();
+    this.groups = groups.values();
     this.links = new LinkWatch(self, peers.heartbeats, peers.network, clock);
     this.certificate =
         new CertificateCheck(self, resources.address().tlsFiles().orElse(null), clock);
@@ -62,7 +69,22 @@ final class NodeMonitors {
   }
 
   private List<Health.Problem> warnings() {
-    return Stream.concat(time.warnings().stream(), certificate.warnings().stream()).toList();
+    return Stream.of(time.warnings(), certificate.warnings(), versionWarnings())
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private List<Health.Problem> versionWarnings() {
+    SortedMap<String, SortedSet<Integer>> found = new TreeMap<>();
+    for (ReadOnlyGroup group : groups) {
+      String warning = group.versionWarning();
+      if (warning != null) {
+        found.computeIfAbsent(warning, none -> new TreeSet<>()).add(group.id());
+      }
+    }
+    return found.entrySet().stream()
+        .map(each -> new Health.Problem(each.getValue(), each.getKey()))
+        .toList();
   }
 
   /** Called after each heartbeat. Thread: heartbeat loop. */

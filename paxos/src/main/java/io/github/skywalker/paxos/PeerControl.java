@@ -3,6 +3,7 @@ package io.github.skywalker.paxos;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.NodeControl;
 import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.operations.Operations;
 import io.github.skywalker.paxos.operations.Request;
 import io.github.skywalker.paxos.operations.Row;
@@ -101,6 +102,17 @@ record PeerControl(ControlChannel channel, int node) implements NodeControl {
                   .forEach(row -> results.put((int) row.number("group"), ControlCodec.read(row)));
               return results;
             });
+  }
+
+  CompletableFuture<ControlResult> raiseVersions(int group) {
+    return run("raise-versions", List.of(Integer.toString(group)))
+        .thenApply(
+            rows ->
+                rows.isEmpty()
+                    ? ControlResult.of(
+                        Status.UNAVAILABLE, "group " + group + " is moving, so try again")
+                    : ControlCodec.read(new Row(rows.get(0))))
+        .exceptionally(ControlResult::ofFailure);
   }
 
   private CompletableFuture<ControlResult> inGroup(String operation, int group) {

@@ -4,10 +4,12 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClusterControl;
+import io.github.skywalker.api.ClusterControl.GroupSelection;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Formats;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.MachineVersion;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Node;
@@ -138,6 +140,19 @@ final class RemoteControl implements ClusterControl {
   @Override
   public CompletableFuture<ControlResult> resetTime(int group) {
     return local.resetTime(group);
+  }
+
+  @Override
+  public List<MachineVersion> versions(int group) {
+    return local.versions(group);
+  }
+
+  @Override
+  public CompletableFuture<ControlResult> raiseVersions(int group) {
+    int host = local.hostOf(group);
+    return host == self
+        ? local.raiseVersions(group)
+        : new PeerControl(channel, host).raiseVersions(group);
   }
 
   /* Requests of this node. */

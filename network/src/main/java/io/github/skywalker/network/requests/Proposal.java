@@ -71,7 +71,11 @@ final class Proposal {
     how.requestId()
         .ifPresent(id -> request.setRequestMillis(id.millis()).setRequestRandom(id.random()));
     return request
-        .setKind(GroupRequest.Kind.PROPOSE)
+        .setKind(
+            how.requiredVersion() == 0
+                ? GroupRequest.Kind.PROPOSE
+                : GroupRequest.Kind.PROPOSE_IN_VERSION)
+        .setRequiredVersion(how.requiredVersion())
         .setValue(UnsafeByteOperations.unsafeWrap(value))
         .setMachine(how.machineId().orElse(0))
         .setMasterVersion(how.masterVersion().orElse(0));

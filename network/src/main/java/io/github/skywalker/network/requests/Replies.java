@@ -3,6 +3,7 @@ package io.github.skywalker.network.requests;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Creates replies. */
@@ -42,6 +43,9 @@ public final class Replies {
 
   /** Returns the status of a refusal. */
   static Status statusOf(GroupReply refusal) {
-    return refusal.getStatus().equals(Status.TOO_LARGE.name()) ? Status.TOO_LARGE : Status.CONFLICT;
+    return Stream.of(Status.TOO_LARGE, Status.UNAVAILABLE)
+        .filter(status -> status.name().equals(refusal.getStatus()))
+        .findFirst()
+        .orElse(Status.CONFLICT);
   }
 }

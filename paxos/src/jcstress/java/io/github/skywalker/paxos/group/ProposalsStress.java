@@ -81,6 +81,7 @@ public class ProposalsStress {
         () -> true,
         () -> 0,
         new NewMachines(1, options),
+        (machine, required) -> null,
         () -> true,
         () -> 0,
         0);

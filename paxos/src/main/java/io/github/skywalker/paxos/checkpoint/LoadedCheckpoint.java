@@ -1,6 +1,9 @@
 package io.github.skywalker.paxos.checkpoint;
 
 import io.github.skywalker.machine.CheckpointSource;
+import io.github.skywalker.machine.GroupImage;
+import io.github.skywalker.machine.MachineVersions;
+import io.github.skywalker.machine.MalformedValueException;
 import io.github.skywalker.paxos.machines.CheckpointMachines;
 import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
@@ -57,6 +60,15 @@ final class LoadedCheckpoint implements CheckpointSource {
   @Override
   public byte @Nullable [] requests() throws IOException {
     return CheckpointRequests.read(disk, checkpoints.directoryOf(instance));
+  }
+
+  @Override
+  public MachineVersions versions() throws IOException {
+    try {
+      return GroupImage.decode(checkpoints.manifest(instance).state()).versions();
+    } catch (MalformedValueException malformed) {
+      throw new IOException("its manifest is malformed: " + malformed.getMessage(), malformed);
+    }
   }
 
   @Override

@@ -9,14 +9,18 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.runtime.GroupContext;
+import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
@@ -38,9 +42,11 @@ final class ChangeRequests implements ReconfigurableGroup {
   private final int boot;
   private final GroupOptions options;
   private final RunLoop loop;
+  private final Executor callbacks;
   private final Clock clock;
   private final Consumer<Event> step;
   private final Supplier<GroupView> view;
+  private final IntFunction<Optional<String>> whyTooOld;
   private final AtomicInteger pending = new AtomicInteger();
   private final List<CompletableFuture<Void>> pauses = new ArrayList<>();
 
@@ -53,15 +59,23 @@ final class ChangeRequests implements ReconfigurableGroup {
   /**
    * Creates the requests of one group.
    *
+   * @param whyTooOld see {@link GroupVersions#whyTooOld}
    * @param step steps the replica of the group with an event; called on the group loop
    */
-  ChangeRequests(GroupContext context, int boot, Supplier<GroupView> view, Consumer<Event> step) {
+  ChangeRequests(
+      GroupContext context,
+      int boot,
+      Supplier<GroupView> view,
+      IntFunction<Optional<String>> whyTooOld,
+      Consumer<Event> step) {
     this.node = context.node();
     this.boot = boot;
     this.options = context.options();
     this.loop = context.loop();
+    this.callbacks = context.callbacks();
     this.clock = context.clock();
     this.view = view;
+    this.whyTooOld = whyTooOld;
     this.step = step;
     this.lastNumber = (long) boot << 40;
   }
@@ -94,6 +108,11 @@ final class ChangeRequests implements ReconfigurableGroup {
   @Override
   public long patienceNanos() {
     return options.proposeTimeout().toNanos();
+  }
+
+  @Override
+  public Optional<String> whyTooOld(int node) {
+    return whyTooOld.apply(node);
   }
 
   /** Requests a change, unless too many changes wait for an answer. Thread: any. */
@@ -140,9 +159,26 @@ final class ChangeRequests implements ReconfigurableGroup {
     long deadline = clock.nanos() + options.proposeTimeout().toNanos();
     loop.execute(
         () -> {
+          Optional<String> tooOld =
+              changes.stream().map(this::refusal).flatMap(Optional::stream).findFirst();
+          if (tooOld.isPresent()) {
+            Executor executor = callback instanceof LibraryCallback ? loop : callbacks;
+            executor.execute(() -> callback.done(ProposeResult.of(Status.CONFLICT, tooOld.get())));
+            return;
+          }
           Value.Change change = new Value.Change(expected, node, boot, ++lastNumber, changes);
           step.accept(new Event.ChangeMembership(callback, Value.change(change), force, deadline));
         });
+  }
+
+  /** Returns why the node that a change adds must not become a member. Rule U6. */
+  private Optional<String> refusal(MembershipChange change) {
+    if (change instanceof MembershipChange.Add add) {
+      return whyTooOld.apply(add.member().nodeId());
+    }
+    return change instanceof MembershipChange.Replace replace
+        ? whyTooOld.apply(replace.by().nodeId())
+        : Optional.empty();
   }
 
   /** Returns a future that completes at the given time, or when the group stops. Thread: any. */

@@ -42,6 +42,7 @@ public final class Group {
   private final ReadOnlyGroup readOnly;
   private final HeartbeatState heartbeats = new HeartbeatState();
   private final NewMachines newMachines;
+  private final GroupVersions versions;
   private final ReplicaLog groupLog;
   private final Proposals proposals;
   private final GroupReads reads;
@@ -69,6 +70,7 @@ public final class Group {
     this.services = services;
     this.readOnly = new ReadOnlyGroup(this, context, replica.lease(), store);
     this.newMachines = new NewMachines(context.node(), options);
+    this.versions = createVersions();
     this.groupLog =
         new ReplicaLog(
             id,
@@ -90,7 +92,9 @@ public final class Group {
             this::readFromLog,
             results);
     this.reads = new GroupReads(context, services.limits().reads(), applier, this::step);
-    this.changes = new ChangeRequests(context, resources.storage().boot(), this::view, this::step);
+    this.changes =
+        new ChangeRequests(
+            context, resources.storage().boot(), this::view, versions::whyTooOld, this::step);
     this.watch = new ApplicationWatch(context, this);
     this.checkpointing = kept == null ? null : createCheckpointing(kept, replica);
     CheckpointScheduler checkpoints = checkpointing == null ? null : checkpointing.checkpoints();
@@ -104,6 +108,17 @@ public final class Group {
         new GroupShutdown(this, context.loop(), results, services.peers().comparison(), lane, life);
   }
 
+  private GroupVersions createVersions() {
+    Clock clock = context.clock();
+    long openedBy = clock.nanos() + 2 * services.resources().options().lease().toNanos();
+    return new GroupVersions(
+        context.node(),
+        context.options(),
+        this::view,
+        services.peers().versions(),
+        () -> clock.nanos() - openedBy < 0);
+  }
+
   private Proposals createProposals() {
     Clock clock = context.clock();
     ProposalCheck check =
@@ -115,6 +130,7 @@ public final class Group {
             readOnly::leads,
             () -> applier().unappliedBytes(),
             newMachines,
+            versions::refusal,
             services.peers().clocks()::isUsed,
             services.peers().roundTrips()::toMajority,
             clock.nanos());
@@ -258,6 +274,10 @@ public final class Group {
   /** The machines that may be missing on other nodes. */
   public NewMachines newMachines() {
     return newMachines;
+  }
+
+  public GroupVersions versions() {
+    return versions;
   }
 
   public HeartbeatState heartbeats() {

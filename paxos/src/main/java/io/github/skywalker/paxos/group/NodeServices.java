@@ -58,7 +58,8 @@ public record NodeServices(
       RoundTrips roundTrips,
       CatchUpServer catchUp,
       CheckpointTransport checkpoints,
-      StateComparison comparison) {}
+      StateComparison comparison,
+      PeerVersions versions) {}
 
   /**
    * The bounds of all groups together.

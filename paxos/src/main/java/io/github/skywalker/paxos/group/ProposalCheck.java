@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The value is too large: TOO_LARGE.
  *   <li>The options do not name a machine of the group: an exception.
  *   <li>The machine is new, and a member does not have it: UNAVAILABLE.
+ *   <li>The group has not reached the version that the proposal requires: UNAVAILABLE.
  *   <li>The machine or the request id needs the time of the group, which has none yet: UNAVAILABLE.
  *   <li>The proposal relies on another mastership than the present one: CONFLICT.
  *   <li>This node is not master, and the group forwards no proposals: NOT_MASTER.
@@ -49,12 +50,18 @@ public final class ProposalCheck {
           + " upgrade, run \"skywalker finalize-upgrade\" or call control().finalizeUpgrade when"
           + " all nodes run the new version";
 
+  /** See {@link GroupVersions#refusal}. */
+  interface VersionCheck {
+    @Nullable String refusal(int machine, int required);
+  }
+
   private final int node;
   private final GroupOptions options;
   private final Supplier<GroupView> group;
   private final BooleanSupplier leads;
   private final LongSupplier unappliedBytes;
   private final NewMachines newMachines;
+  private final VersionCheck versions;
   private final BooleanSupplier canHaveTime;
 
   /** The machines that need the time of the group. */
@@ -88,6 +95,7 @@ public final class ProposalCheck {
       BooleanSupplier leads,
       LongSupplier unappliedBytes,
       NewMachines newMachines,
+      VersionCheck versions,
       BooleanSupplier canHaveTime,
       LongSupplier roundTripNanos,
       long now) {
@@ -97,6 +105,7 @@ public final class ProposalCheck {
     this.leads = leads;
     this.unappliedBytes = unappliedBytes;
     this.newMachines = newMachines;
+    this.versions = versions;
     this.canHaveTime = canHaveTime;
     this.timedMachines =
         options.machines().stream()
@@ -148,10 +157,15 @@ public final class ProposalCheck {
     if (bytes > options.maxProposalBytes()) {
       return tooLarge(bytes);
     }
-    int machine = machineOf(how);
+    int machine = machineOf(options, how);
     String notEverywhere = newMachines.refusal(machine, now.membership());
     if (notEverywhere != null) {
       return ProposeResult.of(Status.UNAVAILABLE, notEverywhere);
+    }
+    String notReached =
+        how.requiredVersion() == 0 ? null : versions.refusal(machine, how.requiredVersion());
+    if (notReached != null) {
+      return ProposeResult.of(Status.UNAVAILABLE, notReached);
     }
     boolean lacksTime =
         timedMachines.contains(machine)
@@ -176,6 +190,24 @@ public final class ProposalCheck {
       return waitLimit.refusal();
     }
     return pending.take(bytes) ? null : ProposeResult.of(Status.OVERLOADED, pending.refusal());
+  }
+
+  /**
+   * Like {@link #accept}, for an entry that concerns no machine of the user. Any member that votes
+   * may propose it.
+   */
+  @Nullable ProposeResult acceptBuiltIn() {
+    GroupView now = group.get();
+    if (now.haltReason() != null) {
+      return ProposeResult.of(Status.UNAVAILABLE, now.haltReason());
+    }
+    if (!isMember(now.membership())) {
+      return notMember(now);
+    }
+    if (now.pendingProposals() >= options.maxPendingProposals()) {
+      return tooManyUnexecuted(now);
+    }
+    return pending.take(0) ? null : ProposeResult.of(Status.OVERLOADED, pending.refusal());
   }
 
   @SuppressWarnings("ReferenceEquality") // equals() would be slower than contains().
@@ -222,8 +254,13 @@ public final class ProposalCheck {
     return now.membership().members().isEmpty() && options.followed().isEmpty();
   }
 
-  private int machineOf(ProposeOptions how) {
-    if (how.machineId().isEmpty() ? options.machines().size() > 1 : !hasMachine(how)) {
+  /**
+   * Returns the id of the machine that a proposal is for.
+   *
+   * @throws IllegalArgumentException if the options do not name a machine of the group
+   */
+  static int machineOf(GroupOptions options, ProposeOptions how) {
+    if (how.machineId().isEmpty() ? options.machines().size() > 1 : !hasMachine(options, how)) {
       throw new IllegalArgumentException(
           "ProposeOptions.machineId: group "
               + options.id()
@@ -234,7 +271,7 @@ public final class ProposalCheck {
     return how.machineId().orElseGet(() -> options.machines().get(0).machineId());
   }
 
-  private boolean hasMachine(ProposeOptions how) {
+  private static boolean hasMachine(GroupOptions options, ProposeOptions how) {
     int id = how.machineId().orElseThrow();
     return options.machines().stream().anyMatch(machine -> machine.machineId() == id);
   }

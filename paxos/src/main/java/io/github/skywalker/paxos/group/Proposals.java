@@ -9,6 +9,7 @@ import io.github.skywalker.machine.Caller;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.SessionStep;
 import io.github.skywalker.machine.Timestamp;
+import io.github.skywalker.machine.VersionRaise;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.runtime.Interrupts;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
@@ -174,9 +175,20 @@ public final class Proposals {
     }
   }
 
+  /** Queues an entry that raises the versions of the machines. Rule U2. */
+  public void raiseVersions(VersionRaise raise, ProposeCallback callback) {
+    long now = clock.nanos();
+    if (isAccepted(check.acceptBuiltIn(), callback, now)) {
+      enqueue(Entry.RAISE_VERSIONS, raise.encode(), 0, ProposeOptions.DEFAULT, callback, now);
+    }
+  }
+
   /** Returns whether a proposal is accepted. If not, calls its callback. */
   private boolean accept(int bytes, ProposeOptions how, ProposeCallback callback, long now) {
-    ProposeResult refused = check.accept(bytes, how, now);
+    return isAccepted(check.accept(bytes, how, now), callback, now);
+  }
+
+  private boolean isAccepted(@Nullable ProposeResult refused, ProposeCallback callback, long now) {
     if (refused != null) {
       results.refused(refused);
       Interrupts interrupts = new Interrupts();

@@ -12,6 +12,7 @@ import io.github.skywalker.util.Version;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The present state of a group, for monitoring and balancing. No method changes the group. Thread:
@@ -68,6 +69,16 @@ public final class ReadOnlyGroup implements GroupMembers {
   /** Whether a machine needs the time of the group, which has none yet. */
   public boolean awaitsTime() {
     return group.proposals().awaitsTime();
+  }
+
+  /** Whether the group has executed no command, and is about to get its first versions. */
+  public boolean awaitsVersions() {
+    return group.newMachines().areAllUnused() && group.versions().awaitsFirstRaise();
+  }
+
+  /** See {@link GroupVersions#warning}. */
+  public @Nullable String versionWarning() {
+    return group.versions().warning();
   }
 
   /** See {@link HeartbeatState#isStranger}. */

@@ -5,6 +5,7 @@ import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.ProposeResult;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** A group whose membership can be changed, together with that of other groups. Thread: any. */
@@ -27,6 +28,11 @@ public interface ReconfigurableGroup {
 
   /** The time for which a change waits for new members to catch up. */
   long patienceNanos();
+
+  /** Returns why the machines of a node are too old for the group; empty if that is not known. */
+  default Optional<String> whyTooOld(int node) {
+    return Optional.empty();
+  }
 
   /**
    * Proposes changes of the membership.

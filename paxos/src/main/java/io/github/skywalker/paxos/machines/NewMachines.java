@@ -117,6 +117,11 @@ public final class NewMachines {
     return !unproven.isEmpty();
   }
 
+  /** Whether no machine of this node has executed a value. */
+  public boolean areAllUnused() {
+    return unused.size() == own.size();
+  }
+
   /**
    * Stops waiting for members that have not reported their machines. Called when all running
    * members have had time to report. The other members must later be started with all machines.

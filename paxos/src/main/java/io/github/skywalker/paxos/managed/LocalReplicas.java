@@ -41,6 +41,7 @@ final class LocalReplicas {
   private final Mover mover;
   private final FormerReplicas former;
   private final ReplicaRemoval removal;
+  private final TypeVersions versions;
   private final CatalogAccess catalog;
   private final Consumer<GroupOptions.Builder> listen;
 
@@ -68,6 +69,7 @@ final class LocalReplicas {
       Tasks tasks,
       CatalogAccess catalog,
       ReplicaRemoval removal,
+      TypeVersions versions,
       Consumer<GroupOptions.Builder> listen) {
     this.options = resources.options();
     this.types = options.managed().orElseThrow().groupTypes();
@@ -77,6 +79,7 @@ final class LocalReplicas {
     this.tasks = tasks;
     this.catalog = catalog;
     this.removal = removal;
+    this.versions = versions;
     this.mover = new Mover(options, view, tasks, catalog);
     this.former = new FormerReplicas(resources.nodeId(), groups, tasks, catalog);
     this.listen = listen;
@@ -131,6 +134,8 @@ final class LocalReplicas {
           id,
           "Removing the replica of the former group",
           () -> removal.delete(id, state.copiedFrom(id)));
+    } else if (row != null && group != null && group.versions().isTooOld() && isReplaced(row)) {
+      tasks.run(id, "Removing the replica that is too old", () -> removeTooOld(id));
     } else if (row != null && hasFailed(id) && isReplaced(row)) {
       tasks.run(id, "Setting the failed replica aside", () -> setAside(id));
     } else if (row != null
@@ -178,6 +183,22 @@ final class LocalReplicas {
                   ? removal
                       .setAside(id, "it has failed on this node, and was replaced")
                       .thenRun(() -> unopenable.remove(id))
+                  : CompletableFuture.completedFuture(null);
+            });
+  }
+
+  /**
+   * Like {@link #setAside}, but the files show no fault, and would keep the group from returning.
+   * Rule U6.
+   */
+  private CompletableFuture<Void> removeTooOld(int id) {
+    return catalog
+        .catchUp()
+        .thenCompose(
+            current -> {
+              CatalogGroup row = view.catalog().group(id);
+              return row != null && isReplaced(row)
+                  ? removal.delete(id, null)
                   : CompletableFuture.completedFuture(null);
             });
   }
@@ -234,6 +255,7 @@ final class LocalReplicas {
     return opened.whenComplete(
         (nothing, failure) -> {
           var unused = failure == null ? unopenable.remove(id) : unopenable.add(id);
+          versions.opened(row);
           opening.remove(id);
         });
   }

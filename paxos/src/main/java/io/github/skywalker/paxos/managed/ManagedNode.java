@@ -93,6 +93,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   private final CatalogLoading loading;
   private final Tasks tasks;
   private final Outages outages;
+  private final TypeVersions typeVersions;
   private final Planner planner;
   private final LocalReplicas replicas;
   private final Joining joining;
@@ -150,10 +151,12 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
     CatalogAccess access = new CatalogAccess(view, routes.catalogRouter(), loading);
     this.tasks = new Tasks(loop, clock, options.lease().dividedBy(2), this::checkSoon);
     this.outages = new Outages(view, managed);
-    this.planner = new Planner(options, view, machine, outages, tasks, access);
+    this.typeVersions = new TypeVersions(view, peers);
+    this.planner = new Planner(options, view, machine, outages, typeVersions, tasks, access);
     this.removal = new ReplicaRemoval(resources, groups);
     this.replicas =
-        new LocalReplicas(resources, view, groups, tasks, access, removal, this::listen);
+        new LocalReplicas(
+            resources, view, groups, tasks, access, removal, typeVersions, this::listen);
     this.surveys = new Surveys(resources, network, view, access, replicas::isOpening, isOlder);
     this.endings = new GroupEndings(resources, network, view, access, surveys);
     this.calls =
@@ -345,6 +348,15 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
         .propose(GroupKey.of(group), value, how, timeoutOf(group), limitsOf(group), callback);
   }
 
+  /** Returns a running member of a managed group; this node if it is one, or knows none. */
+  public int hostOf(int group) {
+    CatalogGroup row = view.catalog().group(group);
+    Group own = view.local(group);
+    boolean isMember = own != null && own.view().membership().contains(view.self());
+    int other = row == null || isMember ? 0 : view.otherServer(row, 0, 0);
+    return other == 0 ? view.self() : other;
+  }
+
   /** Only a node with a replica has the options of a group. */
   private RequestRouter.Limits limitsOf(int id) {
     Group group = view.local(id);
@@ -461,6 +473,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
         .forEach(why -> found.put(why, new TreeSet<>(List.of(Catalog.GROUP))));
     FailedReplicas.report(view.catalog())
         .forEach((group, why) -> found.put(why, new TreeSet<>(List.of(group))));
+    typeVersions.warnings().forEach(old -> found.put(old.reason(), old.groups()));
     removal.warning().ifPresent(kept -> found.put(kept.reason(), kept.groups()));
     return found.entrySet().stream()
         .map(each -> new Health.Problem(each.getValue(), each.getKey()))

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -102,6 +103,27 @@ final class Placement {
 
     /** Whether a move to a node has timed out since the members of a group have last changed. */
     boolean hasTimedOut(int group, int node);
+
+    /** Returns these setbacks, with further pairs of a group and a node that it must avoid. */
+    default Setbacks alsoAvoiding(BiPredicate<Integer, Integer> further) {
+      Setbacks base = this;
+      return new Setbacks() {
+        @Override
+        public int timeoutsOf(int group) {
+          return base.timeoutsOf(group);
+        }
+
+        @Override
+        public boolean avoids(int group, int node) {
+          return base.avoids(group, node) || further.test(group, node);
+        }
+
+        @Override
+        public boolean hasTimedOut(int group, int node) {
+          return base.hasTimedOut(group, node);
+        }
+      };
+    }
   }
 
   /** A node, as if all moves that are planned so far had ended. */

@@ -25,6 +25,7 @@ final class Planner {
   private final ClusterView view;
   private final CatalogMachine machine;
   private final Outages outages;
+  private final TypeVersions versions;
   private final Tasks tasks;
   private final CatalogAccess catalog;
   private final FailedReplicas failed;
@@ -38,7 +39,7 @@ final class Planner {
   private long settledChanges = -1;
   private long plannedAt;
 
-  /** Whether the last plan has depended on replicas that do not vote. */
+  /** Whether the last plan has depended on replicas that do not vote, or on versions. */
   private boolean isIncomplete;
 
   Planner(
@@ -46,11 +47,13 @@ final class Planner {
       ClusterView view,
       CatalogMachine machine,
       Outages outages,
+      TypeVersions versions,
       Tasks tasks,
       CatalogAccess catalog) {
     this.view = view;
     this.machine = machine;
     this.outages = outages;
+    this.versions = versions;
     this.tasks = tasks;
     this.catalog = catalog;
     this.failed = new FailedReplicas(options, view);
@@ -120,19 +123,29 @@ final class Planner {
     List<CatalogGroup> groups = List.copyOf(state.groups());
     isIncomplete = false;
     timeouts.update(state, now);
+    versions.update();
     failed.takeChanges().stream().limit(MAX_MOVES).forEach(plan::addReplicas);
     for (CatalogGroup group : groups) {
+      isIncomplete |=
+          group.hasMove() && versions.areUsed(); // The target has yet to report its versions.
       if (group.hasMove()
           && plan.getCancelledCount() < MAX_MOVES
           && (state.isPaused()
               || timeouts.isOverdue(group.getMove())
               || hasLostTarget(group, targets)
+              || versions.isTooOld(group.getMove().getTo(), group)
               || !view.hasMajority(group))) {
         plan.addCancelled(group.getMove());
       }
     }
     if (!state.isPaused()) {
-      Placement.plan(sites, groups, this::canChange, this::votes, timeouts, maxMovesPerNode)
+      Placement.plan(
+              sites,
+              groups,
+              this::canChange,
+              this::votes,
+              timeouts.alsoAvoiding(this::isTooOld),
+              maxMovesPerNode)
           .stream()
           .limit(MAX_MOVES)
           .map(move -> view.hasFormat4() ? move : move.toBuilder().clearSecond().build())
@@ -164,6 +177,13 @@ final class Planner {
     boolean votes = view.replica(node, group).isVoting();
     isIncomplete |= !votes && view.isUp(node); // No change of the catalog tells when it does.
     return votes;
+  }
+
+  private boolean isTooOld(int group, int node) {
+    CatalogGroup row = versions.areUsed() ? view.catalog().group(group) : null;
+    boolean isTooOld = row != null && versions.isTooOld(node, row);
+    isIncomplete |= isTooOld; // No change of the catalog tells when the node has a new release.
+    return isTooOld;
   }
 
   private boolean canChange(CatalogGroup group) {

@@ -140,6 +140,17 @@ final class RequestServer {
     } else if (request.getKind() == GroupRequest.Kind.QUERY) {
       query(from, request, row, group);
     } else {
+      String notReached =
+          request.getRequiredVersion() == 0
+              ? null
+              : group.versions().lastingRefusal(optionsOf(request));
+      // A repetition would delay the later proposals of the session. Rule U5.
+      if (notReached != null) {
+        GroupReply reply = Replies.refusal(request, Status.UNAVAILABLE, notReached);
+        refusal.set(reply);
+        from.reply(reply);
+        return;
+      }
       propose(
           from,
           request,
@@ -214,7 +225,9 @@ final class RequestServer {
 
   private void propose(Requester from, GroupRequest request, Group group, ProposeCallback failed) {
     boolean opens = request.getKind() == GroupRequest.Kind.OPEN;
-    boolean proposes = request.getKind() == GroupRequest.Kind.PROPOSE;
+    boolean proposes =
+        request.getKind() == GroupRequest.Kind.PROPOSE
+            || request.getKind() == GroupRequest.Kind.PROPOSE_IN_VERSION;
     if (opens
         ? request.getSequence() != 0
         : request.getSequence() < 1
@@ -246,6 +259,10 @@ final class RequestServer {
     ProposeOptions how = ProposeOptions.DEFAULT;
     how = request.getMachine() == 0 ? how : how.withMachine(request.getMachine());
     how = request.getMasterVersion() == 0 ? how : how.withMasterVersion(request.getMasterVersion());
+    how =
+        request.getRequiredVersion() == 0
+            ? how
+            : how.withRequiredVersion(request.getRequiredVersion());
     return request.getRequestMillis() == 0
         ? how
         : how.withRequestId(new RequestId(request.getRequestMillis(), request.getRequestRandom()));

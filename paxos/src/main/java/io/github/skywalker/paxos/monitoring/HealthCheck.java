@@ -195,6 +195,10 @@ public final class HealthCheck {
     if (storage.allowsTime() && group.awaitsTime()) {
       return new Finding(Kind.REFUSES, "this node refuses proposals: " + ProposalCheck.NO_TIME);
     }
+    if (group.awaitsVersions()) {
+      return new Finding(
+          Kind.LAGS, "the new group is about to rise to the versions of its machines");
+    }
     return lags(group, view, now)
         ? new Finding(Kind.LAGS, "this node has not caught up yet")
         : null;

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.monitoring;
 import io.github.skywalker.paxos.peers.Heartbeats;
 import io.github.skywalker.paxos.peers.Hosting;
 import io.github.skywalker.paxos.peers.Participation;
+import io.github.skywalker.paxos.peers.VersionReport;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,7 +33,8 @@ public final class PeerGroups {
       int founders,
       Participation participation,
       Hosting hosting,
-      boolean fastFailover) {}
+      boolean fastFailover,
+      VersionReport versions) {}
 
   /** One process of a peer. */
   private static final class Peer {
@@ -65,6 +67,8 @@ public final class PeerGroups {
 
   private final Map<Integer, Peer> peers = new ConcurrentSkipListMap<>();
   private final Set<Integer> connected = ConcurrentHashMap.newKeySet();
+
+  private volatile boolean hasVersions;
 
   /** Called when a peer was connected. */
   public void connected(int node) {
@@ -104,6 +108,9 @@ public final class PeerGroups {
     }
     for (Heartbeats.GroupProgress mark : heartbeat.progress()) {
       take(peer, mark);
+      if (!mark.versions().isNone()) {
+        hasVersions = true;
+      }
     }
     if (heartbeat.progress().size() < Heartbeats.MAX_GROUPS
         && heartbeat.changeNumber() != Heartbeats.WITHHELD) {
@@ -131,7 +138,13 @@ public final class PeerGroups {
             mark.founders(),
             mark.participation(),
             mark.hosting(),
-            mark.fastFailover()));
+            mark.fastFailover(),
+            mark.versions()));
+  }
+
+  /** Returns whether any peer has ever reported a machine with a version. */
+  public boolean hasVersions() {
+    return hasVersions;
   }
 
   public boolean isConnected(int node) {
@@ -147,13 +160,13 @@ public final class PeerGroups {
   }
 
   /** Returns whether a peer has begun to close. */
-  boolean isClosing(int node) {
+  public boolean isClosing(int node) {
     Peer peer = peers.get(node);
     return peer != null && peer.isClosing;
   }
 
   /** Returns whether a peer has told all changes of its groups since it was connected or silent. */
-  boolean isCurrent(int node) {
+  public boolean isCurrent(int node) {
     Peer peer = peers.get(node);
     return peer != null && peer.isCurrent;
   }

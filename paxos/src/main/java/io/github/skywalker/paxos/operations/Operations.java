@@ -31,7 +31,7 @@ public final class Operations {
 
   /** The operations, in the order of a help text. */
   public static final List<Operation> ALL =
-      Stream.of(reports(), members(), masters(), storage(), layout(), catalog())
+      Stream.of(reports(), members(), masters(), storage(), versions(), layout(), catalog())
           .flatMap(List::stream)
           .toList();
 
@@ -245,6 +245,32 @@ public final class Operations {
             .warns(
                 "The time of the groups ({group}) will be set to the clocks, and may go back. The"
                     + " clocks must be right."));
+  }
+
+  private static List<Operation> versions() {
+    return List.of(
+        new Operation(
+                "versions",
+                true,
+                "Prints the version of each machine on each node, and in its group.",
+                (node, request) -> completedFuture(VersionEffects.versions(node, request)))
+            .takes(ANY_GROUP)
+            .runsOn(EACH_NODE)
+            .shows("group", "machine", "node", "nodeVersion", "groupVersion", "obstacle")
+            .complains(VersionEffects::complaint)
+            .succeedsIf(VersionEffects::isSuccess),
+        changes(
+                "raise-versions",
+                "Raises the versions of groups to those of their machines, after a rollout.",
+                VersionEffects::raise)
+            .takes(ANY_GROUP)
+            .runsOn(EACH_NODE)
+            .warns(
+                "The groups ({group}) will use the newest versions of their machines for good."
+                    + " Earlier releases can no longer run them.")
+            .shows("group", "node", "status", "detail")
+            .complains(VersionEffects::complaint)
+            .succeedsIf(VersionEffects::isSuccess));
   }
 
   private static List<Operation> layout() {

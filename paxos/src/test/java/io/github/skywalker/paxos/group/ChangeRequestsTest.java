@@ -11,6 +11,7 @@ import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.storage.StepLoop;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Tests the numbers of requests for membership changes. */
@@ -26,6 +27,7 @@ class ChangeRequestsTest {
                     2, options, loop, loop, Runnable::run, loop, null, NodeObserver.NONE),
                 boot,
                 null,
+                node -> Optional.empty(),
                 events::add)
             .changeMembership(0, List.of(new MembershipChange.Remove(3)), false);
     loop.runAll();

@@ -84,6 +84,7 @@ final class ProposalsTest {
         () -> true,
         () -> 0,
         new NewMachines(1, options),
+        (machine, required) -> null,
         () -> true,
         () -> 0,
         0);

@@ -1,0 +1,326 @@
+package io.github.skywalker.paxos.group;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.MachineVersion;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.machine.MachineVersions;
+import io.github.skywalker.machine.VersionRaise;
+import io.github.skywalker.paxos.peers.Participation;
+import io.github.skywalker.paxos.peers.VersionReport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares the versions that a group has reached with those of the machines on its nodes. It
+ * decides whether the versions can rise, and explains why they cannot. Rules U3, U5, U6.
+ *
+ * <p>Thread: any.
+ */
+public final class GroupVersions {
+
+  /**
+   * The nodes of the group at one moment.
+   *
+   * @param supported the versions on this node, and on the members and followers that have reported
+   * @param absent the members that have not reported the group, or do not vote in it
+   */
+  private record Nodes(SortedMap<Integer, MachineVersions> supported, SortedSet<Integer> absent) {
+
+    MachineVersions lowest() {
+      return supported.values().stream().reduce(MachineVersions::min).orElseThrow();
+    }
+
+    MachineVersions highest() {
+      return supported.values().stream().reduce(MachineVersions::max).orElseThrow();
+    }
+  }
+
+  private final int self;
+  private final GroupOptions options;
+  private final MachineVersions supported;
+  private final Supplier<GroupView> group;
+  private final PeerVersions peers;
+  private final BooleanSupplier isJustOpened;
+
+  /**
+   * Asks the machines of this node for their versions.
+   *
+   * @param isJustOpened whether other members may still be opening the group
+   */
+  GroupVersions(
+      int self,
+      GroupOptions options,
+      Supplier<GroupView> group,
+      PeerVersions peers,
+      BooleanSupplier isJustOpened) {
+    this.self = self;
+    this.options = options;
+    this.supported = MachineVersions.supportedBy(options.machines());
+    this.group = group;
+    this.peers = peers;
+    this.isJustOpened = isJustOpened;
+  }
+
+  /** Returns the version of each machine on this node, also if it is 0, by machine id. */
+  public Map<Integer, Integer> supported() {
+    return machineIds().boxed().collect(Collectors.toMap(id -> id, supported::get));
+  }
+
+  /** Returns the versions for the heartbeat. */
+  public VersionReport report() {
+    MachineVersions reached = group.get().versions();
+    return supported.isNone() && reached.isNone()
+        ? VersionReport.NONE
+        : new VersionReport(supported, reached);
+  }
+
+  /** Returns whether a machine of this node has a higher version than the group. */
+  public boolean canRise() {
+    return !supported.isNone() && !group.get().versions().covers(supported);
+  }
+
+  /** Returns whether a machine of this node has a lower version than the group. Rule U4. */
+  public boolean isTooOld() {
+    MachineVersions reached = group.get().versions();
+    return machineIds().anyMatch(machine -> supported.get(machine) < reached.get(machine));
+  }
+
+  private IntStream machineIds() {
+    return options.machines().stream().mapToInt(StateMachine::machineId);
+  }
+
+  private PeerVersions.@Nullable Reported find(int node, GroupView view) {
+    PeerVersions.Reported reported = peers.find(node, options.id());
+    return reported == null || view.hasOtherFounders(reported.founders()) ? null : reported;
+  }
+
+  private Nodes nodes(GroupView view) {
+    Nodes nodes = new Nodes(new TreeMap<>(), new TreeSet<>());
+    view.membership().members().forEach(member -> nodes.absent.add(member.nodeId()));
+    nodes.supported.put(self, supported);
+    if (view.participation() == Participation.VOTES) {
+      nodes.absent.remove(self);
+    }
+    for (int node : peers.nodes()) {
+      PeerVersions.Reported reported = find(node, view);
+      if (reported == null
+          || (reported.participation() == Participation.ENDED
+              && !view.membership().contains(node))) {
+        continue;
+      }
+      nodes.supported.put(node, reported.versions().supported());
+      if (reported.participation() == Participation.VOTES) {
+        nodes.absent.remove(node);
+      }
+    }
+    return nodes;
+  }
+
+  /* Raising. */
+
+  /** Returns the raise to the versions that all nodes have; null if none is possible now. */
+  public @Nullable VersionRaise possibleRaise() {
+    GroupView view = group.get();
+    if (!peers.hasFormat4() || !allMembersAreAhead(view)) {
+      return null;
+    }
+    Nodes nodes = nodes(view);
+    MachineVersions lowest = nodes.lowest();
+    return nodes.absent.isEmpty() && !view.versions().covers(lowest)
+        ? new VersionRaise(view.membership().version(), lowest)
+        : null;
+  }
+
+  /** A quick test: during a rollout, each heartbeat asks it for thousands of groups. */
+  private boolean allMembersAreAhead(GroupView view) {
+    for (Member member : view.membership().members()) {
+      if (member.nodeId() != self) {
+        PeerVersions.Reported reported = find(member.nodeId(), view);
+        if (reported == null || view.versions().covers(reported.versions().supported())) {
+          return false;
+        }
+      }
+    }
+    return !view.membership().members().isEmpty();
+  }
+
+  /**
+   * Returns the raise to the highest versions that any node has; null if the group has reached
+   * them.
+   *
+   * @throws NodeException if the raise is not possible now
+   */
+  public @Nullable VersionRaise fullRaise() {
+    GroupView view = group.get();
+    Nodes nodes = nodes(view);
+    MachineVersions highest = nodes.highest();
+    if (view.versions().covers(highest)) {
+      return null;
+    }
+    String obstacle = obstacle(view, nodes, highest);
+    if (obstacle != null) {
+      throw new NodeException(
+          Status.UNAVAILABLE, "the group cannot rise to " + highest + ": " + obstacle);
+    }
+    return new VersionRaise(view.membership().version(), highest);
+  }
+
+  /** Returns the versions that the group reaches soon, without an operator. */
+  private MachineVersions expected(GroupView view) {
+    if (!options.autoRaiseVersions() || !peers.hasFormat4()) {
+      return view.versions();
+    }
+    Nodes nodes = nodes(view);
+    boolean areAllComing =
+        nodes.absent.stream()
+            .allMatch(
+                node ->
+                    isJustOpened.getAsBoolean()
+                        && peers.isUp(node)
+                        && !nodes.supported.containsKey(node));
+    return areAllComing ? view.versions().max(nodes.lowest()) : view.versions();
+  }
+
+  /** Returns whether the group is about to get its first versions. */
+  public boolean awaitsFirstRaise() {
+    if (supported.isNone()) {
+      return false;
+    }
+    GroupView view = group.get();
+    return view.versions().isNone() && !expected(view).isNone();
+  }
+
+  /* Explanations. */
+
+  /** Returns why not even an operator can raise the group to some versions; null if one can. */
+  private @Nullable String obstacle(GroupView view, Nodes nodes, MachineVersions wanted) {
+    List<String> reasons = new ArrayList<>();
+    Set<Integer> older =
+        Maps.filterValues(nodes.supported, theirs -> !theirs.covers(wanted)).keySet();
+    Set<Integer> absent = Sets.difference(nodes.absent, older);
+    if (!older.isEmpty()) {
+      reasons.add("the nodes " + older + " lack that version");
+    }
+    if (!absent.isEmpty()) {
+      reasons.add("the nodes " + absent + " are down, or do not vote in the group");
+    }
+    if (view.membership().members().isEmpty()) {
+      reasons.add("this node does not know the members yet");
+    }
+    if (!peers.hasFormat4()) {
+      reasons.add(
+          "versions need format 4, so run \"skywalker finalize-upgrade\" when all nodes have the"
+              + " new library");
+    }
+    return reasons.isEmpty() ? null : String.join("; ", reasons);
+  }
+
+  /** Returns why the group does not rise to some versions by itself; null if it does. */
+  private @Nullable String whyNotRising(GroupView view, Nodes nodes, MachineVersions wanted) {
+    String obstacle = obstacle(view, nodes, wanted);
+    return obstacle != null || options.autoRaiseVersions()
+        ? obstacle
+        : "all nodes have that version, so run \"skywalker raise-versions\" or call"
+            + " control().raiseVersions";
+  }
+
+  /** Returns why a proposal that requires a version is refused; null if it is admitted. */
+  @Nullable String refusal(int machine, int required) {
+    GroupView view = group.get();
+    int reached = view.versions().get(machine);
+    if (reached >= required) {
+      return null;
+    }
+    MachineVersions wanted = MachineVersions.of(Map.of(machine, required));
+    return "the proposal requires "
+        + wanted
+        + ", and group "
+        + options.id()
+        + " has version "
+        + reached
+        + ": "
+        + Objects.requireNonNullElse(
+            whyNotRising(view, nodes(view), wanted), "it is about to rise, so try again");
+  }
+
+  /**
+   * Returns why a proposal that requires a version is refused, if no other member would admit it
+   * soon; otherwise null. Only the leader knows that its versions are not outdated.
+   */
+  public @Nullable String lastingRefusal(ProposeOptions how) {
+    GroupView view = group.get();
+    int machine = ProposalCheck.machineOf(options, how);
+    return view.leads()
+            && view.versions().get(machine) < how.requiredVersion()
+            && expected(view).get(machine) < how.requiredVersion()
+        ? refusal(machine, how.requiredVersion())
+        : null;
+  }
+
+  /** Returns why a node must not become a member; empty if it may. */
+  Optional<String> whyTooOld(int node) {
+    GroupView view = group.get();
+    PeerVersions.Reported reported = find(node, view);
+    if (reported == null || view.membership().contains(node)) {
+      return Optional.empty();
+    }
+    // A machine that was removed from the group keeps its version, so only the own ones count.
+    MachineVersions needed = view.versions().min(supported);
+    return reported.versions().supported().covers(needed)
+        ? Optional.empty()
+        : Optional.of(
+            "node "
+                + node
+                + " is too old for group "
+                + options.id()
+                + ", which has reached "
+                + needed
+                + ". Start the node with a release that has that version");
+  }
+
+  /** Returns why the group stays below the versions of this node; null if it does not. */
+  public @Nullable String warning() {
+    if (!canRise()) {
+      return null;
+    }
+    GroupView view = group.get();
+    String why = whyNotRising(view, nodes(view), supported);
+    return why == null ? null : "the group has not risen to " + supported + ": " + why;
+  }
+
+  /** Describes each machine of this node. */
+  public List<MachineVersion> describe() {
+    GroupView view = group.get();
+    Nodes nodes = nodes(view);
+    return machineIds().sorted().mapToObj(machine -> describe(machine, view, nodes)).toList();
+  }
+
+  private MachineVersion describe(int machine, GroupView view, Nodes nodes) {
+    MachineVersions wanted = MachineVersions.of(Map.of(machine, nodes.highest().get(machine)));
+    String why = view.versions().covers(wanted) ? null : whyNotRising(view, nodes, wanted);
+    return new MachineVersion(
+        machine,
+        view.versions().get(machine),
+        Maps.transformValues(nodes.supported, theirs -> theirs.get(machine)),
+        Objects.requireNonNullElse(why, ""));
+  }
+}
