@@ -2,6 +2,7 @@ package io.github.skywalker.api;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
@@ -249,6 +250,41 @@ public interface ClusterControl {
    *     Otherwise a status of {@link Node#propose}.
    */
   default CompletableFuture<ControlResult> raiseVersions(int group) {
+    return unsupported();
+  }
+
+  /**
+   * Returns the command at which a machine of a group has failed on this node, with its bytes. Asks
+   * the other replicas whether they have failed too, which takes up to two seconds.
+   *
+   * @param group the id of a group with a replica on this node
+   * @return the future fails with {@link NodeException} if this node has no such replica, or none
+   *     of its machines has failed
+   */
+  default CompletableFuture<FailedCommand> failedCommand(int group) {
+    return unsupported();
+  }
+
+  /**
+   * Skips a command at which the machines of all replicas have failed. The decision is in the log
+   * of the group, so no replica ever executes the command. All other commands are executed.
+   *
+   * <p>Each replica discards its machines, and builds their state from a checkpoint and the log. A
+   * managed replica does that by itself. The nodes of a static group must be restarted. The call
+   * can be repeated. Do not restart a node while it runs.
+   *
+   * @param group the id of a group of which this node is a member
+   * @param instance the {@link FailedCommand#instance}
+   * @param command the {@link FailedCommand.Command#number}
+   * @param down the members that may be {@link FailedCommand.State#DOWN}. If one of them has
+   *     executed the command, it discards that state when it returns.
+   * @return {@link Status#OK} when the decision is in the log. {@link Status#CONFLICT} if this is
+   *     not the failed command, or a replica has executed it. {@link Status#NOT_CAUGHT_UP} if a
+   *     replica has not reached it yet. {@link Status#UNAVAILABLE} if a member is down and not
+   *     named, or {@link Formats#enabled} is below 4. Otherwise a status of {@link Node#propose}.
+   */
+  default CompletableFuture<ControlResult> skipCommand(
+      int group, long instance, int command, Set<Integer> down) {
     return unsupported();
   }
 

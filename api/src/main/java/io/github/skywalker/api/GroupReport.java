@@ -136,7 +136,9 @@ public record GroupReport(
      */
     LEARNING,
     /**
-     * The group has halted on this node. The node does not take part in it until it is restarted.
+     * The group has halted on this node. The node does not take part in it until it is restarted. A
+     * replica that waits at a {@linkplain ClusterControl#failedCommand failed command} also has
+     * this phase, although it votes.
      */
     HALTED
   }

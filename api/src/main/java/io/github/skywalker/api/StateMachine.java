@@ -58,9 +58,10 @@ public interface StateMachine {
    * @param execution the value, with its instance and origin
    * @return the output for the callback of the proposal, on the node where it was proposed; may be
    *     null
-   * @throws Exception if the machine has a fault. The group then halts on this node, because the
-   *     state of the machine is unknown, and its {@link GroupListener} receives the reason. For an
-   *     operation that is invalid for the application, return an output that says so instead.
+   * @throws Exception if the machine has a fault. The group then serves nothing on this node,
+   *     because the state of the machine is unknown, and its {@link GroupListener} receives the
+   *     reason. See {@link ClusterControl#failedCommand}. For an operation that is invalid for the
+   *     application, return an output that says so instead.
    */
   @Nullable Object execute(Execution execution) throws Exception;
 

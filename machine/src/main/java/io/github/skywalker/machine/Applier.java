@@ -11,6 +11,8 @@ import java.util.PriorityQueue;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,21 +55,41 @@ public final class Applier {
    */
   private record AwaitedInstance(long instance, Runnable then, Runnable otherwise) {}
 
+  /** The machines for {@link #restart}. */
+  public static final class MachineSet {
+    private final StateMachines machines;
+    private final List<StateMachine> inOrderOfOptions;
+
+    private MachineSet(StateMachines machines, List<StateMachine> inOrderOfOptions) {
+      this.machines = machines;
+      this.inOrderOfOptions = inOrderOfOptions;
+    }
+
+    /** Whether no machine has executed anything. */
+    public boolean isEmpty() {
+      return machines.heldUpTo() == 0;
+    }
+  }
+
   private final int group;
   private final Executor loop;
   private final ApplyQueue queue;
-  private final StateMachines machines;
-  private final List<StateMachine> inOrderOfOptions;
+  private final Function<List<StateMachine>, MachineSet> preparation;
+  private volatile StateMachines machines;
+  private volatile List<StateMachine> inOrderOfOptions;
   private final CapturedStates captured = new CapturedStates();
   private final ValueReader log;
   private final ApplyListener listener;
   private volatile long appliedUpTo;
+  private volatile Skips skips = Skips.NONE;
 
   /** The time that was last passed to {@link ApplyListener#wakeUpAt}. Thread: apply loop. */
   private long toldWakeUp = Long.MAX_VALUE;
 
   /** Set when a machine has failed or this applier is closed. No machine is called from then on. */
   private volatile boolean stopped;
+
+  private volatile boolean closed;
 
   /** Whether the machines may be loading a checkpoint. */
   private volatile boolean loading;
@@ -96,7 +118,9 @@ public final class Applier {
     this.log = log;
     this.loop = loop;
     this.queue = new ApplyQueue(loop, new BacklogSteps());
-    this.machines = new StateMachines(group, machines, results, clock, () -> stopped);
+    this.preparation =
+        its -> new MachineSet(new StateMachines(group, its, results, clock, () -> stopped), its);
+    this.machines = preparation.apply(machines).machines;
     this.inOrderOfOptions = machines;
     this.listener = listener;
   }
@@ -151,6 +175,75 @@ public final class Applier {
     queue.setLoggedUpTo(instance);
   }
 
+  /** Sets the commands that are not executed. Call it before their values are added. */
+  public void skip(Skips known) {
+    skips = known;
+  }
+
+  /** Returns the commands that are not executed. Thread: any. */
+  public Skips skips() {
+    return skips;
+  }
+
+  /**
+   * Stops calling the machines, as after a failure. Later values are reported as lost. Thread: any.
+   */
+  public void stop() {
+    stopped = true;
+    loop.execute(this::runAwaited);
+  }
+
+  /**
+   * Asks new machines for the last instance that they have executed. Thread: one that may block.
+   *
+   * @throws IllegalArgumentException if they differ from the present ones in their ids
+   */
+  public MachineSet prepare(List<StateMachine> next) {
+    MachineSet prepared = preparation.apply(next);
+    if (!prepared.machines.canReplace(machines)) {
+      throw new IllegalArgumentException("they must have the ids of the former ones");
+    }
+    return prepared;
+  }
+
+  /**
+   * Replaces the stopped machines, after the values and tasks that were added before. The new ones
+   * begin before instance 1, so {@link #restore} and {@link #replay} must follow. Thread: the one
+   * that calls {@link #add}.
+   *
+   * @param mayRun decides on the apply loop whether the new machines are called
+   */
+  public void restart(MachineSet next, BooleanSupplier mayRun) {
+    queue.restore(
+        0,
+        () -> {
+          machines = next.machines;
+          inOrderOfOptions = next.inOrderOfOptions;
+          appliedUpTo = 0;
+          toldWakeUp = Long.MAX_VALUE;
+          stopped = false; // Before the checks, so that a concurrent stop is not lost.
+          if (closed || !mayRun.getAsBoolean()) {
+            stopped = true;
+          }
+        });
+  }
+
+  /**
+   * Applies the values that were added before {@link #restart} again, from the log. {@link
+   * #setReadableUpTo} must follow. Thread: the one that calls {@link #add}.
+   *
+   * @param from the state of the group before the first of these values; is changed
+   * @param upTo the last instance that was added
+   */
+  public void replay(BuiltInState from, long upTo) {
+    queue.replay(new Backlog(from, upTo));
+  }
+
+  /** Returns whether no machine is called any more. Thread: any. */
+  public boolean isStopped() {
+    return stopped;
+  }
+
   /** Returns whether any machine stores its own state. */
   public boolean storesOwnState() {
     return machines.storeOwnState();
@@ -169,6 +262,7 @@ public final class Applier {
    * as lost, including the value that is being applied. Thread: any.
    */
   public void close() {
+    closed = true;
     stopped = true;
     Callers present = applying;
     if (present != null) {
@@ -354,7 +448,11 @@ public final class Applier {
     @Nullable Object[] outputs = new @Nullable Object[0];
     applying = callers;
     try {
-      outputs = machines.execute(instance, time, entries, verdicts);
+      outputs = machines.execute(instance, time, entries, verdicts, skips);
+    } catch (MachineFailedException failed) {
+      stopped = true;
+      listener.machineFailed(failed.failure(entries, verdicts));
+      runAwaited();
     } catch (StateMachines.ExecutionFailedException failure) {
       fail(instance, String.valueOf(failure.getMessage()), failure.getCause());
     }
@@ -446,6 +544,10 @@ public final class Applier {
 
     @Override
     public void covered(Backlog.Waiting waiting) {
+      if (stopped) {
+        reportLost(waiting.callers());
+        return;
+      }
       if (!waiting.callers().claim()) {
         return;
       }

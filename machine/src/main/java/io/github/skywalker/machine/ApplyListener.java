@@ -37,6 +37,14 @@ public interface ApplyListener {
    */
   void failed(long instance, String why, @Nullable Throwable fault);
 
+  /**
+   * Called instead of {@link #failed} if a call of a machine has failed in a value. The applier
+   * applies no further values, unless it is restarted.
+   */
+  default void machineFailed(MachineFailure failure) {
+    failed(failure.instance(), failure.describe(), failure.thrown());
+  }
+
   /** Called when all values up to this instance are applied. */
   void applied(long instance);
 

@@ -128,17 +128,28 @@ final class ApplyQueue {
     }
   }
 
+  /** Adds instances that were added before once more. All earlier backlogs must be covered. */
+  void replay(Backlog again) {
+    synchronized (lock) {
+      open(again);
+    }
+  }
+
+  private void open(Backlog backlog) {
+    backlogs.add(backlog);
+    hasBacklog = true;
+    if (backlogs.size() == 1) {
+      gate.execute(this::catchUp);
+    }
+  }
+
   /** See {@link Applier#limit}. */
   boolean limit(BuiltInState state, long maxBytes) {
     if (heldBytes.get() > maxBytes) {
       synchronized (lock) {
         Backlog last = backlogs.peekLast();
         if (last == null || last.isCovered()) {
-          backlogs.add(new Backlog(state.copy()));
-          hasBacklog = true;
-          if (last == null) {
-            gate.execute(this::catchUp);
-          }
+          open(new Backlog(state.copy(), state.executedUpTo()));
         }
       }
     }
@@ -265,9 +276,11 @@ final class ApplyQueue {
   private void apply(Backlog current, long instance, Backlog.Waiting waiting) {
     try {
       int bytes = handler.apply(current.state(), instance, waiting.callers());
-      unappliedBytes.addAndGet(-bytes);
-      synchronized (lock) {
-        current.applied(bytes);
+      if (current.hasCounted(instance)) {
+        unappliedBytes.addAndGet(-bytes);
+        synchronized (lock) {
+          current.applied(bytes);
+        }
       }
     } catch (IOException unreadable) {
       if (isCovered(current)) {

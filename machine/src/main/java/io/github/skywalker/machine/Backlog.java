@@ -30,6 +30,8 @@ final class Backlog {
   private final Map<Long, Waiting> waiting = new HashMap<>();
   private final ArrayDeque<Task> tasks = new ArrayDeque<>();
 
+  private final long replayedUpTo;
+
   /** The next instance to apply. */
   private long next;
 
@@ -44,11 +46,14 @@ final class Backlog {
   /**
    * Creates a backlog that begins after the last instance that {@code state} has executed. The
    * backlog changes this state, so the caller must not use it any more.
+   *
+   * @param replayedUpTo the last instance that the backlog contains from the start
    */
-  Backlog(BuiltInState state) {
+  Backlog(BuiltInState state, long replayedUpTo) {
     this.state = state;
     this.next = state.executedUpTo() + 1;
-    this.upTo = state.executedUpTo();
+    this.upTo = replayedUpTo;
+    this.replayedUpTo = replayedUpTo;
   }
 
   BuiltInState state() {
@@ -65,6 +70,11 @@ final class Backlog {
     if (entries.callers != Callers.NONE) {
       waiting.put(instance, entries);
     }
+  }
+
+  /** Whether {@link #bytes} has included the value of an instance. Thread: any. */
+  boolean hasCounted(long instance) {
+    return instance > replayedUpTo;
   }
 
   /** Subtracts the bytes of a value that was applied. */

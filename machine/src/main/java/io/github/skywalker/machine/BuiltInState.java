@@ -198,6 +198,10 @@ public final class BuiltInState {
       return Verdict.CANCEL;
     }
     boolean fenced = entry.fence() != 0 && (master == null || master.version() != entry.fence());
+    if (entry.machine() == Entry.SKIP) {
+      Skip skip = Skip.of(entry);
+      fenced |= skip == null || skip.decidedAt() != executedUpTo; // Rule K3.
+    }
     if (!fenced && entry.machine() == Entry.TIME_RESET) {
       time = Math.max(time, Timestamp.decode(entry.payload())); // Rule T1.
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param sequence the sequence number. The entries of one origin and boot count have the numbers 1,
  *     2, 3, … without a gap.
  * @param machine the id of the state machine, {@link #TOMBSTONE}, {@link #TIME_RESET}, {@link
- *     #SESSION} or {@link #RAISE_VERSIONS}
+ *     #SESSION}, {@link #RAISE_VERSIONS} or {@link #SKIP}
  * @param fence the version of the mastership that must still hold when the entry is executed; 0 for
  *     none
  * @param bytes the array with the payload; may be shared, and is never changed
@@ -62,6 +62,9 @@ public record Entry(
 
   /** The id of an entry whose payload is a {@link VersionRaise}. Format 4. Rule U2. */
   public static final int RAISE_VERSIONS = 3;
+
+  /** The id of an entry whose payload is a {@link Skip}. Rule K3. */
+  public static final int SKIP = 8;
 
   private static final byte[] NOTHING = new byte[0];
 

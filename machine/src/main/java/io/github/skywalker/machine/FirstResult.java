@@ -6,8 +6,7 @@ import org.jspecify.annotations.Nullable;
  * Takes the place of an output if a request was not executed, because an earlier attempt was, or
  * because it is too old.
  *
- * @param instance the instance in which the request was executed; 0 or less for {@link #TOO_OLD}
- *     and {@link #AHEAD}
+ * @param instance the instance in which the request was executed; 0 or less for the constants
  * @param output the output of that execution
  * @param isOutputKnown whether the output was kept
  */
@@ -18,4 +17,7 @@ public record FirstResult(long instance, byte @Nullable [] output, boolean isOut
 
   /** The time of the request lies in the future. No attempt was executed. */
   public static final FirstResult AHEAD = new FirstResult(-1, null, false);
+
+  /** An operator has skipped the command. Rule K3. */
+  public static final FirstResult SKIPPED = new FirstResult(-2, null, false);
 }

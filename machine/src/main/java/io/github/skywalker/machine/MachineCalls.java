@@ -2,10 +2,10 @@ package io.github.skywalker.machine;
 
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.StateMachine;
-import io.github.skywalker.machine.StateMachines.ExecutionFailedException;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.MemoryAlarm;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +14,20 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: apply loop, unless a method says otherwise.
  */
 final class MachineCalls {
+  /** Whether a class of machines overrides {@link StateMachine#executeAll}. */
+  private static final ClassValue<Boolean> HAS_BATCHES =
+      new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+          try {
+            return type.getMethod("executeAll", List.class).getDeclaringClass()
+                != StateMachine.class;
+          } catch (NoSuchMethodException renamed) { // An obfuscator may have changed the name.
+            return true;
+          }
+        }
+      };
+
   private final int group;
   private final Clock clock;
 
@@ -27,48 +41,48 @@ final class MachineCalls {
     this.clock = clock;
   }
 
-  /** Executes entries with one call, and returns their outputs. */
+  /** Executes the entries of a value for one machine, and returns their outputs. */
   @Nullable Object[] execute(StateMachine machine, long instance, List<Execution> executions)
-      throws ExecutionFailedException {
-    String failure;
-    Throwable thrown = null;
+      throws MachineFailedException {
+    boolean hasBatches = HAS_BATCHES.get(machine.getClass());
+    int done = 0;
+    @Nullable Object[] outputs;
     begin(machine.machineId());
     try {
-      @Nullable Object[] outputs = machine.executeAll(executions);
-      if (outputs.length == executions.size()) {
-        return outputs;
+      if (hasBatches) {
+        outputs = Objects.requireNonNull(machine.executeAll(executions), "the outputs are null");
+      } else { // As the default method does, but the failing command is known.
+        outputs = new @Nullable Object[executions.size()];
+        for (; done < outputs.length; done++) {
+          outputs[done] = machine.execute(executions.get(done));
+        }
       }
-      failure = " returned " + outputs.length + " outputs for " + executions.size() + " executions";
     } catch (Throwable fault) {
-      failure = " failed: " + fault;
-      thrown = fault;
+      throw new MachineFailedException(
+          describe(instance, fault), done, hasBatches ? executions.size() : done + 1);
     } finally {
       end();
     }
-    throw failure(instance, failure, thrown);
-  }
-
-  /** Describes an exception of a machine. */
-  ExecutionFailedException failure(int machine, long instance, Throwable thrown) {
-    calledMachine = machine;
-    return failure(instance, " failed: " + thrown, thrown);
-  }
-
-  private ExecutionFailedException failure(
-      long instance, String failure, @Nullable Throwable thrown) {
-    if (thrown != null) {
-      MemoryAlarm.check(thrown);
+    if (outputs.length != executions.size()) {
+      String problem =
+          "returned " + outputs.length + " outputs for " + executions.size() + " executions";
+      throw new MachineFailedException(
+          new MachineFailure(group, instance, calledMachine, problem, null, List.of()),
+          0,
+          executions.size());
     }
-    return new ExecutionFailedException(
-        "machine "
-            + calledMachine
-            + " of group "
-            + group
-            + failure
-            + ", at instance "
-            + instance
-            + "; all nodes execute the same value, so the group probably halts on each of them",
-        thrown);
+    return outputs;
+  }
+
+  /** Describes an exception of a machine in a call that has no command. */
+  MachineFailedException failure(int machine, long instance, Throwable thrown) {
+    calledMachine = machine;
+    return new MachineFailedException(describe(instance, thrown), 0, 0);
+  }
+
+  private MachineFailure describe(long instance, Throwable thrown) {
+    MemoryAlarm.check(thrown);
+    return new MachineFailure(group, instance, calledMachine, thrown.toString(), thrown, List.of());
   }
 
   void begin(int machine) {

@@ -11,6 +11,7 @@ public final class OfflineExecution {
 
   private final StateMachines machines;
   private final BuiltInState state;
+  private Skips skips = Skips.NONE;
 
   /**
    * Creates the execution of the values after a state.
@@ -45,12 +46,17 @@ public final class OfflineExecution {
     }
   }
 
+  /** Sets the commands that are not executed. */
+  public void skip(Skips known) {
+    skips = known;
+  }
+
   /** Executes the value of the next instance. */
   public void execute(Value value) throws IOException {
     long instance = state.executedUpTo() + 1;
     List<BuiltInState.Verdict> verdicts = state.execute(instance, value);
     try {
-      machines.execute(instance, state.time(), value.entries(), verdicts);
+      machines.execute(instance, state.time(), value.entries(), verdicts, skips);
     } catch (StateMachines.ExecutionFailedException failed) {
       throw new IOException(failed.getMessage(), failed);
     }

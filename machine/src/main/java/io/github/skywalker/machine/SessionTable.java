@@ -165,7 +165,7 @@ final class SessionTable {
         return new SessionResult(isKnown ? Kind.EXECUTED : Kind.OUTPUT_LOST, instance, output);
       }
       if (first.instance() <= 0) {
-        return SessionResult.of(first.equals(FirstResult.AHEAD) ? Kind.CANCELLED : Kind.UNKNOWN);
+        return SessionResult.of(first.equals(FirstResult.TOO_OLD) ? Kind.UNKNOWN : Kind.CANCELLED);
       }
       return new SessionResult(
           first.isOutputKnown() ? Kind.EXECUTED : Kind.OUTPUT_LOST,

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class StateMachines {
 
   /** Thrown if the machines cannot execute a value. No later value may be applied then. */
-  static final class ExecutionFailedException extends Exception {
+  static class ExecutionFailedException extends Exception {
 
     private static final long serialVersionUID = 1L;
 
@@ -75,6 +75,9 @@ final class StateMachines {
   private int era;
 
   private volatile long heldUpTo;
+
+  /** The indexes of the entries of the present value that an operator has skipped. Rule K3. */
+  private final BitSet skipped = new BitSet(0);
 
   /**
    * When the next machine wants to be called, in milliseconds since 1970; {@link Long#MAX_VALUE} if
@@ -121,6 +124,11 @@ final class StateMachines {
     return machines.values().stream().anyMatch(StateMachine::storesOwnState);
   }
 
+  /** Whether these machines can take the place of others. Calls only these. Thread: any. */
+  boolean canReplace(StateMachines former) {
+    return machines.keySet().equals(former.machines.keySet());
+  }
+
   /** See {@link Applier#leastExecuted}. */
   long leastExecuted() {
     return Collections.min(executedUpTo.values());
@@ -136,11 +144,12 @@ final class StateMachines {
    *
    * @param timestamp the {@link Timestamp} of the group; 0 if it has none
    * @param verdicts the verdict for each entry
+   * @param skips the commands that are not executed
    * @return the output for each entry; null if no machine has executed it, and a {@link
    *     FirstResult} if it belongs to a request that is not executed again
    */
   @Nullable Object[] execute(
-      long instance, long timestamp, List<Entry> entries, List<Verdict> verdicts)
+      long instance, long timestamp, List<Entry> entries, List<Verdict> verdicts, Skips skips)
       throws ExecutionFailedException {
     long time = Timestamp.millis(timestamp);
     if (Timestamp.era(timestamp) != era) {
@@ -152,7 +161,9 @@ final class StateMachines {
       wakeUp(instance, now);
     }
     sessions.expire(time);
-    StateMachine only = onlyMachine(instance, entries, verdicts);
+    skipped.clear();
+    skips.mark(instance, verdicts, skipped);
+    StateMachine only = skipped.isEmpty() ? onlyMachine(instance, entries, verdicts) : null;
     @Nullable Object[] outputs =
         only != null
             ? executeAll(only, instance, now, entries)
@@ -235,7 +246,8 @@ final class StateMachines {
     BitSet due = new BitSet();
     for (int i = 0; i < entries.size(); i++) {
       int machine = entries.get(i).machine();
-      boolean isBuiltIn = machine == Entry.TIME_RESET || machine == Entry.RAISE_VERSIONS;
+      boolean isBuiltIn =
+          machine == Entry.TIME_RESET || machine == Entry.RAISE_VERSIONS || machine == Entry.SKIP;
       due.set(i, verdicts.get(i) == Verdict.EXECUTE && !isBuiltIn);
     }
     while (!due.isEmpty() && !stopped.getAsBoolean()) {
@@ -326,6 +338,10 @@ final class StateMachines {
         continue;
       }
       due.clear(i);
+      if (skipped.get(i)) {
+        outputs[i] = FirstResult.SKIPPED;
+        continue;
+      }
       RequestId request = entry.request();
       if (request != null) {
         outputs[i] = requests.find(request, time);
@@ -362,7 +378,12 @@ final class StateMachines {
     lastId = id;
     boolean isNew = instance > executedUpTo.getOrDefault(id, 0L);
     if (isNew && !executions.isEmpty()) {
-      @Nullable Object[] results = calls.execute(machine, instance, executions);
+      @Nullable Object[] results;
+      try {
+        results = calls.execute(machine, instance, executions);
+      } catch (MachineFailedException failed) {
+        throw failed.inValue(position -> indexes[position]);
+      }
       for (int i = 0; i < results.length; i++) {
         outputs[indexes[i]] = results[i];
       }

@@ -60,6 +60,10 @@ final class GroupRoutes {
         MessageCase.CHECKPOINT_GONE);
     route(this::toDirectory, MessageCase.CLUSTER_WANTED, MessageCase.CLUSTER_NEWS);
     route(this::toComparison, MessageCase.STATE_DIGESTS);
+    route(
+        (group, node, message) -> group.machineStop().received(node, message),
+        MessageCase.MACHINES_ASKED,
+        MessageCase.MACHINES_TOLD);
   }
 
   private static MessageCase[] ofReplicas() {
@@ -117,6 +121,10 @@ final class GroupRoutes {
 
   private void toReplica(Group group, int node, Envelope message) throws MalformedMessageException {
     Message read = MessageCodec.read(message);
+    if (!message.getLearned().getSkips().isEmpty()) { // In the mailbox, to precede the values.
+      Runnable learning = group.machineStop().learning(message.getLearned().getSkips());
+      resources.loops().mailboxOf(group.id()).offer(node, 0, learning);
+    }
     if (read != null) {
       step(group, node, read, Mailbox.cost(message));
     }

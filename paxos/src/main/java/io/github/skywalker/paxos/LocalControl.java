@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.ControlResult;
+import io.github.skywalker.api.FailedCommand;
 import io.github.skywalker.api.Formats;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.MachineVersion;
@@ -29,6 +30,7 @@ import io.github.skywalker.paxos.time.TimeReset;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -157,8 +159,20 @@ final class LocalControl implements NodeControl {
       return failed(groups.notOpen(group));
     }
     GroupCheckpointing checkpointing = found.checkpointing();
-    return checkpointing == null
-        ? failed("the node keeps its data in memory only")
+    if (checkpointing == null) {
+      return failed("the node keeps its data in memory only");
+    }
+    return found.machineStop().waitsAtCommand()
+        ? found
+            .failedCommands()
+            .lastForBackup()
+            .thenCompose(
+                upTo ->
+                    loops.callSlowTask(
+                        () ->
+                            checkpointing
+                                .sending()
+                                .offerWithLog(found.view().founding(), upTo, found::readChosen)))
         : checkpointing.checkpoints().take();
   }
 
@@ -234,6 +248,18 @@ final class LocalControl implements NodeControl {
    */
   int hostOf(int group) {
     return managed == null ? options.self().nodeId() : managed.hostOf(group);
+  }
+
+  /* Failed commands. */
+
+  CompletableFuture<FailedCommand> failedCommand(int group) {
+    Group found = groups.getUnlessClosed(group);
+    return found == null ? failed(groups.notOpen(group)) : found.failedCommands().describe();
+  }
+
+  CompletableFuture<ControlResult> skipCommand(
+      int group, long instance, int command, Set<Integer> down) {
+    return inGroup(group, found -> found.failedCommands().skip(instance, command, down));
   }
 
   /** Makes a call in a group, or refuses it if the group is not open. */

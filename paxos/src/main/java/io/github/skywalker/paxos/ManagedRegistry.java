@@ -7,6 +7,7 @@ import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.checkpoint.StoredSkips;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.copy.GroupWriter;
 import io.github.skywalker.paxos.copy.SavedGroup;
@@ -91,7 +92,19 @@ final class ManagedRegistry implements HostedGroups {
             })
         .thenCompose(
             returns ->
-                returns ? openAgain(group, options, cleanUp) : openKept(group, options, isCopy));
+                returns
+                    ? openAgain(group, options, cleanUp)
+                    : openKept(group, () -> afterSkip(group, options, cleanUp), isCopy));
+  }
+
+  /** Creates the options. Deletes the files of machines that a skip has outdated first: Rule K4. */
+  private GroupOptions afterSkip(int group, Callable<GroupOptions> options, Runnable cleanUp)
+      throws Exception {
+    GroupCheckpoints kept = resources.storage().checkpoints(group);
+    if (kept != null && kept.isLoading() && !StoredSkips.read(kept).isEmpty()) {
+      cleanUp.run();
+    }
+    return options.call();
   }
 
   private CompletableFuture<Void> openAgain(

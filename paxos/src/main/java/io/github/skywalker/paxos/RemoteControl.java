@@ -6,6 +6,7 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.ClusterControl.GroupSelection;
 import io.github.skywalker.api.ControlResult;
+import io.github.skywalker.api.FailedCommand;
 import io.github.skywalker.api.Formats;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Layout;
@@ -34,6 +35,7 @@ import io.github.skywalker.proto.RunOperation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
@@ -153,6 +155,17 @@ final class RemoteControl implements ClusterControl {
     return host == self
         ? local.raiseVersions(group)
         : new PeerControl(channel, host).raiseVersions(group);
+  }
+
+  @Override
+  public CompletableFuture<FailedCommand> failedCommand(int group) {
+    return local.failedCommand(group);
+  }
+
+  @Override
+  public CompletableFuture<ControlResult> skipCommand(
+      int group, long instance, int command, Set<Integer> down) {
+    return local.skipCommand(group, instance, command, down);
   }
 
   /* Requests of this node. */

@@ -91,7 +91,10 @@ final class Proposal {
               ifCancelled,
               ProposeResult.of(
                   Status.CANCELLED,
-                  "the time of the request id lies in the future: set the clock of the client"));
+                  how.requestId().isEmpty()
+                      ? "an operator has skipped the command"
+                      : "the time of the request id lies in the future, or an operator has skipped"
+                          + " the command. In the first case, set the clock of the client"));
       case FORGOTTEN ->
           ifCancelled == null && how.requestId().isEmpty()
               ? withoutOutput(0)

@@ -82,6 +82,8 @@ final class Query<T> {
       fail(Replies.statusOf(reply), reply.getDetail());
     } else if (reply.getKind() == GroupReply.Kind.NO_GROUP) {
       fail(Status.INVALID_NODE, reply.getDetail());
+    } else if (Replies.isHalted(reply)) {
+      fail(Status.HALTED, reply.getDetail());
     } else if (attempts.isPresent(reply)) {
       attempts.refused(reply, now);
       isSent = false;

@@ -41,6 +41,11 @@ public final class Replies {
                 + bytes);
   }
 
+  /** Whether a reply says that a majority of the group has failed at a command. Rule K2. */
+  static boolean isHalted(GroupReply reply) {
+    return reply.getStatus().equals(Status.HALTED.name());
+  }
+
   /** Returns the status of a refusal. */
   static Status statusOf(GroupReply refusal) {
     return Stream.of(Status.TOO_LARGE, Status.UNAVAILABLE)

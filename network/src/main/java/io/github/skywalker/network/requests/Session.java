@@ -209,9 +209,25 @@ final class Session<T> {
         if (attempts.isPresent(reply)) {
           attempts.refused(reply, now);
           rewind();
+          if (Replies.isHalted(reply)) {
+            halted(reply.getDetail(), now);
+          }
         }
       }
     }
+  }
+
+  /** Tells the users why the group serves nothing. Their sequence numbers must still be used up. */
+  private void halted(String why, long now) {
+    ProposeResult unknown = ProposeResult.of(Status.HALTED, why);
+    for (Proposal each : toRepeat) {
+      if (each.result == null) {
+        each.cancel(unknown, now);
+        each.end(unknown);
+      }
+    }
+    unnumbered.forEach(each -> each.end(ProposeResult.of(Status.UNAVAILABLE, why)));
+    unnumbered.clear();
   }
 
   private void opened(T from, GroupReply reply, long now) {

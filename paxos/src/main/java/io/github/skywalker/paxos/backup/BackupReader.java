@@ -1,10 +1,10 @@
 package io.github.skywalker.paxos.backup;
 
 import io.github.skywalker.api.Catalog;
-import io.github.skywalker.machine.OriginTable.Row;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.copy.SavedGroup;
 import io.github.skywalker.paxos.copy.SavedGroup.SavedCheckpoint;
+import io.github.skywalker.paxos.copy.ValueConverter;
 import io.github.skywalker.paxos.managed.CatalogImages;
 import io.github.skywalker.proto.CatalogImage;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
@@ -66,12 +66,11 @@ final class BackupReader {
         continue;
       }
       SavedGroup group = group(each);
-      SavedCheckpoint checkpoint = group.checkpoint();
-      if (checkpoint != null) {
-        for (Row row : checkpoint.image().origins().values()) {
-          highestBoot = Math.max(highestBoot, row.boot());
-        }
+      ValueConverter converter = group.converter();
+      for (long instance = group.firstValue(); instance <= group.upTo(); instance++) {
+        var unused = converter.convert(instance, group.values().read(instance));
       }
+      highestBoot = Math.max(highestBoot, converter.highestBoot());
       groups.add(group);
     }
     return new SavedCluster(
@@ -100,12 +99,12 @@ final class BackupReader {
     }
     try {
       GroupCheckpoints kept = GroupCheckpoints.openReadOnly(directory, listed.id());
-      SavedCheckpoint checkpoint = SavedCheckpoint.verified(kept, listed.instance());
-      if (Checksum.of(checkpoint.manifest().encode()) != listed.checksum()) {
+      SavedGroup group = SavedGroup.inBackup(kept, listed.instance());
+      if (Checksum.of(kept.manifest(listed.instance()).encode()) != listed.checksum()) {
         throw new DamagedException(
             kept.directoryOf(listed.instance()) + " belongs to another backup");
       }
-      return SavedGroup.of(checkpoint);
+      return group;
     } catch (DamagedException damaged) {
       throw new DamagedException(
           "The backup "

@@ -2,10 +2,12 @@ package io.github.skywalker.paxos.backup;
 
 import com.google.common.collect.Sets;
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.managed.CatalogImages;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogImage;
@@ -129,11 +131,18 @@ public final class ClusterBackup {
    */
   public static CompletableFuture<Long> checkpoint(Node node, int group) {
     return node.readBarrier(group, ReadConsistency.LINEARIZABLE)
-        .thenCompose(
-            applied ->
-                applied == 0 && node.report(group).chosenUpTo() == 0
-                    ? CompletableFuture.completedFuture(0L)
-                    : node.control().local().checkpoint(group));
+        .handle(
+            (applied, failure) -> {
+              if (failure != null) { // A group that waits at a command offers its log: Rule K6.
+                return ControlResult.ofFailure(failure).status() == Status.HALTED
+                    ? node.control().local().checkpoint(group)
+                    : CompletableFuture.<Long>failedFuture(failure);
+              }
+              return applied == 0 && node.report(group).chosenUpTo() == 0
+                  ? CompletableFuture.completedFuture(0L)
+                  : node.control().local().checkpoint(group);
+            })
+        .thenCompose(taken -> taken);
   }
 
   /**

@@ -153,7 +153,7 @@ public final class CheckpointScheduler {
       return;
     }
     long at = replica.chosenUpTo();
-    if (at < applier.heldUpTo()) {
+    if (at < applier.heldUpTo() || applier.skips().span(at)) { // Rule K5.
       return;
     }
     boolean due =
@@ -205,6 +205,9 @@ public final class CheckpointScheduler {
     }
     if (replica.haltReason() != null) {
       return "the group has halted on this node: " + replica.haltReason();
+    }
+    if (applier.isStopped()) {
+      return "its machines have stopped on this node";
     }
     if (!possible) {
       return "not all of its machines support checkpoints";

@@ -1,6 +1,8 @@
 package io.github.skywalker.paxos.checkpoint;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.github.skywalker.api.Membership;
+import io.github.skywalker.machine.Applier;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.proto.CheckpointGone;
 import io.github.skywalker.proto.CheckpointName;
@@ -35,13 +37,17 @@ public final class CheckpointSender {
    * The manifest of the checkpoint that was sent last. Cached, so that it is not read for each
    * piece.
    */
-  private record Sent(CheckpointManifest manifest, byte[] bytes, int crc) {}
+  private record Sent(
+      CheckpointManifest manifest, byte[] bytes, int crc, @Nullable CheckpointWithLog log) {}
 
   private final GroupCheckpoints checkpoints;
   private final CheckpointPins inUse;
   private final Network network;
   private final int maxPieceBytes;
   private @Nullable Sent last;
+
+  /** The result of the last {@link #offerWithLog}; null if there was none. */
+  private @Nullable Sent withLog;
 
   CheckpointSender(
       GroupCheckpoints checkpoints, CheckpointPins inUse, Network network, int maxPieceBytes) {
@@ -127,12 +133,32 @@ public final class CheckpointSender {
    * @return the piece; shorter than requested at the end of the file
    */
   byte[] readForBackup(long instance, int file, long offset, int length) throws IOException {
+    Sent offered = withLog;
+    if (offered != null && offered.log != null && offered.manifest.instance() == instance) {
+      inUse.sending(offered.log.base());
+      return piece(offered, file, offset, length);
+    }
     inUse.sending(instance); // Before the check, so that the checkpoint is not deleted in between.
     if (!checkpoints.instances().contains(instance)) {
       throw new IOException(
           "Group " + group() + " has no checkpoint of instance " + instance + " on this node");
     }
     return piece(read(instance), file, offset, length);
+  }
+
+  /**
+   * Offers the newest checkpoint and the values after it to backups, as a checkpoint of the last
+   * value. Thread: the loop for slow tasks.
+   *
+   * @return the instance for {@link #readForBackup}
+   */
+  public long offerWithLog(Membership founding, long upTo, Applier.ValueReader values)
+      throws IOException {
+    CheckpointWithLog both =
+        CheckpointWithLog.of(checkpoints, checkpoints.newest(), founding, upTo, values);
+    byte[] bytes = both.manifest().encode();
+    withLog = new Sent(both.manifest(), bytes, Checksum.of(bytes), both);
+    return upTo;
   }
 
   private void gone(int node, CheckpointName name) {
@@ -144,7 +170,7 @@ public final class CheckpointSender {
     if (known == null || known.manifest.instance() != instance) {
       CheckpointManifest manifest = checkpoints.manifest(instance);
       byte[] bytes = manifest.encode();
-      known = new Sent(manifest, bytes, Checksum.of(bytes));
+      known = new Sent(manifest, bytes, Checksum.of(bytes), null);
       last = known;
     }
     return known;
@@ -169,10 +195,14 @@ public final class CheckpointSender {
       return Arrays.copyOfRange(sent.bytes, (int) offset, (int) offset + count);
     }
     ByteBuffer into = ByteBuffer.allocate(count);
-    CheckpointManifest manifest = sent.manifest;
-    try (Disk.DiskFile open =
-        checkpoints.open(manifest.instance(), manifest.files().get(file - 1))) {
-      open.read(into, offset);
+    CheckpointManifest.Item item = sent.manifest.files().get(file - 1);
+    if (sent.log != null && CheckpointWithLog.isLog(item)) {
+      sent.log.read(into, offset);
+    } else {
+      long instance = sent.log != null ? sent.log.base() : sent.manifest.instance();
+      try (Disk.DiskFile open = checkpoints.open(instance, item)) {
+        open.read(into, offset);
+      }
     }
     if (into.hasRemaining()) {
       throw new DamagedException("A file of the checkpoint is shorter than in its manifest");

@@ -365,6 +365,8 @@ public final class MessageCodec {
             CLUSTER_WANTED,
             CLUSTER_NEWS,
             STATE_DIGESTS,
+            MACHINES_ASKED,
+            MACHINES_TOLD,
             UPGRADE,
             UPGRADE_ANSWER,
             CONTROL_REQUEST,

@@ -3,8 +3,11 @@ package io.github.skywalker.paxos.copy;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
+import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.MachineVersions;
+import io.github.skywalker.machine.Skip;
+import io.github.skywalker.machine.Skips;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.copy.SavedGroup.SavedCheckpoint;
@@ -111,13 +114,13 @@ public final class GroupWriter {
   /** Copies a checkpoint, and replaces the built-in state in it. */
   private void copy(SavedCheckpoint from, int id, Membership founding, LongConsumer progress)
       throws IOException {
-    long instance = from.manifest().instance();
+    long instance = from.image().instance();
     GroupCheckpoints into = GroupCheckpoints.open(disk, dataDirectory, id);
     Path directory = into.begin(instance, List.of());
     long copied = 0;
     for (Item item : from.manifest().files()) {
       progress.accept(copied);
-      from.place().copy(instance, item, disk, directory.resolve(item.name()));
+      from.place().copy(from.manifest().instance(), item, disk, directory.resolve(item.name()));
       copied += item.size();
     }
     into.seal(instance, imageOf(instance, founding, from.image().time(), from.image().versions()));
@@ -142,9 +145,17 @@ public final class GroupWriter {
       add(codec.of(List.of(new Write.Covered(covered, upTo)), stamp));
     }
     ValueConverter converter = group.converter();
+    Skips skips = Skips.NONE;
     for (long instance = covered + 1; instance <= upTo; instance++) {
       Value value = converter.convert(instance, group.values().read(instance));
+      for (Entry entry : value.entries()) {
+        Skip skip = Skip.of(entry);
+        skips = skip == null ? skips : skips.with(skip);
+      }
       add(codec.of(List.of(new Write.Chosen(instance, value, upTo)), stamp));
+    }
+    if (!skips.isEmpty()) {
+      GroupCheckpoints.open(disk, dataDirectory, id).noteSkipped(skips.encode());
     }
     add(codec.of(List.of(new Write.Promised(Ballot.ZERO, false, upTo)), stamp));
   }

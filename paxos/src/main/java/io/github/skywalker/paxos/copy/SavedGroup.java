@@ -5,6 +5,7 @@ import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.MalformedValueException;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.paxos.checkpoint.CheckpointWithLog;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.LogStore;
@@ -13,6 +14,7 @@ import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +44,10 @@ public record SavedGroup(
     Value read(long instance) throws IOException;
   }
 
-  /** A verified checkpoint with its files. */
+  /**
+   * A verified checkpoint with its files. The manifest has the instance of their directory, and the
+   * image that of their content. These differ in a {@link CheckpointWithLog}.
+   */
   public record SavedCheckpoint(
       GroupCheckpoints place, CheckpointManifest manifest, GroupImage image) {
 
@@ -58,9 +63,14 @@ public record SavedGroup(
       try {
         return new SavedCheckpoint(place, manifest, GroupImage.decode(manifest.state()));
       } catch (MalformedValueException malformed) {
-        throw new DamagedException(
-            place.directoryOf(instance) + " has a malformed manifest: " + malformed.getMessage());
+        throw damaged(place, instance, malformed);
       }
+    }
+
+    private static DamagedException damaged(
+        GroupCheckpoints place, long instance, MalformedValueException why) {
+      return new DamagedException(
+          place.directoryOf(instance) + " has a malformed manifest: " + why.getMessage());
     }
   }
 
@@ -74,6 +84,36 @@ public record SavedGroup(
         image.instance(),
         SavedGroup::none,
         0);
+  }
+
+  /**
+   * Reads a group of a backup, and compares all its files with their checksums.
+   *
+   * @throws DamagedException if a file is missing or damaged
+   */
+  public static SavedGroup inBackup(GroupCheckpoints place, long instance) throws IOException {
+    CheckpointManifest all = place.manifest(instance);
+    if (!CheckpointWithLog.describes(all)) {
+      return of(SavedCheckpoint.verified(place, instance));
+    }
+    place.verify(all);
+    GroupImage image;
+    try {
+      image = CheckpointWithLog.imageOf(all);
+    } catch (MalformedValueException malformed) {
+      throw SavedCheckpoint.damaged(place, instance, malformed);
+    }
+    List<CheckpointManifest.Item> files =
+        all.files().stream().filter(file -> !CheckpointWithLog.isLog(file)).toList();
+    CheckpointManifest base = new CheckpointManifest(all.group(), instance, image.encode(), files);
+    SavedGroup begin =
+        CheckpointWithLog.hasCheckpoint(all)
+            ? of(new SavedCheckpoint(place, base, image))
+            : empty(all.group(), image.founding());
+    return begin.extended(
+        instance,
+        CheckpointWithLog.valuesOf(place, all, begin.firstValue())::read,
+        all.totalBytes() - base.totalBytes());
   }
 
   /** Returns a group that has executed nothing. */
@@ -144,8 +184,8 @@ public record SavedGroup(
   }
 
   /** Returns the first instance that the checkpoint does not contain. */
-  long firstValue() {
-    return checkpoint == null ? 1 : checkpoint.manifest().instance() + 1;
+  public long firstValue() {
+    return checkpoint == null ? 1 : checkpoint.image().instance() + 1;
   }
 
   /** Returns the size of the checkpoint and the values in bytes. */

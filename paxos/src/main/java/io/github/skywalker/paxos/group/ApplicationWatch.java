@@ -119,7 +119,7 @@ final class ApplicationWatch {
   }
 
   private String classOf(int machineId) {
-    return options.machines().stream()
+    return applier.machines().stream()
         .filter(machine -> machine.machineId() == machineId)
         .map(machine -> machine.getClass().getName())
         .findFirst()

@@ -1,6 +1,8 @@
 package io.github.skywalker.paxos.group;
 
+import com.google.protobuf.ByteString;
 import io.github.skywalker.api.Membership;
+import io.github.skywalker.machine.Skips;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.network.Flow;
 import io.github.skywalker.network.Network;
@@ -9,6 +11,7 @@ import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.codec.MessageCodec;
 import io.github.skywalker.paxos.core.Message.Learned;
 import io.github.skywalker.paxos.runtime.TransferRate;
+import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.LogStore;
 import java.io.IOException;
@@ -61,7 +64,7 @@ public final class CatchUpServer {
   }
 
   /** Answers a request with the values of a replica, except those that are on their way. */
-  synchronized void serve(int group, int node, Learned answer) {
+  synchronized void serve(int group, int node, Learned answer, Skips skips) {
     Receiver to = new Receiver(group, node);
     ValueStream stream = asked(to, answer.first());
     List<Value> values = answer.values();
@@ -73,7 +76,7 @@ public final class CatchUpServer {
       while (at < values.size() && piece.add(values.get(at))) {
         at++;
       }
-      send(to, stream, piece, answer.chosenUpTo(), answer.founding());
+      send(to, stream, piece, answer.chosenUpTo(), answer.founding(), skips);
     }
   }
 
@@ -138,7 +141,7 @@ public final class CatchUpServer {
         return; // A later request was answered meanwhile, or has its own task.
       }
       if (!piece.values.isEmpty()) {
-        send(to, stream, piece, upTo, group.view().founding());
+        send(to, stream, piece, upTo, group.view().founding(), group.applier().skips());
         readLater(group, to, stream, upTo);
       }
       if (!stream.isEmpty()) {
@@ -167,10 +170,17 @@ public final class CatchUpServer {
       ValueStream stream,
       Piece piece,
       long chosenUpTo,
-      @Nullable Membership founding) {
+      @Nullable Membership founding,
+      Skips skips) {
     long first = stream.next();
     Learned message = new Learned(first, piece.values, chosenUpTo, first == 1 ? founding : null);
-    network.send(to.node, Network.Lane.BULK, MessageCodec.write(to.group, message));
+    Envelope envelope = MessageCodec.write(to.group, message);
+    if (skips.all().stream().anyMatch(skip -> skip.decidedAt() >= first)) { // Rule K4.
+      ByteString list = ByteString.copyFrom(skips.encode());
+      envelope =
+          envelope.toBuilder().setLearned(envelope.getLearned().toBuilder().setSkips(list)).build();
+    }
+    network.send(to.node, Network.Lane.BULK, envelope);
     stream.sent(piece.values.size(), piece.bytes, flow.bulk(to.node));
   }
 

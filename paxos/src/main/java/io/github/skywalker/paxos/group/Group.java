@@ -25,6 +25,7 @@ import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.util.Clock;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +53,9 @@ public final class Group {
   private final @Nullable GroupCheckpointing checkpointing;
   private final GroupLoop groupLoop;
   private final GroupShutdown shutdown;
+  private final MachineStop machineStop;
+  private final OutcomeHandler outcomes;
+  private final @Nullable GroupCheckpoints kept;
 
   /**
    * Creates a group that does not take part yet.
@@ -68,6 +72,7 @@ public final class Group {
     int id = options.id();
     this.context = resources.contextOf(options);
     this.services = services;
+    this.kept = kept;
     this.readOnly = new ReadOnlyGroup(this, context, replica.lease(), store);
     this.newMachines = new NewMachines(context.node(), options);
     this.versions = createVersions();
@@ -79,6 +84,7 @@ public final class Group {
             resources.writer(),
             resources.loops().logHandoffOf(id),
             this::logFailed);
+    this.machineStop = new MachineStop(context, services, this, kept);
     this.proposals = createProposals();
     MachineResults results = new MachineResults(options, services, this, proposals);
     Lanes.Lane lane = resources.loops().newMachineLane(id);
@@ -99,8 +105,7 @@ public final class Group {
     this.checkpointing = kept == null ? null : createCheckpointing(kept, replica);
     CheckpointScheduler checkpoints = checkpointing == null ? null : checkpointing.checkpoints();
     replica.setDeliveries(new GroupDeliveries(services, checkpointing));
-    OutcomeHandler outcomes =
-        new OutcomeHandler(context, services.changes(), this, applier, checkpoints);
+    this.outcomes = new OutcomeHandler(context, services.changes(), this, applier, checkpoints);
     this.groupLoop =
         new GroupLoop(context, services, replica, groupLog, outcomes, checkpoints, this::announce);
     MachineLife life = resources.machines().of(options);
@@ -126,7 +131,7 @@ public final class Group {
             context.node(),
             context.options(),
             services.limits().proposals(),
-            this::view,
+            readOnly::view,
             readOnly::leads,
             () -> applier().unappliedBytes(),
             newMachines,
@@ -191,10 +196,37 @@ public final class Group {
 
   /** Sends chosen values from the log to a node that lacks them. Thread: group loop. */
   void serve(int peer, long from, long upTo) {
-    long readable = Math.min(upTo, groupLog.readableUpTo(view().chosenUpTo()));
+    long readable = Math.min(upTo, readableUpTo());
     if (from <= readable) {
       services.peers().catchUp().serve(this, peer, from, readable);
     }
+  }
+
+  /** The instance up to which all chosen values can be read from the log. Thread: group loop. */
+  long readableUpTo() {
+    return groupLog.readableUpTo(view().chosenUpTo());
+  }
+
+  /** Reads a chosen value that the log holds on disk. */
+  public Value readChosen(long instance) throws IOException {
+    return groupLog.read(instance);
+  }
+
+  OutcomeHandler outcomes() {
+    return outcomes;
+  }
+
+  public MachineStop machineStop() {
+    return machineStop;
+  }
+
+  /** Returns a new renewal. Use it only while {@link MachineStop#needsNewMachines}. */
+  public MachineRenewal renewal() {
+    return new MachineRenewal(context, services, this, Objects.requireNonNull(kept));
+  }
+
+  public FailedCommands failedCommands() {
+    return new FailedCommands(context, this);
   }
 
   ApplicationWatch applicationWatch() {
@@ -302,7 +334,7 @@ public final class Group {
     boolean calls = proposals.watch();
     return isDelayed
         || calls
-        || (view().participation() != Participation.ENDED
+        || (readOnly.view().participation() != Participation.ENDED
             && applier.appliedUpTo() < view().chosenUpTo());
   }
 
@@ -312,5 +344,6 @@ public final class Group {
 
   void endChanges() {
     changes.end();
+    machineStop.survey().end();
   }
 }

@@ -104,7 +104,8 @@ public final class GroupLoop {
         new GroupSender(
             options.id(),
             services.peers().network(),
-            services.peers().catchUp(),
+            (answer, to) ->
+                services.peers().catchUp().serve(options.id(), to, answer, applier.skips()),
             loop,
             clock,
             trace);
@@ -378,7 +379,7 @@ public final class GroupLoop {
   }
 
   /** Lets machines that lag continue with the values that can be read from the log. */
-  private void tellReadable() {
+  void tellReadable() {
     applier.setReadableUpTo(groupLog.readableUpTo(replica.chosenUpTo()));
   }
 

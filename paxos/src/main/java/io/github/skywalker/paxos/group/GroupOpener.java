@@ -8,6 +8,7 @@ import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.paxos.checkpoint.IntactCheckpoint;
 import io.github.skywalker.paxos.checkpoint.LastValueMark;
+import io.github.skywalker.paxos.checkpoint.StoredSkips;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.machines.CheckpointMachines;
@@ -136,6 +137,10 @@ public final class GroupOpener {
     GroupCheckpoints kept = storage.checkpoints(group.id());
     Group opened = new Group(group, replica, kept, services);
     replica.onTurn(opened.groupLoop()::grantsChanged);
+    if (kept != null) {
+      opened.applier().skip(StoredSkips.read(kept));
+      StoredSkips.deleteOutdated(kept, opened.applier().skips());
+    }
     long hint = state == null ? 0 : state.hint();
     String fault =
         unreadable != null
@@ -306,8 +311,14 @@ public final class GroupOpener {
         opened.groupLoop().cover(image.instance());
       }
     } else if (!trusted && opened.applier().heldUpTo() > 0) {
-      return "its machines were loading a checkpoint when the node stopped, and the checkpoint no"
-          + " longer exists";
+      return opened.applier().skips().isEmpty()
+          ? "its machines were loading a checkpoint when the node stopped, and the checkpoint no"
+              + " longer exists"
+          : "a command was skipped, so the state that its machines have stored must not be used,"
+              + " and there is no checkpoint to replace it. Delete the files of the machines, and"
+              + " start the node again: they then execute the whole log";
+    } else if (!trusted) {
+      kept.noteLoaded(); // The machines are empty.
     }
     return null;
   }

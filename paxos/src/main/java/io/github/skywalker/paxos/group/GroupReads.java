@@ -169,6 +169,12 @@ public final class GroupReads {
   /** Whether the machines answer no further local reads. Thread: group loop. */
   private boolean isClosed;
 
+  /** The instance for which local reads wait, so that they never go back. Thread: group loop. */
+  private long localIndex;
+
+  /** Why the machines answer no reads at present; null while they run. Thread: group loop. */
+  private @Nullable Supplier<NodeException> suspension;
+
   /**
    * Creates the reads of one group.
    *
@@ -291,8 +297,10 @@ public final class GroupReads {
     }
     waiting.add(batch);
     sweepLater();
-    if (batch.consistency == ReadConsistency.LOCAL && !isClosed) {
-      batch.indexFound(0);
+    if (suspension != null && (batch.hasFunctions || groupEnd == null)) {
+      fail(batch, suspension);
+    } else if (batch.consistency == ReadConsistency.LOCAL && !isClosed) {
+      batch.indexFound(localIndex);
     } else if (groupEnd != null) {
       fail(batch, groupEnd);
     } else {
@@ -357,6 +365,26 @@ public final class GroupReads {
     Supplier<NodeException> why = groupEnd != null ? groupEnd : () -> failure(status, detail);
     groupEnd = why;
     isClosed |= status == Status.STOPPED;
+    failWaiting(why);
+  }
+
+  /** Like {@link #end}, until {@link #resume}: the machines have stopped. Thread: group loop. */
+  void suspend(String detail) {
+    suspension = () -> failure(Status.HALTED, detail);
+    failWaiting(suspension);
+  }
+
+  /**
+   * Serves reads again. Thread: group loop.
+   *
+   * @param replayedUpTo the instance that the new machines must reach for any read
+   */
+  void resume(long replayedUpTo) {
+    suspension = null;
+    localIndex = replayedUpTo;
+  }
+
+  private void failWaiting(Supplier<NodeException> why) {
     for (Batch batch = waiting.poll(); batch != null; batch = waiting.poll()) {
       fail(batch, why);
     }

@@ -12,6 +12,7 @@ import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +35,7 @@ final class GroupSender {
 
   private final int group;
   private final Network network;
-  private final CatchUpServer catchUp;
+  private final ObjIntConsumer<Message.Learned> catchUp;
   private final RunLoop loop;
   private final Clock clock;
   private final @Nullable MessageTrace trace;
@@ -47,7 +48,7 @@ final class GroupSender {
   GroupSender(
       int group,
       Network network,
-      CatchUpServer catchUp,
+      ObjIntConsumer<Message.Learned> catchUp,
       RunLoop loop,
       Clock clock,
       @Nullable MessageTrace trace) {
@@ -140,7 +141,7 @@ final class GroupSender {
     for (Ready.Send send : sends) {
       Message message = send.message();
       if (message instanceof Message.Learned answer && !answer.outvotes()) {
-        catchUp.serve(group, send.to(), answer);
+        catchUp.accept(answer, send.to());
         continue;
       }
       if (message != written) {

@@ -9,6 +9,7 @@ import io.github.skywalker.paxos.runtime.Lanes;
 import io.github.skywalker.paxos.runtime.MachineLife;
 import io.github.skywalker.util.RunLoop;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,12 @@ public final class GroupShutdown {
   private final StateComparison comparison;
   private final Lanes.Lane lane;
   private volatile MachineLife life;
+
+  /** Completes when the last replacement of the machines has ended. Guarded by this object. */
+  private CompletableFuture<Void> replacement = CompletableFuture.completedFuture(null);
+
+  /** Guarded by this object. */
+  private boolean isEnding;
 
   GroupShutdown(
       Group group,
@@ -78,7 +85,7 @@ public final class GroupShutdown {
         .thenCompose(
             stopped -> {
               group.announce();
-              return life.end();
+              return endMachines();
             })
         .thenRun(() -> comparison.forget(group.id()));
   }
@@ -101,20 +108,53 @@ public final class GroupShutdown {
   }
 
   /**
+   * Closes the machines, which have stopped, while the group runs on. The group does not end during
+   * the replacement.
+   *
+   * @param replace starts when the machines are closed; calls {@link #use}. Must not fail.
+   */
+  synchronized CompletableFuture<Void> replaceMachines(Supplier<CompletableFuture<Void>> replace) {
+    if (!isEnding) {
+      life.use(() -> whenUnused(() -> {}));
+      replacement = life.end().thenCompose(closed -> replace.get());
+    }
+    return replacement;
+  }
+
+  /** Makes the end of the group close other machines. */
+  void use(MachineLife next) {
+    life = next;
+    next.use(this::stopMachines);
+  }
+
+  private CompletableFuture<Void> endMachines() {
+    CompletableFuture<Void> last;
+    synchronized (this) {
+      isEnding = true;
+      last = replacement;
+    }
+    return last.thenCompose(replaced -> life.end());
+  }
+
+  /**
    * Stops calling the machines after the values that wait in memory.
    *
    * @return completed when all calls have returned, and all snapshots and digests are closed
    */
   private CompletableFuture<Void> stopMachines() {
+    applier.abandon();
+    return whenUnused(applier::close);
+  }
+
+  private CompletableFuture<Void> whenUnused(Runnable lastTask) {
     CompletableFuture<Void> passed = new CompletableFuture<>();
     CompletableFuture<Void> free =
         passed
             .thenCompose(nothing -> lane.overtaken())
             .thenCompose(nothing -> applier.capturesClosed());
-    applier.abandon();
     applier.inOrder(
         () -> {
-          applier.close();
+          lastTask.run();
           passed.complete(null);
         });
     return free;
@@ -151,7 +191,7 @@ public final class GroupShutdown {
   private CompletableFuture<Void> removed() {
     return groupLoop
         .removal()
-        .exceptionallyCompose(failed -> life.end().thenCompose(closed -> groupLoop.removal()));
+        .exceptionallyCompose(failed -> endMachines().thenCompose(closed -> groupLoop.removal()));
   }
 
   /** Like {@link #drop}, without a step of the replica in between. Thread: group loop. */
@@ -169,7 +209,7 @@ public final class GroupShutdown {
   /** Deletes the checkpoints of the group. Called when its removal is on disk. */
   private void dropped() {
     var unused =
-        life.end()
+        endMachines()
             .thenRun(
                 () -> { // Until then, a machine may be loading a checkpoint.
                   comparison.forget(group.id());

@@ -85,6 +85,29 @@ public record GroupView(
     return replica.damage() != null ? replica.damage() : replica.stall();
   }
 
+  /** Returns this state as users see it if the machines have stopped. */
+  GroupView halted(String reason) {
+    return new GroupView(
+        Phase.HALTED,
+        founding,
+        membership,
+        master,
+        masterBallot,
+        Ballot.ZERO,
+        promised,
+        released,
+        chosenUpTo,
+        time,
+        versions,
+        openInstances,
+        pendingProposals,
+        peers,
+        notVoting,
+        fastPeers,
+        dispute,
+        reason);
+  }
+
   /** Returns whether values of the group have a time. */
   public boolean hasTime() {
     return time != 0;

@@ -8,6 +8,7 @@ import io.github.skywalker.machine.ApplyListener;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.Caller;
 import io.github.skywalker.machine.FirstResult;
+import io.github.skywalker.machine.MachineFailure;
 import io.github.skywalker.paxos.core.Event;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,6 +88,9 @@ final class MachineResults implements ApplyListener {
   }
 
   private static ProposeResult result(FirstResult first) {
+    if (first.equals(FirstResult.SKIPPED)) {
+      return ProposeResult.of(Status.CANCELLED, "an operator has skipped the command");
+    }
     if (first.equals(FirstResult.AHEAD)) {
       return ProposeResult.of(
           Status.CANCELLED,
@@ -126,7 +130,12 @@ final class MachineResults implements ApplyListener {
   @Override
   public void lost(Caller caller) {
     Status status = stopped && !nodeLeaves ? Status.STOPPED : Status.HALTED;
-    proposals.answer(caller, ProposeResult.of(status, "decided, but not executed on this node"));
+    String cause = group.machineStop().reason();
+    proposals.answer(
+        caller,
+        ProposeResult.of(
+            status,
+            "decided, but not executed on this node" + (cause == null ? "" : ": " + cause)));
   }
 
   /** Passes the results of one value to the callbacks, in one task. */
@@ -140,11 +149,21 @@ final class MachineResults implements ApplyListener {
 
   @Override
   public void failed(long instance, String why, @Nullable Throwable fault) {
+    noteFailure(instance, fault);
+    group.groupLoop().post(new Event.Halt(why));
+  }
+
+  @Override
+  public void machineFailed(MachineFailure failure) {
+    noteFailure(failure.instance(), failure.thrown());
+    group.machineStop().failed(failure);
+  }
+
+  private void noteFailure(long instance, @Nullable Throwable fault) {
     passOnAnswers();
     if (fault != null) {
       log.error("Group {}: instance {} cannot be applied.", options.id(), instance, fault);
     }
-    group.groupLoop().post(new Event.Halt(why));
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Applier;
+import io.github.skywalker.machine.Skips;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.core.Outcome;
@@ -36,7 +37,7 @@ final class OutcomeHandler implements Outcome.Handler {
   private static final Logger log = LoggerFactory.getLogger(OutcomeHandler.class);
 
   private final int node;
-  private final GroupOptions options;
+
   private final Group group;
   private final Applier applier;
   private final Executor loop;
@@ -45,6 +46,7 @@ final class OutcomeHandler implements Outcome.Handler {
   private final GroupChanges changes;
   private final @Nullable CheckpointScheduler checkpoints;
 
+  private GroupOptions options;
   private boolean machinesTrusted;
 
   /** Whether this node was a member after the last change. */
@@ -86,6 +88,8 @@ final class OutcomeHandler implements Outcome.Handler {
   @Override
   public void decided(Outcome.Decided outcome) {
     Value value = outcome.value();
+    // Before the value is added: outdated machines must not execute it.
+    group.machineStop().decided(Skips.in(value, outcome.verdicts()), outcome.instance() - 1);
     applier.add(outcome.instance(), value, outcome.time(), outcome.verdicts(), outcome.callers());
     group.newMachines().decided(value, outcome.verdicts());
     if (checkpoints != null) {
@@ -97,6 +101,7 @@ final class OutcomeHandler implements Outcome.Handler {
 
   @Override
   public void installed(Outcome.Installed outcome) {
+    group.machineStop().installed(outcome.instance());
     Objects.requireNonNull(
             checkpoints, "A checkpoint was installed in a group that is kept in memory only")
         .load(outcome.instance(), outcome.time(), machinesTrusted);
@@ -135,6 +140,17 @@ final class OutcomeHandler implements Outcome.Handler {
   @Override
   public void masterChanged(Outcome.MasterChanged outcome) {
     changes.masterChanged();
+    tellMaster();
+  }
+
+  /** Replaces the listeners by those of new machines, and tells them the present state. */
+  void renewListeners(GroupOptions next) {
+    options = next;
+    tellMembership(group.view().membership());
+    tellMaster();
+  }
+
+  private void tellMaster() {
     Optional<Master> master = group.view().master();
     tell(
         "master listener",
@@ -157,6 +173,10 @@ final class OutcomeHandler implements Outcome.Handler {
     }
     isMember = isMemberNow;
     changes.membersChanged(membership);
+    tellMembership(membership);
+  }
+
+  private void tellMembership(Membership membership) {
     tell(
         "membership listener",
         options.membershipListeners(),
@@ -232,7 +252,9 @@ final class OutcomeHandler implements Outcome.Handler {
     }
     group.announce(); // Tells the peers that the group has ended on this node.
     group.reads().end(Status.HALTED, outcome.reason());
-    tellHalted(outcome.reason());
+    if (!group.machineStop().hasTold()) {
+      tellHalted(outcome.reason());
+    }
     applier.abandon(); // Values that are not in memory may never become readable in the log.
   }
 
@@ -252,7 +274,7 @@ final class OutcomeHandler implements Outcome.Handler {
     tellHalted(why);
   }
 
-  private void tellHalted(String reason) {
+  void tellHalted(String reason) {
     tell(
         "group listener",
         options.groupListeners(),

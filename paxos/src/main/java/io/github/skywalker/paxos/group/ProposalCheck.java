@@ -189,6 +189,11 @@ public final class ProposalCheck {
     if (!waitLimit.admits(pending.taken(), nanos)) {
       return waitLimit.refusal();
     }
+    return takePlace(bytes);
+  }
+
+  /** Like {@link #accept}, with only the last rule. */
+  @Nullable ProposeResult takePlace(int bytes) {
     return pending.take(bytes) ? null : ProposeResult.of(Status.OVERLOADED, pending.refusal());
   }
 

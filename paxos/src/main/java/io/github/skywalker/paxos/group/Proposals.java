@@ -8,6 +8,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Caller;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.SessionStep;
+import io.github.skywalker.machine.Skip;
 import io.github.skywalker.machine.Timestamp;
 import io.github.skywalker.machine.VersionRaise;
 import io.github.skywalker.paxos.core.Event;
@@ -180,6 +181,16 @@ public final class Proposals {
     long now = clock.nanos();
     if (isAccepted(check.acceptBuiltIn(), callback, now)) {
       enqueue(Entry.RAISE_VERSIONS, raise.encode(), 0, ProposeOptions.DEFAULT, callback, now);
+    }
+  }
+
+  /** Queues the decision to skip a command. It is accepted although the machines have stopped. */
+  void skip(Skip skip, ProposeCallback callback) {
+    ProposeResult refused = check.takePlace(0);
+    if (refused == null) {
+      enqueue(Entry.SKIP, skip.encode(), 0, ProposeOptions.DEFAULT, callback, clock.nanos());
+    } else {
+      callback.done(refused);
     }
   }
 

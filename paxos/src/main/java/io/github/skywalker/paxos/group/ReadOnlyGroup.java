@@ -41,9 +41,20 @@ public final class ReadOnlyGroup implements GroupMembers {
     return options.id();
   }
 
-  /** The state of the replica after its last step. */
+  /**
+   * The state of the replica after its last step. It counts as halted if its machines have stopped.
+   */
   public GroupView view() {
-    return group.view();
+    GroupView view = group.view();
+    String stopped = group.machineStop().reason();
+    return stopped == null || view.phase() == GroupReport.Phase.HALTED
+        ? view
+        : view.halted(stopped);
+  }
+
+  /** See {@link MachineStop#waitsAtCommand}. */
+  public boolean waitsAtCommand() {
+    return group.machineStop().waitsAtCommand();
   }
 
   @Override

@@ -53,7 +53,7 @@ final class StateCapture {
       return;
     }
     try {
-      comparison.compare(options.id(), instance, applier.captureDigests(), source());
+      comparison.compare(options.id(), instance, applier.captureDigests(), source(applier));
     } catch (IOException | RuntimeException | Error fault) {
       MemoryAlarm.check(fault);
       log.warn(
@@ -66,12 +66,12 @@ final class StateCapture {
     }
   }
 
-  private StateComparison.Source source() {
+  private StateComparison.Source source(Applier applier) {
     GroupView now = group.get();
     Set<Integer> hosts = new TreeSet<>(now.peers().keySet());
     now.membership().members().stream().map(Member::nodeId).forEach(hosts::add);
     List<Class<?>> code = new ArrayList<>();
-    for (StateMachine machine : options.machines()) {
+    for (StateMachine machine : applier.machines()) {
       code.add(machine.getClass());
     }
     return new StateComparison.Source(code, hasLoaded, now.membership().members(), hosts);

@@ -150,7 +150,7 @@ final class ClusterView {
   boolean serves(int group) {
     Group own = local(group);
     return own != null
-        && own.view().participation() == Participation.VOTES
+        && own.readOnly().view().participation() == Participation.VOTES
         && own.view().membership().contains(self)
         && !isAboutToLeave(own);
   }

@@ -145,6 +145,11 @@ final class LocalReplicas {
           id, "Opening the replica", () -> open(row, builder -> typeOf(row).configure(builder)));
     } else if (row != null && group != null && !hasFailed(id) && isSurplus(row, group.view())) {
       tasks.run(id, "Removing the replica", () -> removal.removeFollower(id));
+    } else if (row != null
+        && group != null
+        && id != Catalog.GROUP
+        && group.machineStop().needsNewMachines()) {
+      tasks.run(id, "Replacing the machines", () -> renew(row, group));
     } else if (row != null && group != null) {
       former.releaseIfSafe(row, group.view());
       mover.check(row, group, now);
@@ -272,6 +277,18 @@ final class LocalReplicas {
         },
         () -> removal.tellTypes(row.getId()),
         row.hasRecoveredFrom());
+  }
+
+  /** Gives a replica new machines, after a command was skipped. Rule K4. */
+  private CompletableFuture<Void> renew(CatalogGroup row, Group group) {
+    List<Member> founders = row.getFoundersList().stream().map(this::member).toList();
+    return group
+        .renewal()
+        .start(
+            () -> {
+              removal.tellTypes(row.getId());
+              return configure(row.getId(), typeOf(row), founders);
+            });
   }
 
   /** Thread: the loop that opens the group. */

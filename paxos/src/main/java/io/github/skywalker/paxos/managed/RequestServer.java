@@ -122,11 +122,7 @@ final class RequestServer {
     if (row == null) {
       unknown(from, request);
     } else if (group == null || !view.serves(row.getId())) {
-      GroupReply reply =
-          retry(
-              request,
-              row,
-              "node " + view.self() + " does not serve " + GroupKey.of(request) + " at present");
+      GroupReply reply = notServed(request, row, group);
       refusal.set(reply);
       from.reply(reply);
     } else if (isFutile(request, row, group)) {
@@ -207,6 +203,16 @@ final class RequestServer {
             : CatalogCommands.noGroup(
                 name.substring(0, Math.min(name.length(), Catalog.MAX_NAME_CHARACTERS)));
     return Replies.to(request, GroupReply.Kind.NO_GROUP).setDetail(detail).build();
+  }
+
+  private GroupReply notServed(GroupRequest request, CatalogGroup row, @Nullable Group group) {
+    String stopped = group == null ? null : group.machineStop().reason();
+    String why = "node " + view.self() + " does not serve " + GroupKey.of(request);
+    GroupReply reply =
+        retry(request, row, why + (stopped == null ? " at present" : ": " + stopped));
+    return group != null && group.machineStop().failsOnMajority()
+        ? reply.toBuilder().setStatus(Status.HALTED.name()).build()
+        : reply;
   }
 
   private GroupReply retry(GroupRequest request, CatalogGroup row, String why) {

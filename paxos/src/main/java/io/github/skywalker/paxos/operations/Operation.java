@@ -8,6 +8,7 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An entry of the table {@link Operations}. The methods that return an operation build the entry;
@@ -35,6 +36,8 @@ public final class Operation {
   private String warning = "";
   private boolean needsCatalog;
   private boolean drains;
+  private boolean saves;
+  private @Nullable Operation preview;
   private BiFunction<Request, List<Row>, String> view =
       (request, rows) -> Views.table(rows, "group", "status", "detail");
   private BiFunction<Request, List<Row>, String> complaint = (request, rows) -> "";
@@ -90,6 +93,17 @@ public final class Operation {
     return this;
   }
 
+  Operation saving() {
+    saves = true;
+    return this;
+  }
+
+  /** Sets an operation that shows the present state. It takes the first of the arguments. */
+  Operation previewedBy(Operation reading) {
+    preview = reading;
+    return this;
+  }
+
   /** Shows each row as a sentence. The text may contain fields in braces. */
   Operation says(String sentence) {
     return shows((request, rows) -> Views.sentences(sentence, rows));
@@ -138,6 +152,15 @@ public final class Operation {
   /** Whether the node in the result is emptied afterwards. Command lines wait for that. */
   public boolean drains() {
     return drains;
+  }
+
+  /** Whether the result has the field "base64", which command lines can write to a file. */
+  public boolean saves() {
+    return saves;
+  }
+
+  @Nullable Operation preview() {
+    return preview;
   }
 
   /** One sentence on the effect. */

@@ -31,7 +31,15 @@ public final class Operations {
 
   /** The operations, in the order of a help text. */
   public static final List<Operation> ALL =
-      Stream.of(reports(), members(), masters(), storage(), versions(), layout(), catalog())
+      Stream.of(
+              reports(),
+              members(),
+              masters(),
+              storage(),
+              versions(),
+              CommandOperations.all(),
+              layout(),
+              catalog())
           .flatMap(List::stream)
           .toList();
 

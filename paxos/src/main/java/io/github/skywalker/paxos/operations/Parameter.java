@@ -1,11 +1,16 @@
 package io.github.skywalker.paxos.operations;
 
+import com.google.common.base.Splitter;
 import com.google.common.primitives.Ints;
+import com.google.common.primitives.Longs;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Member;
+import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * A parameter of an operation.
@@ -88,6 +93,39 @@ public record Parameter(
                   "The parameter \"lacking\" is true or false; got " + word);
             }
           });
+
+  static final Parameter INSTANCE =
+      new Parameter(
+          "instance",
+          "the number of an instance",
+          Kind.TEXT,
+          false,
+          word -> {
+            Long number = Longs.tryParse(word);
+            if (number == null || number < 1) {
+              throw new IllegalArgumentException("Expected the number of an instance; got " + word);
+            }
+          });
+
+  static final Parameter COMMAND = number("command", "the number of a command in its instance", 1);
+
+  static final Parameter DOWN =
+      new Parameter(
+          "down",
+          "the ids of members that are down, with commas: your word that they have not executed the"
+              + " command",
+          Kind.TEXT,
+          true,
+          word -> {
+            var unused = nodeIds(word);
+          });
+
+  /** Reads ids of nodes with commas between them. */
+  static Set<Integer> nodeIds(String word) {
+    List<String> ids = Splitter.on(',').trimResults().omitEmptyStrings().splitToList(word);
+    ids.forEach(ID.check);
+    return ids.stream().map(Integer::valueOf).collect(Collectors.toSet());
+  }
 
   private static Parameter name(String name, String help) {
     return new Parameter(name, help, Kind.TEXT, false, word -> Catalog.checkName(help, word));

@@ -83,6 +83,12 @@ public record Request(Operation operation, List<String> arguments, int node) {
     return text;
   }
 
+  /** Returns the request whose result an operator should see before the {@link #warning}. */
+  public Optional<Request> preview() {
+    return Optional.ofNullable(operation.preview())
+        .map(first -> new Request(first, arguments.subList(0, first.parameters().size()), node));
+  }
+
   /** Returns the rows for a person, then the notes and the nodes that have not answered. */
   public String show(Report report) {
     return operation.view().apply(this, report.results())

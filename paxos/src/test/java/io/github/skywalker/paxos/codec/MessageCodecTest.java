@@ -69,6 +69,8 @@ class MessageCodecTest {
           Envelope.MessageCase.CLUSTER_WANTED,
           Envelope.MessageCase.CLUSTER_NEWS,
           Envelope.MessageCase.STATE_DIGESTS,
+          Envelope.MessageCase.MACHINES_ASKED,
+          Envelope.MessageCase.MACHINES_TOLD,
           Envelope.MessageCase.UPGRADE,
           Envelope.MessageCase.UPGRADE_ANSWER,
           Envelope.MessageCase.CONTROL_REQUEST,

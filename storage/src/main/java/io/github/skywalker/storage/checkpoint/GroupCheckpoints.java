@@ -7,9 +7,12 @@ import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.storage.disk.ReadOnlyDisk;
+import io.github.skywalker.util.Checksum;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -40,6 +43,7 @@ public final class GroupCheckpoints {
   private static final String DELETED = "deleted-";
   private static final String LOADING = "loading";
   private static final String DISPUTED = "disputed";
+  private static final String SKIPPED = "skipped";
   private static final String MACHINE = "machine-";
 
   private static final Logger log = LoggerFactory.getLogger(GroupCheckpoints.class);
@@ -51,6 +55,8 @@ public final class GroupCheckpoints {
 
   /** The newest checkpoint whose manifest was read or written; null if there is none. */
   private volatile @Nullable CheckpointSize measured;
+
+  private volatile boolean hasSkipped;
 
   private record CheckpointSize(long instance, long bytes) {}
 
@@ -84,6 +90,7 @@ public final class GroupCheckpoints {
     GroupCheckpoints found = new GroupCheckpoints(disk, directory, group);
     if (disk.exists(directory)) {
       for (String name : disk.list(directory)) {
+        found.hasSkipped |= name.equals(SKIPPED);
         long sealed = instanceOf(SEALED, name);
         if (sealed > 0) {
           found.instances.add(sealed);
@@ -408,6 +415,7 @@ public final class GroupCheckpoints {
   /** Deletes all files of the group. */
   public void deleteAll() throws IOException {
     instances.clear();
+    hasSkipped = false;
     if (disk.kind(directory) != Disk.Kind.NOTHING) {
       DurableFiles.deleteTree(disk, directory);
       disk.syncDirectory(DurableFiles.parent(directory));
@@ -441,6 +449,32 @@ public final class GroupCheckpoints {
   public void noteDispute(long instance) throws IOException {
     DurableFiles.createDirectories(disk, directory);
     DurableFiles.write(disk, directory.resolve(DISPUTED), Long.toString(instance).getBytes(UTF_8));
+  }
+
+  /** Stores the list of the skipped commands durably, with a checksum. */
+  public void noteSkipped(byte[] list) throws IOException {
+    DurableFiles.createDirectories(disk, directory);
+    ByteBuffer content = ByteBuffer.allocate(list.length + Integer.BYTES);
+    DurableFiles.write(
+        disk, directory.resolve(SKIPPED), content.put(list).putInt(Checksum.of(list)).array());
+    hasSkipped = true;
+  }
+
+  /**
+   * Returns the list of the last {@link #noteSkipped}; no bytes if there was none.
+   *
+   * @throws DamagedException if the file is damaged
+   */
+  public byte[] skipped() throws IOException {
+    byte[] content = hasSkipped ? DurableFiles.read(disk, directory.resolve(SKIPPED)) : null;
+    if (content == null) {
+      return new byte[0];
+    }
+    int length = content.length - Integer.BYTES;
+    if (length < 0 || ByteBuffer.wrap(content).getInt(length) != Checksum.of(content, length)) {
+      throw new DamagedException(directory.resolve(SKIPPED) + " has a wrong checksum");
+    }
+    return Arrays.copyOf(content, length);
   }
 
   /** Returns the instance of the last {@link #noteDispute}; 0 if there was none. */

@@ -40,6 +40,7 @@ final class OperationCommand {
     OperationRunner runner = new OperationRunner(access, out, err);
     Map<String, Object> result = new LinkedHashMap<>(Map.of("ok", false));
     try {
+      runner.preview(request);
       confirm(request.warning(), err);
       Report report = runner.call(request, command, err);
       if (!json) {

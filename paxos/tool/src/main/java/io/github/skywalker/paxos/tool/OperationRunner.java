@@ -11,7 +11,12 @@ import io.github.skywalker.paxos.operations.Row;
 import io.github.skywalker.paxos.operations.Views;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -27,6 +32,7 @@ public final class OperationRunner {
 
   private static final String NODE = "--node";
   private static final String NO_WAIT = "--no-wait";
+  private static final String OUT = "--out";
 
   /** The code behind the command of an operation. */
   interface Action {
@@ -51,6 +57,7 @@ public final class OperationRunner {
           command(
               operation,
               (request, command) -> {
+                preview(request);
                 if (!request.warning().isEmpty()) {
                   err.println(request.warning());
                   err.flush();
@@ -88,6 +95,14 @@ public final class OperationRunner {
               .paramLabel(each.name().toUpperCase(Locale.ROOT))
               .description(each.help())
               .type(each.kind() == Parameter.Kind.NUMBER ? Integer.class : String.class)
+              .build());
+    }
+    if (operation.saves()) {
+      spec.addOption(
+          OptionSpec.builder(OUT)
+              .paramLabel("FILE")
+              .type(Path.class)
+              .description("a new file for the bytes; default: prints them in Base64")
               .build());
     }
     if (operation.drains()) {
@@ -157,7 +172,37 @@ public final class OperationRunner {
       new DrainWait(transport, progress).untilEmpty(node.number("node"), request.node());
       return new Report(List.of(node.with("replicas", 0)));
     }
+    if (command.getParseResult().hasMatchedOption(OUT)) {
+      save(report.rows().get(0), command.getParseResult().matchedOption(OUT).getValue());
+    }
     return report;
+  }
+
+  private static void save(Row row, Path file) throws IOException {
+    try {
+      Files.write(
+          file, Base64.getDecoder().decode(row.text("base64")), StandardOpenOption.CREATE_NEW);
+    } catch (FileAlreadyExistsException exists) {
+      throw new IOException(file + " exists. Name a new file.", exists);
+    } catch (IOException failed) {
+      throw new IOException(file + " cannot be written: " + failed, failed);
+    }
+    row.with("file", file).fields().remove("base64");
+  }
+
+  /** Prints the state that an operation will change, if it has a preview. */
+  void preview(Request request) {
+    request
+        .preview()
+        .ifPresent(
+            first -> {
+              try {
+                err.print(first.show(transport.call(first)));
+              } catch (IOException unavailable) { // The operation may be done already.
+                err.println(unavailable.getMessage());
+              }
+              err.flush();
+            });
   }
 
   /** Repeats an operation as long as a node that joins is catching up. */

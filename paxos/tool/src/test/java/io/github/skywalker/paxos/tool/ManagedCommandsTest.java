@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.tool;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,6 +12,8 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.FragileMachine;
 import io.github.skywalker.paxos.ManagedCluster;
 import io.github.skywalker.paxos.admin.AdminOptions;
 import io.github.skywalker.paxos.admin.AdminServer;
@@ -18,6 +21,7 @@ import io.github.skywalker.util.Await;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -111,6 +115,33 @@ class ManagedCommandsTest {
 
   private List<String> column(String line, String field) {
     return rows(line).stream().map(row -> row.get(field).getAsString()).toList();
+  }
+
+  @Test
+  void aFailedCommandIsShownSavedAndSkippedThroughANodeWithoutItsGroup() throws Exception {
+    cluster.managedOptions =
+        managed -> managed.groupType("fragile", group -> group.machine(FragileMachine.atBad()));
+    start(3);
+    cluster.catalog(0).drain(cluster.id(0)).join();
+    int group = cluster.catalog(0).createGroup("g", "fragile", 2).join();
+    cluster.awaitSettled(0, layout -> layout.group("g").isPresent());
+    byte[] command = "bad <ü>".getBytes(StandardCharsets.UTF_8);
+    assertEquals(Status.HALTED, cluster.node(0).propose(group, command).join().status());
+
+    await(0, "failed-command " + group, "cannot digest bad <ü>");
+    Await.slowly(30, "status")
+        .until(() -> run("status") >= 0 && printed().contains("cannot digest"));
+    List<JsonObject> rows = rows("failed-command " + group);
+    String words = group + " " + rows.get(0).get("instance") + " " + rows.get(1).get("command");
+    Path file = directory.resolve("command.bin");
+    expect(0, "save-command " + words + " --out " + file, "has the 8 bytes");
+    assertArrayEquals(command, Files.readAllBytes(file));
+    expect(1, "save-command " + words + " --out " + file, "exists");
+    expect(1, "skip-command " + group + " 1 99 --yes", "not the failed command");
+    expect(2, "skip-command " + words, "will ever execute");
+    await(0, "skip-command " + words + " --yes", "The command is skipped");
+    Await.slowly(30, "a write")
+        .until(() -> cluster.node(0).propose(group, new byte[] {'a'}).join().status() == Status.OK);
   }
 
   @Test

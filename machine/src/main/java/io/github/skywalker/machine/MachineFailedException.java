@@ -1,0 +1,34 @@
+package io.github.skywalker.machine;
+
+import io.github.skywalker.machine.BuiltInState.Verdict;
+import java.util.List;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
+
+/** Thrown if a call of a machine fails. The state of the machine is unknown from then on. */
+final class MachineFailedException extends StateMachines.ExecutionFailedException {
+  private static final long serialVersionUID = 1L;
+
+  private final transient MachineFailure failure;
+
+  /** The positions of the executions that may have failed. */
+  private transient List<Integer> suspects;
+
+  /** Creates the exception for the executions of a call from one position to below another. */
+  MachineFailedException(MachineFailure failure, int from, int to) {
+    super(failure.describe(), failure.thrown());
+    this.failure = failure;
+    this.suspects = IntStream.range(from, to).boxed().toList();
+  }
+
+  /** Converts the positions in a call to the indexes of the entries in the value. */
+  MachineFailedException inValue(IntUnaryOperator indexOf) {
+    suspects = suspects.stream().map(indexOf::applyAsInt).toList();
+    return this;
+  }
+
+  /** Returns the failure, with its commands from the value. */
+  MachineFailure failure(List<Entry> entries, List<Verdict> verdicts) {
+    return failure.at(suspects, entries, verdicts);
+  }
+}

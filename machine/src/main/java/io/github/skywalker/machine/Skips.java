@@ -1,0 +1,86 @@
+package io.github.skywalker.machine;
+
+import io.github.skywalker.machine.BuiltInState.Verdict;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+
+/**
+ * The skipped commands of a group that a replica knows of. A decision follows its command in the
+ * log, so the machines must get this list before they reach the command. Immutable.
+ */
+public record Skips(List<Skip> all) {
+  /** No command is skipped. */
+  public static final Skips NONE = new Skips(List.of());
+
+  /** Copies the list. */
+  public Skips {
+    all = List.copyOf(all);
+  }
+
+  /** Returns the decisions in a value. */
+  public static Skips in(Value value, List<Verdict> verdicts) {
+    Skips found = NONE;
+    List<Entry> entries = value.entries();
+    for (int i = 0; i < verdicts.size(); i++) {
+      Skip skip = Skip.of(entries.get(i));
+      if (skip != null && verdicts.get(i) == Verdict.EXECUTE) {
+        found = found.with(skip);
+      }
+    }
+    return found;
+  }
+
+  /** Reads the bytes that {@link #encode} has written. */
+  public static Skips decode(byte[] bytes) throws MalformedValueException {
+    List<Skip> all = new ArrayList<>();
+    for (ByteBuffer rest = ByteBuffer.wrap(bytes); rest.hasRemaining(); ) {
+      Skip next = rest.remaining() < Skip.BYTES ? null : Skip.read(rest);
+      if (next == null) {
+        throw new MalformedValueException("the list of skipped commands is invalid");
+      }
+      all.add(next);
+    }
+    return new Skips(all);
+  }
+
+  /** Returns the bytes for {@link #decode}. */
+  public byte[] encode() {
+    ByteBuffer bytes = ByteBuffer.allocate(all.size() * Skip.BYTES);
+    all.forEach(skip -> bytes.put(skip.encode()));
+    return bytes.array();
+  }
+
+  /** Returns these decisions and a further one. */
+  public Skips with(Skip skip) {
+    if (all.contains(skip)) {
+      return this;
+    }
+    List<Skip> more = new ArrayList<>(all);
+    more.add(skip);
+    return new Skips(more);
+  }
+
+  /** Whether there is no decision. */
+  public boolean isEmpty() {
+    return all.isEmpty();
+  }
+
+  /** Whether any decision {@link Skip#spans} an instance. No checkpoint of it is valid: Rule K5. */
+  public boolean span(long instance) {
+    return !all.isEmpty() && all.stream().anyMatch(skip -> skip.spans(instance));
+  }
+
+  /** Sets the indexes of the skipped entries of a value. */
+  void mark(long instance, List<Verdict> verdicts, BitSet skipped) {
+    for (int k = 0; k < all.size(); k++) {
+      Skip skip = all.get(k);
+      for (int i = 0, command = 0; skip.instance() == instance && i < verdicts.size(); i++) {
+        if (verdicts.get(i) == Verdict.EXECUTE && ++command == skip.command()) {
+          skipped.set(i);
+        }
+      }
+    }
+  }
+}

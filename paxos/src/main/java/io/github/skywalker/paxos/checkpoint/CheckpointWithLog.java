@@ -1,0 +1,172 @@
+package io.github.skywalker.paxos.checkpoint;
+
+import io.github.skywalker.api.Membership;
+import io.github.skywalker.machine.Applier;
+import io.github.skywalker.machine.Ballot;
+import io.github.skywalker.machine.GroupImage;
+import io.github.skywalker.machine.MalformedValueException;
+import io.github.skywalker.machine.Value;
+import io.github.skywalker.storage.checkpoint.CheckpointManifest;
+import io.github.skywalker.storage.checkpoint.CheckpointManifest.Item;
+import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
+import io.github.skywalker.storage.disk.DamagedException;
+import io.github.skywalker.storage.disk.Disk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.zip.CRC32C;
+
+/**
+ * The backup of a group whose machines cannot take a checkpoint: the newest checkpoint, and the
+ * values after it. It has the form of a checkpoint of the last value, with the further file {@link
+ * #FILE}. On a node, that file and the manifest exist only as this object. Rule K6.
+ *
+ * <p>The file holds the length and the bytes of each value. The state in the manifest is one byte
+ * that no {@link GroupImage} begins with, and then the image before the first value.
+ */
+public final class CheckpointWithLog {
+  private static final String FILE = "values";
+
+  private static final byte AFTER_CHECKPOINT = 100;
+
+  /** There is no checkpoint. The image only holds the founding membership. */
+  private static final byte FROM_START = 101;
+
+  private final CheckpointManifest manifest;
+  private final long first;
+
+  /** The position of each value in the file, and the size of the file. */
+  private final long[] positions;
+
+  private final Applier.ValueReader log;
+
+  private CheckpointWithLog(
+      CheckpointManifest manifest, long first, long[] positions, Applier.ValueReader log) {
+    this.manifest = manifest;
+    this.first = first;
+    this.positions = positions;
+    this.log = log;
+  }
+
+  /**
+   * Reads the values once, for their size and checksum.
+   *
+   * @param base the instance of a checkpoint; 0 for none
+   */
+  static CheckpointWithLog of(
+      GroupCheckpoints kept, long base, Membership founding, long upTo, Applier.ValueReader log)
+      throws IOException {
+    long[] positions = new long[Math.toIntExact(upTo - base + 1)];
+    CRC32C checksum = new CRC32C();
+    for (int i = 1; i < positions.length; i++) {
+      byte[] record = recordOf(log.read(base + i));
+      checksum.update(record);
+      positions[i] = positions[i - 1] + record.length;
+    }
+    List<Item> files = new ArrayList<>(base == 0 ? List.of() : kept.manifest(base).files());
+    files.add(new Item(FILE, positions[positions.length - 1], (int) checksum.getValue()));
+    files.sort(Comparator.comparing(Item::name));
+    byte[] image =
+        base == 0
+            ? new GroupImage(1, founding, founding, null, Ballot.ZERO, new TreeMap<>()).encode()
+            : kept.manifest(base).state();
+    byte[] state =
+        ByteBuffer.allocate(1 + image.length)
+            .put(base == 0 ? FROM_START : AFTER_CHECKPOINT)
+            .put(image)
+            .array();
+    return new CheckpointWithLog(
+        new CheckpointManifest(kept.group(), upTo, state, files), base + 1, positions, log);
+  }
+
+  private static byte[] recordOf(Value value) {
+    byte[] bytes = value.bytes();
+    return ByteBuffer.allocate(Integer.BYTES + bytes.length)
+        .putInt(bytes.length)
+        .put(bytes)
+        .array();
+  }
+
+  CheckpointManifest manifest() {
+    return manifest;
+  }
+
+  /** The instance of the checkpoint that has the other files. */
+  long base() {
+    return first - 1;
+  }
+
+  /** Whether a file is the one with the values. */
+  public static boolean isLog(Item file) {
+    return file.name().equals(FILE);
+  }
+
+  /** Fills a buffer from the file with the values. */
+  void read(ByteBuffer into, long offset) throws IOException {
+    int found = Arrays.binarySearch(positions, offset);
+    for (int i = found >= 0 ? found : -found - 2; into.hasRemaining(); i++) {
+      byte[] record = recordOf(log.read(first + i));
+      int from = (int) Math.max(0, offset - positions[i]);
+      into.put(record, from, Math.min(record.length - from, into.remaining()));
+    }
+  }
+
+  /* Reading a backup. */
+
+  /** Whether a manifest in a backup has this form. */
+  public static boolean describes(CheckpointManifest manifest) {
+    byte[] state = manifest.state();
+    return state.length > 0 && (state[0] == AFTER_CHECKPOINT || state[0] == FROM_START);
+  }
+
+  /** Whether the values of a backup follow a checkpoint. */
+  public static boolean hasCheckpoint(CheckpointManifest manifest) {
+    return manifest.state()[0] == AFTER_CHECKPOINT;
+  }
+
+  /** Returns the image in the manifest of a backup. */
+  public static GroupImage imageOf(CheckpointManifest manifest) throws MalformedValueException {
+    return GroupImage.decode(Arrays.copyOfRange(manifest.state(), 1, manifest.state().length));
+  }
+
+  /**
+   * Returns a reader for the values in a backup whose checksums are verified.
+   *
+   * @param first the instance of the first value
+   */
+  public static Applier.ValueReader valuesOf(
+      GroupCheckpoints place, CheckpointManifest manifest, long first) throws IOException {
+    Item file =
+        manifest.files().stream()
+            .filter(CheckpointWithLog::isLog)
+            .findFirst()
+            .orElseThrow(() -> new DamagedException("the backup lacks the file " + FILE));
+    long[] positions = new long[Math.toIntExact(manifest.instance() - first + 2)];
+    try (Disk.DiskFile open = place.open(manifest.instance(), file)) {
+      for (int i = 1; i < positions.length; i++) {
+        ByteBuffer length = ByteBuffer.allocate(Integer.BYTES);
+        open.read(length, positions[i - 1]);
+        positions[i] = positions[i - 1] + Integer.BYTES + length.getInt(0);
+        if (length.getInt(0) < 1 || positions[i] > file.size()) {
+          throw new DamagedException("the file " + FILE + " lacks instance " + (first + i - 1));
+        }
+      }
+    }
+    return instance -> {
+      int i = (int) (instance - first);
+      long from = positions[i] + Integer.BYTES;
+      ByteBuffer bytes = ByteBuffer.allocate((int) (positions[i + 1] - from));
+      try (Disk.DiskFile open = place.open(manifest.instance(), file)) {
+        open.read(bytes, from);
+        return Value.decode(bytes.array());
+      } catch (MalformedValueException malformed) {
+        throw new DamagedException(
+            "instance " + instance + " is malformed: " + malformed.getMessage());
+      }
+    };
+  }
+}

@@ -1,0 +1,304 @@
+package io.github.skywalker.paxos.group;
+
+import io.github.skywalker.api.ControlResult;
+import io.github.skywalker.api.FailedCommand;
+import io.github.skywalker.api.FailedCommand.Replica;
+import io.github.skywalker.api.FailedCommand.State;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Membership;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.machine.MachineFailure;
+import io.github.skywalker.machine.Skip;
+import io.github.skywalker.paxos.runtime.GroupContext;
+import io.github.skywalker.proto.MachinesTold;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The calls of an operator for a group whose machine has failed: describes the command, and skips
+ * it. Rules K2, K3.
+ *
+ * <p>Thread: any for the calls, which run on the group loop.
+ */
+public final class FailedCommands {
+  /** A decision has no effect if another value is chosen first, such as a master entry. */
+  private static final int ATTEMPTS = 5;
+
+  private static final Logger log = LoggerFactory.getLogger(FailedCommands.class);
+
+  private final GroupContext context;
+  private final Group group;
+  private final MachineStop stop;
+
+  FailedCommands(GroupContext context, Group group) {
+    this.context = context;
+    this.group = group;
+    this.stop = group.machineStop();
+  }
+
+  /** See {@link io.github.skywalker.api.ClusterControl#failedCommand}. */
+  public CompletableFuture<FailedCommand> describe() {
+    CompletableFuture<FailedCommand> result = new CompletableFuture<>();
+    MachineFailure failure = stop.failure();
+    if (failure == null) {
+      result.completeExceptionally(new NodeException(Status.CONFLICT, noFailure()));
+    } else if (!stop.canWait()) {
+      result.complete(describe(failure, Map.of()));
+    } else {
+      ask(
+          answers -> {
+            FailedCommand found = describe(failure, answers);
+            context.callbacks().execute(() -> result.complete(found));
+          });
+    }
+    return result;
+  }
+
+  private void ask(Consumer<SortedMap<Integer, MachinesTold>> then) {
+    context.loop().execute(() -> stop.survey().ask(then));
+  }
+
+  private String noFailure() {
+    String outdated = stop.reason();
+    return outdated != null
+        ? outdated
+        : "no machine of group "
+            + group.id()
+            + " has failed on node "
+            + context.node()
+            + ". If one has failed on another node, ask that node";
+  }
+
+  private FailedCommand describe(MachineFailure failure, Map<Integer, MachinesTold> answers) {
+    SortedMap<Integer, Replica> replicas = new TreeMap<>();
+    for (Member member : group.view().membership().members()) {
+      int node = member.nodeId();
+      replicas.put(node, new Replica(node, State.DOWN, List.of(), "it has not answered"));
+    }
+    answers.forEach((node, answer) -> replicas.put(node, replica(node, answer, failure)));
+    int self = context.node();
+    replicas.put(self, new Replica(self, State.FAILED, failure.numbers(), failure.problem()));
+    return new FailedCommand(
+        group.id(),
+        failure.instance(),
+        failure.machine(),
+        failure.problem(),
+        failure.commands(),
+        List.copyOf(replicas.values()));
+  }
+
+  private static Replica replica(int node, MachinesTold answer, MachineFailure failure) {
+    String applied = "it has executed up to instance " + answer.getAppliedUpTo();
+    if (MachineStop.hasExecuted(answer, failure)) {
+      return new Replica(node, State.EXECUTED, List.of(), applied);
+    }
+    if (answer.getFailedAt() == failure.instance()) {
+      return new Replica(
+          node, State.FAILED, List.copyOf(answer.getCommandsList()), answer.getDetail());
+    }
+    return answer.getState() == MachinesTold.State.RUNNING
+        ? new Replica(node, State.BEHIND, List.of(), applied)
+        : new Replica(node, State.DOWN, List.of(), "it has stopped: " + answer.getDetail());
+  }
+
+  /** See {@link io.github.skywalker.api.ClusterControl#skipCommand}. */
+  public CompletableFuture<ControlResult> skip(long instance, int command, Set<Integer> down) {
+    Skipping skipping = new Skipping(instance, command, Set.copyOf(down));
+    context.loop().execute(skipping::attempt);
+    return skipping.result;
+  }
+
+  /** One call of {@link #skip}. */
+  private final class Skipping {
+    final CompletableFuture<ControlResult> result = new CompletableFuture<>();
+    private final long instance;
+    private final int command;
+    private final Set<Integer> down;
+    private int attempts;
+
+    Skipping(long instance, int command, Set<Integer> down) {
+      this.instance = instance;
+      this.command = command;
+      this.down = down;
+    }
+
+    void attempt() {
+      MachineFailure failure = stop.failure();
+      if (endIfSkipped()) {
+        return;
+      }
+      if (failure == null) {
+        end(Status.CONFLICT, noFailure());
+      } else if (failure.instance() != instance || !failure.numbers().contains(command)) {
+        end(
+            Status.CONFLICT,
+            "this is not the failed command: " + failure.describe() + commandsOf(failure));
+      } else if (!stop.canWait()) {
+        end(
+            Status.UNAVAILABLE,
+            "a command can be skipped only by nodes with data directories in format 4: finalize the"
+                + " upgrade, and restart the nodes of the group");
+      } else {
+        long next = group.view().chosenUpTo() + 1; // Before the survey: Rule K3.
+        stop.survey().ask(answers -> decide(failure, answers, next));
+      }
+    }
+
+    private void decide(MachineFailure failure, Map<Integer, MachinesTold> answers, long next) {
+      if (endIfSkipped()) {
+        return;
+      }
+      ControlResult refusal = refusal(describe(failure, answers).replicas());
+      GroupView view = group.view();
+      if (refusal != null) {
+        end(refusal.status(), refusal.detail());
+      } else if (view.haltReason() != null || !view.membership().contains(context.node())) {
+        end(
+            Status.UNAVAILABLE,
+            "node "
+                + context.node()
+                + " does not vote in the group. Repeat the call on a member that does");
+      } else if (!stop.isMajority(failure, answers)) {
+        end(
+            Status.UNAVAILABLE,
+            "no majority of the members has failed at the command. Start more of them");
+      } else {
+        group
+            .proposals()
+            .skip(
+                new Skip(instance, command, next),
+                answer -> context.loop().execute(() -> proposed(answer)));
+      }
+    }
+
+    private @Nullable ControlResult refusal(List<Replica> replicas) {
+      List<Integer> executed =
+          nodes(
+              replicas,
+              each ->
+                  each.state() == State.EXECUTED
+                      || (each.state() == State.FAILED && !each.commands().contains(command)));
+      if (!executed.isEmpty()) {
+        return ControlResult.of(
+            Status.CONFLICT,
+            "the nodes "
+                + executed
+                + " have executed the command, or have failed at another one. So the fault is one"
+                + " of single replicas, and the command is not skipped. Repair or replace these"
+                + " replicas");
+      }
+      List<Integer> behind = nodes(replicas, each -> each.state() == State.BEHIND);
+      if (!behind.isEmpty()) {
+        return ControlResult.of(
+            Status.NOT_CAUGHT_UP,
+            "the nodes " + behind + " have not reached the command yet. Repeat the call later");
+      }
+      Membership members = group.view().membership();
+      List<Integer> unknown =
+          nodes(
+              replicas,
+              each ->
+                  each.state() == State.DOWN
+                      && members.contains(each.nodeId())
+                      && !down.contains(each.nodeId()));
+      return unknown.isEmpty()
+          ? null
+          : ControlResult.of(
+              Status.UNAVAILABLE,
+              "the members "
+                  + unknown
+                  + " are down, and may have executed the command. Start them, or name them as down"
+                  + " to skip the command anyway");
+    }
+
+    /** The machines have stopped, so the result of the proposal does not tell its verdict. */
+    private void proposed(ProposeResult answer) {
+      if (endIfSkipped()) {
+        return;
+      }
+      if (answer.status() == Status.HALTED && ++attempts < ATTEMPTS) {
+        attempt();
+      } else {
+        end(
+            answer.status() == Status.HALTED ? Status.TIMEOUT : answer.status(),
+            "the decision is not in the log yet: "
+                + answer.detail()
+                + ". It is safe to repeat the call");
+      }
+    }
+
+    private boolean endIfSkipped() {
+      for (Skip skip : group.applier().skips().all()) {
+        if (skip.instance() == instance && skip.command() == command) {
+          String done =
+              "command "
+                  + command
+                  + " of instance "
+                  + instance
+                  + " is skipped, by instance "
+                  + skip.decidedAt();
+          log.warn("Group {}: {}.", group.id(), done);
+          end(Status.OK, done);
+          return true;
+        }
+      }
+      return false;
+    }
+
+    private void end(Status status, String detail) {
+      context.callbacks().execute(() -> result.complete(ControlResult.of(status, detail)));
+    }
+  }
+
+  private static String commandsOf(MachineFailure failure) {
+    return failure.commands().isEmpty()
+        ? ", in a call without a command"
+        : ", in the commands " + failure.numbers();
+  }
+
+  private static List<Integer> nodes(List<Replica> replicas, Predicate<Replica> selected) {
+    return replicas.stream().filter(selected).map(Replica::nodeId).toList();
+  }
+
+  /**
+   * Returns the last instance for a backup of a group that waits at a command. No replica of a
+   * majority has acknowledged a later one.
+   */
+  public CompletableFuture<Long> lastForBackup() {
+    CompletableFuture<Long> result = new CompletableFuture<>();
+    ask(
+        answers -> {
+          MachineFailure failure = stop.failure();
+          long readable = group.readableUpTo();
+          if (failure != null
+              && readable >= failure.instance()
+              && stop.isMajority(failure, answers)
+              && answers.values().stream()
+                  .noneMatch(each -> MachineStop.hasExecuted(each, failure))) {
+            context.callbacks().execute(() -> result.complete(readable));
+          } else {
+            NodeException refusal =
+                new NodeException(
+                    Status.UNAVAILABLE,
+                    "the machines of group "
+                        + group.id()
+                        + " have stopped on node "
+                        + context.node()
+                        + ", and other nodes may have a newer state. Use another node");
+            context.callbacks().execute(() -> result.completeExceptionally(refusal));
+          }
+        });
+    return result;
+  }
+}

@@ -1,0 +1,165 @@
+package io.github.skywalker.paxos.group;
+
+import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.machine.Applier;
+import io.github.skywalker.machine.Applier.MachineSet;
+import io.github.skywalker.machine.BuiltInState;
+import io.github.skywalker.machine.GroupImage;
+import io.github.skywalker.machine.Skips;
+import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
+import io.github.skywalker.paxos.checkpoint.IntactCheckpoint;
+import io.github.skywalker.paxos.checkpoint.StoredSkips;
+import io.github.skywalker.paxos.peers.Participation;
+import io.github.skywalker.paxos.runtime.GroupContext;
+import io.github.skywalker.paxos.runtime.MachineLife;
+import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
+import io.github.skywalker.util.MemoryAlarm;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives a running replica new machines in place of outdated ones. They load the newest checkpoint,
+ * and execute the log after it. The replica votes all the time. If a step fails, it halts. Rule K4.
+ */
+public final class MachineRenewal {
+  private static final Logger log = LoggerFactory.getLogger(MachineRenewal.class);
+
+  private final GroupContext context;
+  private final NodeServices services;
+  private final NodeResources resources;
+  private final Group group;
+  private final GroupCheckpoints kept;
+  private final CheckpointScheduler checkpoints;
+  private final CompletableFuture<Void> done = new CompletableFuture<>();
+
+  MachineRenewal(GroupContext context, NodeServices services, Group group, GroupCheckpoints kept) {
+    this.context = context;
+    this.services = services;
+    this.resources = services.resources();
+    this.group = group;
+    this.kept = kept;
+    this.checkpoints = Objects.requireNonNull(group.checkpointing()).checkpoints();
+  }
+
+  /**
+   * Closes the old machines, and starts new ones. Thread: any.
+   *
+   * @param options creates the machines and the listeners, on a thread that may block
+   * @return completed when the replay is queued, or the replica has halted
+   */
+  public CompletableFuture<Void> start(Callable<GroupOptions> options) {
+    return group
+        .shutdown()
+        .replaceMachines(
+            () -> {
+              run(resources.loops().ofOpening(group.id()), () -> create(options.call()));
+              return done;
+            });
+  }
+
+  private void create(GroupOptions options) throws IOException {
+    MachineLife life = resources.machines().of(options);
+    CompletableFuture<Void> opening = life.beginOpening();
+    var unused = done.thenRun(() -> opening.complete(null));
+    group.shutdown().use(life);
+    life.requireNew();
+    MachineSet machines = group.applier().prepare(options.machines());
+    run(context.loop(), () -> findCheckpoint(options, machines));
+  }
+
+  /** Thread: group loop. */
+  private void findCheckpoint(GroupOptions options, MachineSet machines) {
+    Object stop = Objects.requireNonNull(group.machineStop().identity());
+    Skips skips = group.applier().skips();
+    run(
+        context.checkpointLoop(),
+        () -> {
+          StoredSkips.deleteOutdated(kept, skips);
+          GroupImage image = IntactCheckpoint.find(group.id(), kept, instance -> true);
+          if (image == null && !machines.isEmpty()) {
+            throw new IOException(
+                "they have the state of the former ones, and there is no checkpoint to replace it."
+                    + " GroupType.removed must delete the files of the machines");
+          } else if (image == null) {
+            kept.noteLoaded();
+          }
+          run(context.loop(), () -> restart(options, machines, stop, image));
+        });
+  }
+
+  /** Thread: group loop. */
+  private void restart(
+      GroupOptions options, MachineSet machines, Object stop, @Nullable GroupImage image)
+      throws IOException {
+    if (group.view().participation() == Participation.ENDED) {
+      done.complete(null);
+      return;
+    }
+    if (!stop.equals(group.machineStop().identity())
+        || (image != null && image.instance() > group.view().chosenUpTo())) {
+      // A further skip, or a checkpoint of another node that is not installed yet.
+      context
+          .loop()
+          .at(
+              context.clock().nanos() + options.retryPeriod().toNanos(),
+              () -> run(context.loop(), () -> findCheckpoint(options, machines)));
+      return;
+    }
+    BuiltInState state = new BuiltInState(group.view().founding());
+    if (image != null) {
+      state.restore(image);
+    }
+    long first = state.executedUpTo() + 1;
+    long last = group.view().chosenUpTo();
+    long missing =
+        Math.max(
+            group.groupLoop().coveredUpTo(), resources.storage().log().cleanedUpTo(group.id()));
+    if (first <= missing) {
+      throw new IOException(
+          "this node has no checkpoint without the command, and its log begins after instance "
+              + missing);
+    }
+    log.info("Group {}: new machines execute the instances {} to {}.", group.id(), first, last);
+    services.peers().comparison().forget(group.id());
+    Applier applier = group.applier();
+    applier.restart(machines, () -> group.machineStop().resume(stop));
+    if (image != null) {
+      checkpoints.load(image.instance(), state.time(), false);
+    }
+    applier.replay(state, last);
+    group.groupLoop().tellReadable();
+    group.machineStop().forgetTold();
+    group.outcomes().renewListeners(options);
+    group.reads().resume(last);
+    done.complete(null);
+  }
+
+  private interface Step {
+    void run() throws Exception;
+  }
+
+  private void run(Executor loop, Step step) {
+    loop.execute(
+        () -> {
+          try {
+            step.run();
+          } catch (Exception | Error failed) {
+            MemoryAlarm.check(failed);
+            log.error("Group {}: the new machines cannot be started.", group.id(), failed);
+            context.loop().execute(() -> halt(failed));
+          }
+        });
+  }
+
+  private void halt(Throwable why) {
+    group.machineStop().halt("a command is skipped, and new machines cannot be started: " + why);
+    done.complete(null);
+  }
+}

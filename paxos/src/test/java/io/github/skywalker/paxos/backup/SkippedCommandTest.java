@@ -1,0 +1,230 @@
+package io.github.skywalker.paxos.backup;
+
+import static io.github.skywalker.paxos.backup.ManagedCalls.append;
+import static io.github.skywalker.paxos.backup.ManagedCalls.bytes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.api.Address;
+import io.github.skywalker.api.ControlResult;
+import io.github.skywalker.api.FailedCommand;
+import io.github.skywalker.api.FailedCommand.State;
+import io.github.skywalker.api.GroupType;
+import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.FragileMachine;
+import io.github.skywalker.paxos.ManagedCluster;
+import io.github.skywalker.util.Await;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A command that throws in a managed cluster: the report, the skip, moves and backups. */
+@Tag("extended")
+final class SkippedCommandTest {
+  @TempDir Path directory;
+
+  private final List<FragileMachine> machines = new CopyOnWriteArrayList<>();
+  private ManagedCluster cluster;
+  private ManagedCluster restored;
+  private int group;
+
+  @BeforeEach
+  void assignAddresses() throws IOException {
+    cluster = new ManagedCluster(directory.resolve("former"), 4);
+    restored = new ManagedCluster(directory.resolve("new"), 1);
+    use(cluster, FragileMachine::atBad);
+    use(restored, FragileMachine::atBad);
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+    restored.close();
+  }
+
+  /** Sets the machines of the nodes that start from now on. */
+  private void use(ManagedCluster nodes, Supplier<FragileMachine> release) {
+    GroupType type =
+        builder -> {
+          FragileMachine machine = release.get();
+          machines.add(machine);
+          builder.machine(machine).maxElectionDelay(Duration.ofMillis(100));
+        };
+    nodes.managedOptions = managed -> managed.groupType(FragileMachine.TYPE, type);
+  }
+
+  private void create() throws IOException {
+    cluster.startFirst(3);
+    group = cluster.catalog(0).createGroup("g", FragileMachine.TYPE, 3).join();
+    append(cluster.node(0), group, "a");
+    cluster.awaitSettled(0, layout -> true);
+  }
+
+  private FailedCommand await(Node node, State... states) {
+    return Await.slowly(45, "the failure")
+        .ignoreException(CompletionException.class)
+        .until(
+            () -> node.control().failedCommand(group).join(),
+            found ->
+                found.replicas().stream()
+                    .map(FailedCommand.Replica::state)
+                    .sorted()
+                    .toList()
+                    .equals(List.of(states)));
+  }
+
+  private FailedCommand breakEverywhere() {
+    ProposeResult result = cluster.node(0).propose(group, bytes("bad")).join();
+    assertEquals(Status.HALTED, result.status(), result.detail());
+    FailedCommand found = await(cluster.node(0), State.FAILED, State.FAILED, State.FAILED);
+    assertTrue(result.detail().contains("cannot digest bad"), result.detail());
+    assertTrue(result.detail().contains("instance " + found.instance()), result.detail());
+    assertEquals("bad", ManagedCluster.text(found.commands().get(0).copyValue()));
+    return found;
+  }
+
+  private ControlResult trySkip(Node node, FailedCommand found, Integer... down) {
+    return node.control()
+        .skipCommand(group, found.instance(), found.commands().get(0).number(), Set.of(down))
+        .join();
+  }
+
+  private void skip(Node node, FailedCommand found, Integer... down) {
+    Await.slowly(45, "the skip")
+        .until(() -> trySkip(node, found, down), result -> result.status() == Status.OK);
+  }
+
+  private void awaitValues(Node node, ReadConsistency consistency, String expected) {
+    Await.slowly(45, "the values")
+        .ignoreException(CompletionException.class)
+        .until(
+            () -> ManagedCluster.text(node.query(group, new byte[0], consistency).join()),
+            expected::equals);
+  }
+
+  private void awaitEverywhere(String expected, int... places) {
+    for (int place : places) {
+      Node node = cluster.node(place);
+      Await.seconds(45)
+          .until(() -> node.groups().contains(group) && node.report(group).haltReason().isEmpty());
+      awaitValues(node, ReadConsistency.LOCAL, expected);
+    }
+  }
+
+  private Node restore(String name) throws IOException {
+    restored.close();
+    restored = new ManagedCluster(directory.resolve("from-" + name), 1);
+    use(restored, FragileMachine::atBad);
+    ManagedRestore.of(
+            directory.resolve(name),
+            List.of(ManagedRestore.Host.parse(restored.address(0) + "=zone-0")))
+        .createNode(Address.parse(restored.address(0)), restored.dataDirectory(0));
+    return restored.startFirst(1).node(0);
+  }
+
+  @Test
+  void theGroupContinuesWithNewMachinesAndAfterRestarts() throws IOException {
+    create();
+    cluster.node(0).control().local().checkpoint(group).join();
+    append(cluster.node(1), group, "b");
+    List<FragileMachine> first = List.copyOf(machines);
+    FailedCommand found = breakEverywhere();
+    assertEquals(
+        Status.CONFLICT,
+        cluster
+            .node(0)
+            .control()
+            .skipCommand(group, found.instance() - 1, 1, Set.of())
+            .join()
+            .status());
+
+    skip(cluster.node(1), found);
+    awaitEverywhere("a,b", 0, 1, 2);
+    append(cluster.node(2), group, "c");
+    first.forEach(machine -> assertEquals(1, machine.closes()));
+    assertEquals(Status.OK, trySkip(cluster.node(2), found).status());
+
+    skip(cluster.node(0), breakEverywhere());
+    awaitEverywhere("a,b,c", 0, 1, 2);
+    cluster.close();
+    machines.forEach(machine -> assertEquals(1, machine.closes()));
+    cluster.startFirst(3);
+    awaitEverywhere("a,b,c", 0, 1, 2);
+  }
+
+  @Test
+  void aMemberThatIsDownNeedsTheWordOfTheOperator() throws IOException {
+    create();
+    int absent = cluster.id(2);
+    cluster.stop(2);
+    cluster.node(0).propose(group, bytes("bad")).join();
+    FailedCommand found = await(cluster.node(0), State.FAILED, State.FAILED, State.DOWN);
+
+    ControlResult refused = trySkip(cluster.node(0), found);
+    assertEquals(Status.UNAVAILABLE, refused.status(), refused.detail());
+    skip(cluster.node(0), found, absent);
+    awaitEverywhere("a", 0, 1);
+    append(cluster.node(0), group, "b");
+
+    use(cluster, () -> new FragileMachine(value -> false)); // It could execute the command.
+    cluster.start(2);
+    awaitEverywhere("a,b", 2);
+  }
+
+  @Test
+  void aFailureOnSomeReplicasIsNoReasonToSkip() throws IOException {
+    cluster.start(0);
+    cluster.start(1);
+    use(cluster, () -> new FragileMachine(value -> false));
+    cluster.start(2);
+    cluster.awaitLayout(
+        0, layout -> layout.nodes().stream().filter(Layout.Host::isUp).count() == 3);
+    group = cluster.catalog(0).createGroup("g", FragileMachine.TYPE, 3).join();
+    cluster.awaitSettled(0, layout -> layout.group("g").isPresent());
+    var unused = cluster.node(2).propose(group, bytes("bad"));
+
+    FailedCommand found = await(cluster.node(0), State.FAILED, State.FAILED, State.EXECUTED);
+    ControlResult refused = trySkip(cluster.node(0), found, cluster.id(2));
+    assertEquals(Status.CONFLICT, refused.status(), refused.detail());
+    assertTrue(refused.detail().contains("[" + cluster.id(2) + "]"), refused.detail());
+  }
+
+  @Test
+  void aWaitingGroupIsMovedAndBackedUpAndARestoreKeepsTheSkip() throws IOException {
+    create();
+    FailedCommand found = breakEverywhere();
+    cluster.start(3);
+    cluster.awaitLayout(
+        0, layout -> layout.nodes().stream().filter(Layout.Host::isUp).count() == 4);
+    int drained = cluster.id(0);
+    cluster.catalog(1).drain(drained).join();
+    cluster.awaitLayout(1, layout -> ManagedCluster.replicasOn(layout, drained) == 0);
+    await(cluster.node(3), State.FAILED, State.FAILED, State.FAILED);
+    ClusterBackup.of(cluster.node(0)).writeTo(directory.resolve("waiting"));
+
+    skip(cluster.node(3), found);
+    awaitEverywhere("a", 1, 2, 3);
+    append(cluster.node(0), group, "b");
+    ClusterBackup.of(cluster.node(0)).writeTo(directory.resolve("skipped"));
+    cluster.close();
+
+    awaitValues(restore("skipped"), ReadConsistency.LINEARIZABLE, "a,b");
+    Node alone = restore("waiting");
+    skip(alone, await(alone, State.FAILED));
+    awaitValues(alone, ReadConsistency.LINEARIZABLE, "a");
+  }
+}
