@@ -9,10 +9,7 @@ import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
-import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.RunLoop;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,62 +22,20 @@ final class RequestRouterTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final String NODE = "node";
 
-  private final Surroundings world = new Surroundings();
+  private final ManualLoop loop = new ManualLoop();
+  private final OneNode routes = new OneNode();
   private final RequestRouter<String> router =
-      new RequestRouter<>(
-          world, world, world, world, new RequestRouter.Limits(1 << 16, 1 << 30), 1);
+      new RequestRouter<>(loop, loop, routes, loop, new RequestRouter.Limits(1 << 16, 1 << 30), 1);
 
-  private static final class Surroundings implements RunLoop, Clock, Routes<String> {
-    final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
-    final List<Runnable> timers = new ArrayList<>();
+  private final class OneNode implements Routes<String> {
     final List<GroupRequest> sent = new ArrayList<>();
     String lastPreferred;
-    long now;
-
-    void run() {
-      while (!tasks.isEmpty()) {
-        tasks.remove().run();
-      }
-    }
-
-    /** Advances the clock, and runs all timers. */
-    void advance(Duration time) {
-      run();
-      now += time.toNanos();
-      tasks.addAll(timers);
-      timers.clear();
-      run();
-    }
 
     List<GroupRequest> takeSent() {
-      run();
+      loop.run();
       List<GroupRequest> all = List.copyOf(sent);
       sent.clear();
       return all;
-    }
-
-    @Override
-    public void execute(Runnable task) {
-      tasks.add(task);
-    }
-
-    @Override
-    public Timer at(long nanos, Runnable task) {
-      timers.add(task);
-      return () -> timers.remove(task);
-    }
-
-    @Override
-    public boolean inLoop() {
-      return true;
-    }
-
-    @Override
-    public void close() {}
-
-    @Override
-    public long nanos() {
-      return now;
     }
 
     @Override
@@ -107,7 +62,7 @@ final class RequestRouterTest {
 
   /** Answers the requests that were sent, and returns their number. */
   private int answer(byte[] output) {
-    List<GroupRequest> requests = world.takeSent();
+    List<GroupRequest> requests = routes.takeSent();
     List<RequestRouter.Reply> replies = new ArrayList<>();
     for (GroupRequest request : requests) {
       boolean opens = request.getKind() == GroupRequest.Kind.OPEN;
@@ -117,7 +72,7 @@ final class RequestRouterTest {
           new RequestRouter.Reply(reply.setOpened(request.getSession() + 1).build(), output));
     }
     router.received(NODE, replies);
-    world.run();
+    loop.run();
     return requests.size();
   }
 
@@ -166,7 +121,7 @@ final class RequestRouterTest {
   @Test
   void afterALostConnectionOneQueryIsRepeatedFirst() {
     List<CompletableFuture<byte[]>> answers = ask(10, new byte[0]);
-    world.takeSent();
+    routes.takeSent();
     router.unreachable(NODE, "closed");
     assertEquals(1, answer(new byte[0]));
     answerAll(new byte[0]);
@@ -176,11 +131,11 @@ final class RequestRouterTest {
   @Test
   void queriesThatWaitForAMajorityDelayNoOthersAndEndInTime() {
     List<CompletableFuture<byte[]>> waiting = ask(1_000, new byte[0]);
-    world.takeSent();
+    routes.takeSent();
     var unused = router.query(GROUP, new byte[0], ReadConsistency.LOCAL, TIMEOUT);
     unused = router.query(GroupKey.of("b"), new byte[0], ReadConsistency.LINEARIZABLE, TIMEOUT);
     assertEquals(2, answer(new byte[0]));
-    world.advance(TIMEOUT);
+    loop.advance(TIMEOUT);
     assertTrue(waiting.stream().allMatch(CompletableFuture::isCompletedExceptionally));
   }
 
@@ -188,7 +143,7 @@ final class RequestRouterTest {
   void closingEndsTheQueriesThatWereNotSent() {
     List<CompletableFuture<byte[]>> waiting = ask(1_000, new byte[0]);
     var unused = router.close("closed");
-    world.run();
+    loop.run();
     assertTrue(waiting.stream().allMatch(CompletableFuture::isCompletedExceptionally));
   }
 
@@ -199,16 +154,16 @@ final class RequestRouterTest {
     ask(1, new byte[0]);
     answerAll(new byte[0]);
 
-    world.advance(Duration.ofNanos(Session.MAX_IDLE_NANOS + 1));
+    loop.advance(Duration.ofNanos(Session.MAX_IDLE_NANOS + 1));
     propose(GroupKey.of("later"), result -> {});
     answerAll(new byte[0]);
 
     propose(proposedTo, result -> {});
-    world.run();
-    assertNull(world.lastPreferred);
+    loop.run();
+    assertNull(routes.lastPreferred);
     ask(1, new byte[0]);
-    world.run();
-    assertNull(world.lastPreferred);
+    loop.run();
+    assertNull(routes.lastPreferred);
   }
 
   @Test
