@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.core;
 
+import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
 import java.util.Comparator;
@@ -25,6 +26,9 @@ final class BallotReleases {
 
   /** The former members to which a release was not repeated until they acknowledged it. */
   private final Set<Integer> skipped = new TreeSet<>();
+
+  /** The version of the membership at the end of the last step. */
+  private long settledVersion;
 
   BallotReleases(long retryNanos, BuiltInState state, StepOutput out) {
     this.state = state;
@@ -76,12 +80,12 @@ final class BallotReleases {
 
   /** Repeats the last release to the skipped nodes that are members again. */
   void settle(long now) {
-    if (!skipped.isEmpty()) {
-      skipped.stream()
-          .filter(state.membership()::contains)
-          .toList()
-          .forEach(node -> connected(node, now));
+    Membership membership = state.membership();
+    if (membership.version() == settledVersion) {
+      return;
     }
+    settledVersion = membership.version();
+    skipped.stream().filter(membership::contains).toList().forEach(node -> connected(node, now));
   }
 
   long deadline() {
