@@ -98,6 +98,14 @@ public interface Admission {
   default void otherDirectoryExpected(int byNode) {}
 
   /**
+   * Whether the calls of this node may cause {@link #otherDirectoryExpected} on other nodes.
+   * Thread: network loop.
+   */
+  default boolean mayExcludeOthers() {
+    return true;
+  }
+
+  /**
    * Called when a node with the same cluster name has connected, before it is admitted or refused.
    * Thread: network loop.
    *

@@ -50,7 +50,7 @@ final class Handshake {
    */
   Hello introduction(Lane lane, Member to, boolean isMember) {
     Hello.Builder hello = hello(lane, to.nodeId()).setExpectedNode(to.nodeId());
-    if (isMember) {
+    if (isMember && admission.mayExcludeOthers()) {
       hello.getExpectedMemberBuilder().setNode(to.nodeId()).setHost(to.host()).setPort(to.port());
     }
     byte[] dataId = admission.dataIdOf(to.nodeId());

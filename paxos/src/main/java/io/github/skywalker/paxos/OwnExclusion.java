@@ -88,6 +88,15 @@ final class OwnExclusion {
     }
   }
 
+  /**
+   * Whether this node only follows, both by its options and by the memberships of its groups. It
+   * cannot continue an earlier cluster then, so its calls exclude no other node.
+   */
+  boolean isKnownFollower() {
+    return knownFollowers.test(self)
+        && groups.stream().noneMatch(group -> group.readOnly().membership().contains(self));
+  }
+
   private void store(String why) {
     try {
       directory.noteExclusion(why);

@@ -193,6 +193,11 @@ final class PeerAdmission implements Admission {
     }
   }
 
+  @Override
+  public boolean mayExcludeOthers() {
+    return !exclusion.isKnownFollower();
+  }
+
   /** Uses a format, because another node has reported it as finalized. Thread: any. */
   private void follow(int format) {
     if (format > NodeDirectory.NEWEST_FORMAT) {

@@ -344,6 +344,11 @@ public final class HookedWorld implements World {
     }
 
     @Override
+    public boolean mayExcludeOthers() {
+      return admission.mayExcludeOthers();
+    }
+
+    @Override
     public void refusedBy(int node, Hello refusal) {
       admission.refusedBy(node, refusal);
     }

@@ -17,6 +17,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster that has grown from one node, whose founder loses its disk. Rule S5. */
 final class LostFounderTest {
@@ -27,6 +29,8 @@ final class LostFounderTest {
   void theFounderHaltsWhenAMemberCallsItAndStaysHaltedAfterARestart() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 1, 3).startFounders();
         LogLines log = new LogLines(OwnExclusion.class)) {
+      // Members halt the founder, even if their outdated options call them followers.
+      cluster.nodeOptions = node -> node.knownFollowers(id -> id != 1);
       assertEquals(Status.OK, cluster.propose(1, "old").status());
       for (int id = 2; id <= 3; id++) {
         cluster.start(id);
@@ -41,6 +45,7 @@ final class LostFounderTest {
       cluster.stop(1);
       MoreFiles.deleteRecursively(cluster.dataDirectory(1), RecursiveDeleteOption.ALLOW_INSECURE);
 
+      cluster.nodeOptions = node -> node;
       Node founder = cluster.start(1);
       await(() -> founder.report(0).phase() == Phase.HALTED);
       assertEquals(1, log.count("ERROR", "knows node 1 with another data directory"));
@@ -60,16 +65,18 @@ final class LostFounderTest {
     }
   }
 
-  @Test
-  void aKnownFollowerOfAnEarlierClusterDoesNotHaltTheOnlyMember() throws Exception {
+  @ParameterizedTest(name = "known to node {0}")
+  @ValueSource(ints = {1, 2})
+  void aKnownFollowerOfAnEarlierClusterDoesNotHaltTheOnlyMember(int knownTo) throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 1, 2).startFounders()) {
       assertEquals(Status.OK, cluster.propose(1, "earlier").status());
       cluster.start(2);
       cluster.catchUp(2);
       List.of(1, 2).forEach(cluster::stop);
       MoreFiles.deleteRecursively(cluster.dataDirectory(1), RecursiveDeleteOption.ALLOW_INSECURE);
-      cluster.nodeOptions = node -> node.knownFollowers(id -> id == 2);
+      cluster.nodeOptions = node -> node.knownFollowers(id -> id == 2 && knownTo == 1);
       cluster.startFounders();
+      cluster.nodeOptions = node -> node.knownFollowers(id -> id == 2 && knownTo == 2);
 
       Node stray = cluster.start(2);
       await(() -> stray.health().toString().contains("of another cluster"));

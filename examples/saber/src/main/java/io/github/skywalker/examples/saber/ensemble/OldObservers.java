@@ -22,6 +22,7 @@ final class OldObservers {
 
   private static final Logger LOG = LoggerFactory.getLogger(OldObservers.class);
 
+  private final int ownId;
   private final List<ServerLine> lines;
 
   /** The nodes that have called since the last review, at their addresses in the file. */
@@ -33,14 +34,16 @@ final class OldObservers {
   private final Set<Integer> reported = new HashSet<>();
 
   OldObservers(Settings settings) {
+    ownId = settings.self().id();
     lines = settings.servers().stream().filter(ServerLine::isObserver).toList();
   }
 
-  /** Implements {@link NodeOptions#knownFollowers}. Thread: any. */
+  /** Implements {@link NodeOptions#knownFollowers}, also for this server itself. Thread: any. */
   boolean isObserver(int caller) {
     Optional<ServerLine> line =
         lines.stream().filter(each -> each.id() == ServerLine.idOf(caller)).findFirst();
-    line.ifPresent(found -> callers.put(caller, Servers.at(found.member(), caller)));
+    line.filter(found -> found.id() != ownId)
+        .ifPresent(found -> callers.put(caller, Servers.at(found.member(), caller)));
     return line.isPresent() && !promoted.contains(caller);
   }
 

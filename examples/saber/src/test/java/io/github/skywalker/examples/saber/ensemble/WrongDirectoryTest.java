@@ -75,6 +75,19 @@ class WrongDirectoryTest {
   }
 
   @Test
+  void anObserverWithOldDataDoesNotHaltAParticipantWhoseFileLacksIt() throws Exception {
+    try (ChangingCluster cluster = new ChangingCluster(directory, 2)) {
+      List<String> lines = startWithObserver(cluster);
+      Writes writes = foundAgain(cluster, List.of(cluster.line(1)));
+
+      cluster.launchWith(2, lines);
+      Await.until("it explains", () -> cluster.ruok(2).contains("empty " + cluster.data(2)));
+      assertFalse(hasHalted(cluster, 1));
+      writes.checkAndAdd(1);
+    }
+  }
+
+  @Test
   void aMemberHaltsASecondEnsembleAlsoIfTheFilesCallItAnObserver() throws Exception {
     try (ChangingCluster cluster = new ChangingCluster(directory, 2)) {
       List<String> lines = startWithObserver(cluster);
