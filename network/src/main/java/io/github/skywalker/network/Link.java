@@ -190,7 +190,7 @@ final class Link {
   void ended(OutgoingConnection by, String reason) {
     if (by == second) {
       second = null;
-      peer.attemptFailed(this, by.address(), reason);
+      peer.attemptFailed(this, by, reason);
       beginSecondIfHanging();
       testAddress();
       return;
@@ -200,7 +200,7 @@ final class Link {
     }
     boolean isAbsent = state == State.CONNECTING && by.foundNobody();
     if (state == State.CONNECTING) {
-      peer.attemptFailed(this, by.address(), reason);
+      peer.attemptFailed(this, by, reason);
     } else if (System.nanoTime() - openedNanos > backoff.maxPauseNanos()) {
       backoff.reset();
     }

@@ -25,6 +25,8 @@ final class OutgoingConnection extends Connection {
   /** The reason why the connection has failed; null if none is known. */
   private @Nullable String failure;
 
+  private boolean isPortClosed;
+
   /**
    * Creates a connection that is not established yet.
    *
@@ -48,6 +50,11 @@ final class OutgoingConnection extends Connection {
   /** Whether no node was behind the address. A proxy accepts the connection then, and closes it. */
   boolean foundNobody() {
     return !established || failure == null;
+  }
+
+  /** Whether the host has refused the TCP connection. */
+  boolean isPortClosed() {
+    return isPortClosed;
   }
 
   /** The id of the expected node, and the address that this connection leads to. */
@@ -135,7 +142,8 @@ final class OutgoingConnection extends Connection {
   }
 
   /** Called when no connection could be established. */
-  void unreachable(String reason) {
+  void unreachable(String reason, boolean isPortClosed) {
+    this.isPortClosed = isPortClosed;
     failing(reason);
     close();
     ended();

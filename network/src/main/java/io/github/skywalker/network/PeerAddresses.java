@@ -25,8 +25,10 @@ final class PeerAddresses {
   /** The number of the last attempt at each address. */
   private final Map<Member, Long> attempts = new HashMap<>();
 
-  /** The addresses at which the last attempt has failed, with the reason. */
-  private final Map<Member, String> failures = new LinkedHashMap<>();
+  private record Failure(String reason, boolean isPortClosed) {}
+
+  /** The addresses at which the last attempt has failed. */
+  private final Map<Member, Failure> failures = new LinkedHashMap<>();
 
   /** The addresses at which the last attempt has succeeded. */
   private final Set<Member> working = new HashSet<>();
@@ -163,22 +165,27 @@ final class PeerAddresses {
   }
 
   /** Called when an attempt has failed. */
-  void failed(Member address, String reason) {
+  void failed(Member address, String reason, boolean isPortClosed) {
     working.remove(address);
-    failures.put(address, reason);
+    failures.put(address, new Failure(reason, isPortClosed));
   }
 
   boolean hasFailed(Member address) {
     return failures.containsKey(address);
   }
 
+  /** Whether the host has refused the last attempt at each address. */
+  boolean areAllPortsClosed() {
+    return all().stream().map(failures::get).allMatch(last -> last != null && last.isPortClosed());
+  }
+
   /** Returns why the peer cannot be reached: the reason of the last failure at each address. */
   String failures() {
     if (failures.size() == 1) {
-      return failures.values().iterator().next();
+      return failures.values().iterator().next().reason();
     }
     List<String> all = new ArrayList<>();
-    failures.forEach((address, reason) -> all.add("at " + show(address) + ": " + reason));
+    failures.forEach((address, last) -> all.add("at " + show(address) + ": " + last.reason()));
     return String.join("; ", all);
   }
 

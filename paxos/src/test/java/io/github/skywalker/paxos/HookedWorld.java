@@ -311,6 +311,11 @@ public final class HookedWorld implements World {
     }
 
     @Override
+    public boolean isPortClosed(int node) {
+      return network.isPortClosed(node);
+    }
+
+    @Override
     public void close() {
       network.close();
     }

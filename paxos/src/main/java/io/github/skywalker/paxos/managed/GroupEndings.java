@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.managed;
 
-import com.google.common.base.Splitter;
 import com.google.common.base.Throwables;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.primitives.Longs;
@@ -16,6 +15,7 @@ import io.github.skywalker.proto.KeptReplica;
 import io.github.skywalker.proto.RecoverGroup;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -49,8 +49,8 @@ final class GroupEndings {
   private final Set<Ending> pausing = new LinkedHashSet<>();
 
   /** The deleted groups whose end this node has not seen in time, by name. Thread: any. */
-  private final Map<String, CatalogGroup> unconfirmed =
-      CacheBuilder.newBuilder().maximumSize(MAX_UNCONFIRMED).<String, CatalogGroup>build().asMap();
+  private final Map<String, EndedGroup> unconfirmed =
+      CacheBuilder.newBuilder().maximumSize(MAX_UNCONFIRMED).<String, EndedGroup>build().asMap();
 
   GroupEndings(
       NodeResources resources,
@@ -123,7 +123,10 @@ final class GroupEndings {
               .thenCompose(
                   seen ->
                       access.submit(CatalogCommand.newBuilder().setRecover(recoveryOf(row, seen))))
-              .thenCompose(done -> awaitEnd(row, node -> true).thenApply(ended -> done.getGroup()));
+              .thenCompose(
+                  done ->
+                      awaitEnd(EndedGroup.of(row), node -> true)
+                          .thenApply(ended -> done.getGroup()));
         });
   }
 
@@ -176,7 +179,7 @@ final class GroupEndings {
     return whenCurrent(
         () -> {
           CatalogGroup row = view.catalog().group(name);
-          CatalogGroup deleted = unconfirmed.get(name);
+          EndedGroup deleted = unconfirmed.get(name);
           if (row == null && deleted != null) {
             return awaitDeletion(deleted);
           } else if (row == null) {
@@ -190,40 +193,41 @@ final class GroupEndings {
                       // unknown here.
                       awaitDeletion(
                           done.getGroup() == row.getId()
-                              ? row
+                              ? EndedGroup.of(row)
                               : onAllNodes(name, done.getGroup())));
         });
   }
 
   /** A repetition of the call waits again, although the catalog no longer has the name. */
-  private CompletableFuture<Void> awaitDeletion(CatalogGroup row) {
-    return awaitEnd(row, this::isGone)
+  private CompletableFuture<Void> awaitDeletion(EndedGroup group) {
+    return awaitEnd(group, this::hasStopped)
         .whenComplete(
             (ended, failure) -> {
               var unused =
                   failure == null
-                      ? unconfirmed.remove(row.getName())
-                      : unconfirmed.put(row.getName(), row);
+                      ? unconfirmed.remove(group.name())
+                      : unconfirmed.put(group.name(), group);
             });
   }
 
-  private CatalogGroup onAllNodes(String name, int group) {
-    CatalogGroup.Builder row = CatalogGroup.newBuilder().setId(group).setName(name);
-    view.catalog().nodes().forEach(node -> row.addFounders(node.getMember().getNode()));
-    return row.build();
+  private EndedGroup onAllNodes(String name, int group) {
+    List<Integer> nodes = new ArrayList<>();
+    view.catalog().nodes().forEach(node -> nodes.add(node.getMember().getNode()));
+    return new EndedGroup(group, name, nodes, 1);
   }
 
   /** Fails if the members that cannot learn of a deletion are enough to serve the group. */
   private CompletableFuture<Void> requireReachable(CatalogGroup row) {
-    if (cutOff(row, view::isUp).size() < leastMajority(row)) {
+    EndedGroup group = EndedGroup.of(row);
+    if (cutOff(group, view::isUp).size() < group.majority()) {
       return CompletableFuture.completedFuture(null);
     }
     return surveys
         .of(List.of(row))
         .thenAccept(
             seen -> {
-              List<Integer> cutOff = cutOff(row, seen::runs);
-              if (cutOff.size() >= leastMajority(row)) {
+              List<Integer> cutOff = cutOff(group, seen::runs);
+              if (cutOff.size() >= group.majority()) {
                 throw new NodeException(
                     Status.UNAVAILABLE,
                     "the group \""
@@ -236,64 +240,75 @@ final class GroupEndings {
             });
   }
 
-  private List<Integer> cutOff(CatalogGroup row, IntPredicate runs) {
-    return possibleMembers(row).stream().filter(node -> !runs.test(node) && !isGone(node)).toList();
+  private List<Integer> cutOff(EndedGroup group, IntPredicate runs) {
+    return group.nodes().stream()
+        .filter(node -> !runs.test(node) && !isGivenUp(node) && !hasStopped(node))
+        .toList();
   }
 
-  /** Whether a silent node was given up, or its host answers that no process listens. */
-  private boolean isGone(int node) {
+  /** Whether a silent node lets a deletion begin. It may still run, so the call may not succeed. */
+  private boolean isGivenUp(int node) {
     CatalogNode row = view.catalog().node(node);
-    return row == null
-        || row.getState() != CatalogNode.State.ACTIVE
-        || network.failure(node).filter(GroupEndings::isRefusedEverywhere).isPresent();
+    return row == null || row.getState() != CatalogNode.State.ACTIVE;
   }
 
-  private static boolean isRefusedEverywhere(String failures) {
-    return Splitter.on("; ")
-        .splitToStream(failures)
-        .allMatch(each -> each.contains("Connection refused"));
+  /** Whether another node has the address of a silent one, or no process listens there. */
+  private boolean hasStopped(int node) {
+    CatalogNode row = view.catalog().node(node);
+    return (row != null && row.getState() == CatalogNode.State.LOST) || network.isPortClosed(node);
   }
 
   /* The end of the former group. */
 
-  /** The catalog may not know yet that a move has changed the members. */
-  private static Set<Integer> possibleMembers(CatalogGroup row) {
-    Set<Integer> nodes =
-        new TreeSet<>(row.getMembersCount() == 0 ? row.getFoundersList() : row.getMembersList());
-    nodes.add(row.getMove().getTo());
-    nodes.remove(0);
-    return nodes;
-  }
+  /**
+   * A group that is deleted or recovered.
+   *
+   * @param nodes the nodes that may be its members
+   * @param majority the fewest of them that may be able to serve it
+   */
+  private record EndedGroup(int id, String name, List<Integer> nodes, int majority) {
 
-  private static int leastMajority(CatalogGroup row) {
-    boolean shrinks = row.hasMove() && row.getMove().getTo() == 0;
-    return (row.getMembersCount() - (shrinks ? 1 : 0)) / 2 + 1;
+    /** The catalog may not know yet that a move has changed the members. */
+    static EndedGroup of(CatalogGroup row) {
+      Set<Integer> nodes =
+          new TreeSet<>(row.getMembersCount() == 0 ? row.getFoundersList() : row.getMembersList());
+      nodes.add(row.getMove().getTo());
+      nodes.remove(0);
+      boolean shrinks = row.hasMove() && row.getMove().getTo() == 0;
+      int majority = (row.getMembersCount() - (shrinks ? 1 : 0)) / 2 + 1;
+      return new EndedGroup(row.getId(), row.getName(), List.copyOf(nodes), majority);
+    }
+
+    /** Returns the subject of a survey among all possible members. */
+    CatalogGroup surveyed() {
+      return CatalogGroup.newBuilder().setId(id).addAllMembers(nodes).build();
+    }
   }
 
   /**
    * Waits until the replicas that may be open are no majority, and up to a lease for those on the
    * other running nodes.
    *
-   * @param isGone whether a node that no other one hears has stopped
+   * @param hasStopped whether a node that no other one hears has stopped
    */
-  private CompletableFuture<Void> awaitEnd(CatalogGroup row, IntPredicate isGone) {
-    Ending ending = new Ending(row, isGone);
+  private CompletableFuture<Void> awaitEnd(EndedGroup group, IntPredicate hasStopped) {
+    Ending ending = new Ending(group, hasStopped);
     loop.execute(ending::look);
     return ending.done;
   }
 
   /** The wait for the end of a group that this node's copy of the catalog has removed. */
   private final class Ending {
-    private final CatalogGroup row;
-    private final IntPredicate isGone;
+    private final EndedGroup group;
+    private final IntPredicate hasStopped;
     private final long catalogInstance = view.catalogUpTo();
     private final long began = clock.nanos();
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     private long pauseNanos = FIRST_PAUSE_NANOS;
 
-    Ending(CatalogGroup row, IntPredicate isGone) {
-      this.row = row;
-      this.isGone = isGone;
+    Ending(EndedGroup group, IntPredicate hasStopped) {
+      this.group = group;
+      this.hasStopped = hasStopped;
     }
 
     void resume() {
@@ -305,7 +320,7 @@ final class GroupEndings {
     void look() {
       var unused =
           surveys
-              .of(List.of(row))
+              .of(List.of(group.surveyed()))
               .whenComplete(
                   (seen, failure) -> {
                     String obstacle =
@@ -326,16 +341,19 @@ final class GroupEndings {
     }
 
     private @Nullable String obstacle(Sightings seen) {
-      Set<Integer> open = possibleMembers(row);
-      open.addAll(seen.holders(row.getId()));
+      Set<Integer> open = new TreeSet<>(group.nodes());
+      open.addAll(seen.holders(group.id()));
       open.removeIf(
           node ->
               seen.runs(node)
-                  ? seen.hasEnded(node, row.getId(), catalogInstance)
-                  : isGone.test(node));
+                  ? seen.hasEnded(node, group.id(), catalogInstance)
+                  : hasStopped.test(node));
       boolean isPatient = clock.nanos() - began < leaseNanos && open.stream().anyMatch(seen::runs);
-      return isPatient || open.size() >= leastMajority(row)
-          ? "the nodes " + open + " have not closed their replicas"
+      return isPatient || open.size() >= group.majority()
+          ? "the nodes "
+              + open
+              + " have not closed their replicas. If they are switched off for good, nothing is"
+              + " left to do"
           : null;
     }
 
@@ -344,9 +362,9 @@ final class GroupEndings {
           new NodeException(
               Status.TIMEOUT,
               "the catalog has ended group "
-                  + row.getId()
+                  + group.id()
                   + " (\""
-                  + row.getName()
+                  + group.name()
                   + "\"), but that group may still answer requests: "
                   + obstacle));
     }

@@ -8,6 +8,7 @@ import static io.github.skywalker.paxos.backup.ManagedCalls.valuesOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Catalog;
@@ -25,6 +26,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
@@ -277,10 +280,13 @@ final class ManagedRecoveryTest {
     for (int id : remainingIds) {
       cluster.catalog(lost.get(0)).drain(id).join();
     }
-    cluster.catalog(lost.get(0)).deleteGroup("living").join();
+    // The members of the group run, so they never confirm its end.
+    CompletableFuture<Void> deletion = cluster.catalog(lost.get(0)).deleteGroup("living");
+    cluster.awaitLayout(lost.get(0), layout -> layout.group("living").isEmpty());
     assertEquals(2, catalog.layout().nodes().stream().filter(Layout.Host::isUp).count());
     cluster.loseDisk(lost.get(0));
     cluster.loseDisk(lost.get(1));
+    assertThrows(CompletionException.class, deletion::join);
 
     Await.seconds(30)
         .until(
