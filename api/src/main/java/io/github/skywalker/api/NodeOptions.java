@@ -121,8 +121,9 @@ public final class NodeOptions {
    * Tells by a node id whether that node only follows groups. The only member of a group halts when
    * a node calls that knows its id and address with another data directory, because it may have
    * founded a second cluster. A known follower is only refused in that case: it cannot continue the
-   * earlier cluster. The predicate is asked at each such call, on the network thread, and must not
-   * block.
+   * earlier cluster. A node for whose own id the predicate is true halts no other node, unless it
+   * is a member of a group. The predicate is asked during handshakes, on the network thread, and
+   * must not block.
    *
    * <p>Default: true for no node.
    */

@@ -47,6 +47,7 @@ final class RepairsRun {
                 this::repeatedDeletion));
     Collections.rotate(steps, (int) (1 - script.swarm.seed.number() % steps.size()));
     steps.add(0, () -> cluster.start(script.hosts.subList(0, 5)));
+    steps.add(this::deletionDuringDrain);
     cluster.play(steps);
   }
 
@@ -112,6 +113,26 @@ final class RepairsRun {
     cluster.require(
         !members().isEmpty(), "a refused deletion changes nothing", "group %d is gone", group);
     cluster.delete(NAME);
+  }
+
+  /** A drain lets the deletion begin, but does not stop a member that is only cut off. */
+  private void deletionDuringDrain() {
+    int group = cluster.create(NAME, 1);
+    List<Host> members = members();
+    List<Host> others = cluster.runningExcept(members);
+    Catalog catalog = ManagedScript.catalog(cluster.anyOf(others));
+    cluster.part(members, others);
+    cluster.pass(3);
+    cluster.call("the drain", () -> catalog.drain(members.get(0).nodeId()));
+    requireSilence(catalog.deleteGroup(NAME).thenCompose(done -> answers(members, group)), group);
+    cluster.require(
+        !cluster.succeeds("the search for the name", catalog.findGroup(NAME)),
+        "a group on a drained node can be deleted",
+        "group %d is left",
+        group);
+    cluster.heal();
+    cluster.call("the repeated deletion", () -> catalog.deleteGroup(NAME));
+    requireSilence(answers(members, group), group);
   }
 
   /** The only member is cut off just before the call, which cannot know that yet. */
