@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * The requests with an id that a group has executed, with their first results. Rules E8, E9.
  *
  * <p>The ids depend only on the log, so all nodes execute the same requests. The outputs may
- * differ: a node does not know those that its machines had executed before it was started.
+ * differ: a node does not know those that its machines had executed before it was started, or that
+ * newer outputs of its other groups have displaced.
  *
  * <p>Thread: apply loop.
  */
@@ -37,7 +38,7 @@ final class RequestTable {
   /** The largest output that is kept. */
   static final int MAX_OUTPUT_BYTES = 1 << 10;
 
-  /** The most bytes of all outputs together. The oldest are dropped first. */
+  /** The most bytes of all outputs of this table. The oldest are dropped first. */
   static final int MAX_OUTPUTS_BYTES = 16 << 20;
 
   private static final byte FORMAT = 1;
@@ -50,12 +51,20 @@ final class RequestTable {
    *
    * @param output null if the machine has returned null, or the output was not kept
    */
-  private record Row(long instance, byte @Nullable [] output, boolean isOutputKnown) {
-
-    int bytes() {
-      return output == null ? 0 : output.length;
+  private record Row(long instance, RequestOutputs.@Nullable Kept output, boolean isOutputKnown) {
+    RowCopy read(RequestId request) {
+      byte[] bytes = output == null ? null : output.bytes();
+      return new RowCopy(
+          request, instance, bytes, isOutputKnown && (output == null || bytes != null));
     }
   }
+
+  /** A row with the output that it had at one moment. */
+  @SuppressWarnings("ArrayRecordComponent")
+  private record RowCopy(
+      RequestId request, long instance, byte @Nullable [] output, boolean isOutputKnown) {}
+
+  private final RequestOutputs outputs;
 
   private final TreeMap<RequestId, Row> rows = new TreeMap<>();
 
@@ -77,6 +86,10 @@ final class RequestTable {
   /** The outputs up to this request were dropped, because they used too much memory. */
   private @Nullable RequestId droppedUpTo;
 
+  RequestTable(StoredResults store) {
+    this.outputs = store.requestOutputs;
+  }
+
   /**
    * Returns the first result of a request; null if it must be executed now.
    *
@@ -85,8 +98,9 @@ final class RequestTable {
   @Nullable FirstResult find(RequestId request, long time) {
     Row row = rows.get(request);
     if (row != null) {
-      byte[] output = row.output == null ? null : row.output.clone();
-      return new FirstResult(row.instance, output, row.isOutputKnown);
+      RowCopy found = row.read(request);
+      byte[] output = found.output == null ? null : found.output.clone();
+      return new FirstResult(row.instance, output, found.isOutputKnown);
     }
     Long instance = ahead.get(request);
     if (instance != null) {
@@ -111,7 +125,7 @@ final class RequestTable {
     long latest = time + MAX_AHEAD_MILLIS;
     while (!rows.isEmpty() && rows.lastKey().millis() > latest) {
       Map.Entry<RequestId, Row> last = rows.pollLastEntry();
-      outputBytes -= last.getValue().bytes();
+      dropOutput(last.getValue());
       ahead.put(last.getKey(), last.getValue().instance);
     }
     droppedUpTo = null;
@@ -135,18 +149,28 @@ final class RequestTable {
       RequestId request, long time, long instance, @Nullable Object output, boolean isOutputKnown) {
     byte[] kept =
         output instanceof byte[] bytes && bytes.length <= MAX_OUTPUT_BYTES ? bytes.clone() : null;
-    Row row = new Row(instance, kept, isOutputKnown && (output == null || kept != null));
-    rows.put(request, row);
-    outputBytes += row.bytes();
+    put(request, instance, kept, isOutputKnown && (output == null || kept != null));
     while (rows.size() > MAX_REQUESTS || rows.firstKey().millis() < time - RETENTION_MILLIS) {
       Map.Entry<RequestId, Row> first = rows.pollFirstEntry();
       forgottenUpTo = Math.max(forgottenUpTo, first.getKey().millis());
-      outputBytes -= first.getValue().bytes();
+      dropOutput(first.getValue());
     }
     while (!ahead.isEmpty() && ahead.firstKey().millis() < time - RETENTION_MILLIS) {
       forgottenUpTo = Math.max(forgottenUpTo, ahead.pollFirstEntry().getKey().millis());
     }
     dropOutputs();
+  }
+
+  private void put(RequestId request, long instance, byte @Nullable [] output, boolean isKnown) {
+    rows.put(request, new Row(instance, output == null ? null : outputs.keep(output), isKnown));
+    outputBytes += output == null ? 0 : output.length;
+  }
+
+  private void dropOutput(Row row) {
+    if (row.output != null) {
+      outputBytes -= row.output.length;
+      outputs.drop(row.output);
+    }
   }
 
   private void dropOutputs() {
@@ -160,7 +184,7 @@ final class RequestTable {
       droppedUpTo = next.getKey();
       Row row = next.getValue();
       if (row.output != null) {
-        outputBytes -= row.bytes();
+        dropOutput(row);
         rows.put(next.getKey(), new Row(row.instance, null, false));
       }
     }
@@ -179,22 +203,22 @@ final class RequestTable {
 
   /** Like {@link #copy()}, with the encoded sessions, which follow the requests in their file. */
   Copy copy(byte[] sessions) {
-    List<Map.Entry<RequestId, Row>> all = new ArrayList<>(rows.size());
-    rows.forEach((request, row) -> all.add(Map.entry(request, row)));
+    List<RowCopy> all = new ArrayList<>(rows.size());
+    rows.forEach((request, row) -> all.add(row.read(request)));
     return new Copy(forgottenUpTo, all, forgottenAheadUpTo, new TreeMap<>(ahead), sessions);
   }
 
   /** The content of a table at one instance. Never changed. Thread: any. */
   static final class Copy {
     private final long forgottenUpTo;
-    private final List<Map.Entry<RequestId, Row>> rows;
+    private final List<RowCopy> rows;
     private final long forgottenAheadUpTo;
     private final Map<RequestId, Long> ahead;
     private final byte[] sessions;
 
     private Copy(
         long forgottenUpTo,
-        List<Map.Entry<RequestId, Row>> rows,
+        List<RowCopy> rows,
         long forgottenAheadUpTo,
         Map<RequestId, Long> ahead,
         byte[] sessions) {
@@ -213,10 +237,9 @@ final class RequestTable {
       out.writeByte(isAfterReset ? FORMAT_AFTER_RESET : FORMAT);
       out.writeLong(forgottenUpTo);
       out.writeInt(rows.size());
-      for (Map.Entry<RequestId, Row> each : rows) {
-        Row row = each.getValue();
-        out.writeLong(each.getKey().millis());
-        out.writeLong(each.getKey().random());
+      for (RowCopy row : rows) {
+        out.writeLong(row.request.millis());
+        out.writeLong(row.request.random());
         out.writeLong(row.instance);
         out.writeBoolean(row.isOutputKnown);
         out.writeShort(row.output == null ? -1 : row.output.length);
@@ -246,11 +269,11 @@ final class RequestTable {
    * @throws IOException if the bytes are not an encoded table
    */
   byte[] restore(byte @Nullable [] encoded) throws IOException {
+    rows.values().forEach(this::dropOutput);
     rows.clear();
     ahead.clear();
     forgottenAheadUpTo = 0;
     forgottenUpTo = 0;
-    outputBytes = 0;
     droppedUpTo = null;
     if (encoded == null) {
       return new byte[0];
@@ -267,9 +290,7 @@ final class RequestTable {
       boolean isOutputKnown = in.readBoolean();
       int length = in.readShort();
       byte[] output = length < 0 ? null : in.readNBytes(length);
-      Row row = new Row(instance, output, isOutputKnown);
-      rows.put(request, row);
-      outputBytes += row.bytes();
+      put(request, instance, output, isOutputKnown);
     }
     if (format == FORMAT_AFTER_RESET) {
       forgottenAheadUpTo = in.readLong();

@@ -54,7 +54,7 @@ final class StateMachines {
   /** The machines that need the time of the group. */
   private final List<StateMachine> timed;
 
-  private final RequestTable requests = new RequestTable();
+  private final RequestTable requests;
   private final SessionTable sessions;
   private final ExecutedVersions versions;
 
@@ -96,6 +96,7 @@ final class StateMachines {
       StoredResults results,
       Clock clock,
       BooleanSupplier stopped) {
+    this.requests = new RequestTable(results);
     this.sessions = new SessionTable(results);
     this.group = group;
     this.calls = new MachineCalls(group, clock);

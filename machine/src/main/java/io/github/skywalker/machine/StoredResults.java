@@ -32,6 +32,9 @@ public final class StoredResults {
   private final Pool large = new Pool(MAX_LARGE_BYTES);
   private final Pool small = new Pool(MAX_SMALL_BYTES);
 
+  /** The outputs of requests with an id, which have their own bound. Rule E8. */
+  final RequestOutputs requestOutputs = new RequestOutputs();
+
   /** Creates an empty store. */
   public StoredResults() {}
 

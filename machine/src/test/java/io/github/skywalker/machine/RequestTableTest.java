@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.RequestId;
 import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests which requests are executed, and which outputs are kept. */
@@ -17,7 +19,8 @@ final class RequestTableTest {
 
   private static final long NOW = 1_800_000_000_000L;
 
-  private final RequestTable table = new RequestTable();
+  private final StoredResults store = new StoredResults();
+  private final RequestTable table = new RequestTable(store);
 
   private void execute(RequestId request, Object output) {
     assertNull(table.find(request, NOW), "executed now");
@@ -77,13 +80,52 @@ final class RequestTableTest {
     assertTrue(first(new RequestId(NOW - 200_000 + newest, newest)).isOutputKnown());
   }
 
+  /** Adds requests with outputs of 1 KiB. */
+  private static void fill(RequestTable table, int mebibytes) {
+    byte[] output = new byte[RequestTable.MAX_OUTPUT_BYTES];
+    for (int i = 0; i < mebibytes << 10; i++) {
+      table.add(new RequestId(NOW, i), NOW, 7, output, true);
+    }
+  }
+
+  @Test
+  void theOutputsOfAllGroupsOfANodeHaveOneBound() throws IOException {
+    List<RequestTable> groups = Stream.generate(() -> new RequestTable(store)).limit(100).toList();
+    groups.forEach(group -> fill(group, 1));
+    long kept = 0;
+    for (RequestTable group : groups) {
+      for (int i = 0; i < 1 << 10; i++) {
+        byte[] output = group.find(new RequestId(NOW, i), NOW).output();
+        kept += output == null ? 0 : output.length;
+      }
+    }
+    assertTrue(kept > 30 << 20 && kept <= 32 << 20, kept + " bytes");
+    RequestId request = new RequestId(NOW, 0);
+    assertTrue(groups.get(99).find(request, NOW).isOutputKnown());
+    for (RequestTable oldest : List.of(groups.get(0), throughCheckpoint(groups.get(0)))) {
+      FirstResult found = oldest.find(request, NOW);
+      assertEquals(7, found.instance(), "the request is not executed again");
+      assertFalse(found.isOutputKnown());
+    }
+  }
+
+  @Test
+  void oneBusyGroupDisplacesNoOutputOfAnother() throws IOException {
+    RequestId request = new RequestId(NOW, 1);
+    execute(request, new byte[] {5});
+    RequestTable busy = new RequestTable(store);
+    fill(busy, 40);
+    busy.restore(busy.copy().encode());
+    assertArrayEquals(new byte[] {5}, first(request).output());
+  }
+
   @Test
   void aCheckpointHoldsTheTable() throws IOException {
     execute(new RequestId(NOW, 1), new byte[] {5});
     execute(new RequestId(NOW, -2), "text");
     table.add(new RequestId(NOW - RequestTable.RETENTION_MILLIS - 1, 3), NOW, 8, null, true);
     byte[] encoded = table.copy().encode();
-    RequestTable other = new RequestTable();
+    RequestTable other = new RequestTable(new StoredResults());
     other.restore(encoded);
     assertArrayEquals(encoded, other.copy().encode());
     assertArrayEquals(new byte[] {5}, other.find(new RequestId(NOW, 1), NOW).output());
@@ -106,7 +148,7 @@ final class RequestTableTest {
   private static final long YEAR = 365 * 86_400_000L;
 
   private static RequestTable throughCheckpoint(RequestTable from) throws IOException {
-    RequestTable to = new RequestTable();
+    RequestTable to = new RequestTable(new StoredResults());
     to.restore(from.copy().encode());
     return to;
   }
