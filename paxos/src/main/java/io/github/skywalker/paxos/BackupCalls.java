@@ -34,7 +34,7 @@ final class BackupCalls implements NodeCheckpoints {
   BackupCalls(Node node, NodePeers peers, String threadName) {
     this.node = node;
     this.network = peers.network;
-    this.channel = new ControlChannel(peers.admission, network, threadName, Long.MIN_VALUE);
+    this.channel = new ControlChannel(peers, threadName, Long.MIN_VALUE);
   }
 
   @Override

@@ -33,21 +33,23 @@ final class ControlChannel {
 
   private final PeerAdmission peerAdmission;
   private final Network network;
+  private final OpenCalls calls;
   private final ScheduledThreadPoolExecutor thread;
   private final AtomicLong requests = new AtomicLong();
 
   /** The requests that other nodes have not answered yet, by their number. */
   private final Map<Long, CompletableFuture<ControlAnswer>> pending = new ConcurrentHashMap<>();
 
-  ControlChannel(PeerAdmission peerAdmission, Network network, String threadName) {
-    this(peerAdmission, network, threadName, 0);
+  ControlChannel(NodePeers peers, String threadName) {
+    this(peers, threadName, 0);
   }
 
   /** Creates a channel whose requests have numbers above {@code lastId}. */
-  ControlChannel(PeerAdmission peerAdmission, Network network, String threadName, long lastId) {
+  ControlChannel(NodePeers peers, String threadName, long lastId) {
     requests.set(lastId);
-    this.peerAdmission = peerAdmission;
-    this.network = network;
+    this.peerAdmission = peers.admission;
+    this.network = peers.network;
+    this.calls = peers.calls;
     this.thread =
         new ScheduledThreadPoolExecutor(
             1,
@@ -82,14 +84,14 @@ final class ControlChannel {
 
   /**
    * Sends a request. The future fails with {@link NodeException} after the time limit, or earlier
-   * if the other node is lost or restarts.
+   * if the other node is lost or restarts, or this one is closed.
    */
   CompletableFuture<ControlAnswer> ask(int to, ControlRequest.Builder request, long seconds) {
     Optional<NodeException> reason = whyNotAsked(to);
     if (reason.isPresent()) {
       return CompletableFuture.failedFuture(reason.get());
     }
-    CompletableFuture<ControlAnswer> answer = new CompletableFuture<>();
+    CompletableFuture<ControlAnswer> answer = calls.begin();
     long start = startOf(to);
     long id = requests.incrementAndGet();
     pending.put(id, answer);

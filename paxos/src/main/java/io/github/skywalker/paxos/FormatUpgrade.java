@@ -77,6 +77,7 @@ final class FormatUpgrade {
   private final Executor callbacks;
 
   private final Network network;
+  private final OpenCalls openCalls;
   private final PeerDirectory peers;
   private final Collection<ReadOnlyGroup> groups;
 
@@ -95,6 +96,7 @@ final class FormatUpgrade {
       NodeResources resources,
       PeerAdmission peerAdmission,
       Network network,
+      OpenCalls openCalls,
       PeerDirectory peers,
       Collection<ReadOnlyGroup> groups) {
     this.self = resources.options().self();
@@ -104,6 +106,7 @@ final class FormatUpgrade {
     this.clock = resources.clock();
     this.callbacks = resources.loops().callbacks();
     this.network = network;
+    this.openCalls = openCalls;
     this.peers = peers;
     this.groups = groups;
   }
@@ -128,7 +131,7 @@ final class FormatUpgrade {
 
   /** Finalizes the upgrade, or joins the finalization that is in progress. Thread: any. */
   CompletableFuture<Formats> begin() {
-    CompletableFuture<Formats> answer = new CompletableFuture<>();
+    CompletableFuture<Formats> answer = openCalls.begin();
     loop.execute(() -> begin(NodeDirectory.NEWEST_FORMAT, answer));
     return answer;
   }

@@ -47,6 +47,8 @@ final class NodePeers {
   final TransferRate transferRate;
   final StateComparison comparison;
 
+  final OpenCalls calls = new OpenCalls();
+
   /** The groups that the peers have reported in their heartbeats. */
   final PeerGroups hosted = new PeerGroups();
 
@@ -81,6 +83,7 @@ final class NodePeers {
               resources,
               admission,
               network,
+              calls,
               directory,
               Collections2.transform(groups, Group::readOnly));
       this.transferRate =
@@ -136,8 +139,9 @@ final class NodePeers {
     startCheck.answered(node);
   }
 
-  /** Closes all connections. Can be called again. */
+  /** Closes all connections, and fails the calls that wait for peers. Can be called again. */
   void close() {
     network.close();
+    calls.close();
   }
 }

@@ -192,8 +192,7 @@ public final class PaxosNode implements Node {
                 world.clock()),
             nodeGroups.monitors.replicas,
             () -> peers.directory.nodesOf(readOnly),
-            peers.admission,
-            peers.network,
+            peers,
             nodeGroups.balancer,
             resources.loops().threadPrefix() + "control");
     peers.router.route(

@@ -20,7 +20,6 @@ import io.github.skywalker.api.NodeReport;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.api.StopCheck;
-import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.masters.MasterBalancer;
 import io.github.skywalker.paxos.monitoring.NodeReporter;
 import io.github.skywalker.paxos.monitoring.ReplicaCheck;
@@ -83,8 +82,7 @@ final class RemoteControl implements ClusterControl {
       NodeReporter reporter,
       ReplicaCheck replicas,
       Supplier<SortedSet<Member>> known,
-      PeerAdmission peerAdmission,
-      Network network,
+      NodePeers peers,
       MasterBalancer balancer,
       String threadName) {
     this.node = node;
@@ -94,7 +92,7 @@ final class RemoteControl implements ClusterControl {
     this.replicas = replicas;
     this.known = known;
     this.balancer = balancer;
-    this.channel = new ControlChannel(peerAdmission, network, threadName);
+    this.channel = new ControlChannel(peers, threadName);
     this.thread = channel.thread();
   }
 
