@@ -138,7 +138,7 @@ class ManagedCommandsTest {
     assertArrayEquals(command, Files.readAllBytes(file));
     expect(1, "save-command " + words + " --out " + file, "exists");
     expect(1, "skip-command " + group + " 1 99 --yes", "not the failed command");
-    expect(2, "skip-command " + words, "will ever execute");
+    expect(1, "skip-command " + words, "will ever execute");
     await(0, "skip-command " + words + " --yes", "The command is skipped");
     Await.slowly(30, "a write")
         .until(() -> cluster.node(0).propose(group, new byte[] {'a'}).join().status() == Status.OK);
