@@ -93,7 +93,8 @@ class ManagedScaleTest {
   private Script cluster() {
     Draws draws = new Draws(1);
     Experiment size =
-        new Experiment(List.of(), NODES, 0, 1, 0, Scheduler.SECONDS, (command, output) -> {}, null);
+        new Experiment(
+            List.of(), NODES, 0, 1, 0, true, Scheduler.SECONDS, (command, output) -> {}, null);
     Swarm swarm = new Swarm(draws, new Seed(Scenario.MANAGED, 1), Reduction.NOTHING, size);
     Trace trace = new Trace(scheduler, false, false);
     Judge judge = new Judge(trace);
