@@ -12,6 +12,7 @@ public final class OfflineExecution {
   private final StateMachines machines;
   private final BuiltInState state;
   private Skips skips = Skips.NONE;
+  private @Nullable MachineFailure failure;
 
   /**
    * Creates the execution of the values after a state.
@@ -58,8 +59,16 @@ public final class OfflineExecution {
     try {
       machines.execute(instance, state.time(), value.entries(), verdicts, skips);
     } catch (StateMachines.ExecutionFailedException failed) {
+      if (failed instanceof MachineFailedException call) {
+        failure = call.failure(value.entries(), verdicts);
+      }
       throw new IOException(failed.getMessage(), failed);
     }
+  }
+
+  /** Returns the call of a machine at which {@link #execute} has failed; null if there is none. */
+  public @Nullable MachineFailure failure() {
+    return failure;
   }
 
   /** A checkpoint without machines. */
