@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.service.cli;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
@@ -97,7 +98,8 @@ public final class ServerLifetime {
 
   /**
    * Returns why a node needs a restart; null if it does not. The groups of a closed node count as
-   * halted. A node that pauses, only learns, or has no majority needs no restart.
+   * halted. A node that pauses, only learns, or has no majority needs no restart. Nor does a halted
+   * replica of a managed group, because the cluster replaces it.
    */
   static @Nullable String findFailure(Node node) {
     for (int group : node.groups()) {
@@ -107,11 +109,19 @@ public final class ServerLifetime {
       } catch (NodeException hasLeft) {
         continue; // A managed group has moved to another node meanwhile.
       }
-      if (report.phase() == GroupReport.Phase.HALTED) {
+      if (report.phase() == GroupReport.Phase.HALTED && !isManaged(node, group)) {
         return "group " + group + " has halted: " + report.haltReason().orElse("see the log");
       }
     }
     return null;
+  }
+
+  private static boolean isManaged(Node node, int group) {
+    return group != Catalog.GROUP
+        && node.groups().contains(Catalog.GROUP)
+        && (group > Catalog.GROUP
+            || node.control().catalog().layout().groups().stream()
+                .anyMatch(its -> its.id() == group));
   }
 
   private void readInput() {
