@@ -136,8 +136,12 @@ final class ManagedRegistry implements HostedGroups {
   }
 
   private CompletableFuture<Void> open(int group, Callable<GroupOptions> options, Opening opening) {
-    return call(loops.ofOpening(group), () -> open(options.call(), opening))
-        .thenCompose(opened -> opened);
+    Executor loop = loops.ofOpening(group);
+    return CompletableFuture.completedFuture(options)
+        .thenComposeAsync(
+            // Both in one task, so that no other opening of the group comes between them.
+            create -> call(Runnable::run, create).thenCompose(made -> open(made, opening)),
+            loop);
   }
 
   /** Opens a group. Thread: the loop that opens it. */

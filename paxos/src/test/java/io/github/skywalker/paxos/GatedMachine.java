@@ -31,7 +31,9 @@ final class GatedMachine implements CloseableMachine, QueryMachine, Checkpoint {
   void call(String name) {
     if (name.equals(blocksIn)) {
       entered.countDown();
-      Uninterruptibles.awaitUninterruptibly(gate, 60, TimeUnit.SECONDS);
+      if (!Uninterruptibles.awaitUninterruptibly(gate, 60, TimeUnit.SECONDS)) {
+        throw new IllegalStateException(name + " was never released");
+      }
     }
     calls.add(name);
   }

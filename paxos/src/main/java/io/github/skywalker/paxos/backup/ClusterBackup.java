@@ -131,18 +131,17 @@ public final class ClusterBackup {
    */
   public static CompletableFuture<Long> checkpoint(Node node, int group) {
     return node.readBarrier(group, ReadConsistency.LINEARIZABLE)
-        .handle(
-            (applied, failure) -> {
-              if (failure != null) { // A group that waits at a command offers its log: Rule K6.
-                return ControlResult.ofFailure(failure).status() == Status.HALTED
+        .thenApply(applied -> applied > 0 || node.report(group).chosenUpTo() > 0)
+        .exceptionallyCompose( // A group that waits at a command offers its log: Rule K6.
+            failure ->
+                ControlResult.ofFailure(failure).status() == Status.HALTED
+                    ? CompletableFuture.completedFuture(true)
+                    : CompletableFuture.failedFuture(failure))
+        .thenCompose(
+            hasState ->
+                hasState
                     ? node.control().local().checkpoint(group)
-                    : CompletableFuture.<Long>failedFuture(failure);
-              }
-              return applied == 0 && node.report(group).chosenUpTo() == 0
-                  ? CompletableFuture.completedFuture(0L)
-                  : node.control().local().checkpoint(group);
-            })
-        .thenCompose(taken -> taken);
+                    : CompletableFuture.completedFuture(0L));
   }
 
   /**

@@ -3,7 +3,6 @@ package io.github.skywalker.paxos.operations;
 import static io.github.skywalker.paxos.operations.Parameter.COMMAND;
 import static io.github.skywalker.paxos.operations.Parameter.DOWN;
 import static io.github.skywalker.paxos.operations.Parameter.GROUP;
-import static io.github.skywalker.paxos.operations.Parameter.INSTANCE;
 
 import io.github.skywalker.api.FailedCommand;
 import io.github.skywalker.api.NodeException;
@@ -43,7 +42,7 @@ final class CommandOperations {
                     node.control()
                         .failedCommand(request.number(GROUP))
                         .thenApply(found -> List.of(content(found, request))))
-            .takes(GROUP, INSTANCE, COMMAND)
+            .takes(GROUP, Parameter.INSTANCE, COMMAND)
             .saving()
             .shows(
                 (request, rows) ->
@@ -63,10 +62,10 @@ final class CommandOperations {
                             node.control()
                                 .skipCommand(
                                     group,
-                                    Long.parseLong(request.text(INSTANCE)),
+                                    Long.parseLong(request.text(Parameter.INSTANCE)),
                                     request.number(COMMAND),
                                     Parameter.nodeIds(request.text(DOWN)))))
-            .takes(GROUP, INSTANCE, COMMAND, DOWN)
+            .takes(GROUP, Parameter.INSTANCE, COMMAND, DOWN)
             .previewedBy(failed)
             .warns(
                 "No replica of group {group} will ever execute command {command} of instance"
@@ -109,7 +108,7 @@ final class CommandOperations {
   }
 
   private static Row content(FailedCommand found, Request request) {
-    long instance = Long.parseLong(request.text(INSTANCE));
+    long instance = Long.parseLong(request.text(Parameter.INSTANCE));
     return found.commands().stream()
         .filter(each -> found.instance() == instance && each.number() == request.number(COMMAND))
         .findFirst()

@@ -50,6 +50,6 @@ class BallotReleasesTest {
       releases.settle(300 + step);
     }
     long allocated = threads.getCurrentThreadAllocatedBytes() - before;
-    assertTrue(allocated < 16 * steps, allocated + " bytes");
+    assertTrue(allocated < 16L * steps, allocated + " bytes");
   }
 }

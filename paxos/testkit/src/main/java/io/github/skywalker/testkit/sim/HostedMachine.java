@@ -132,6 +132,7 @@ final class HostedMachine implements QueryMachine {
   }
 
   @Override
+  @SuppressWarnings("NullAway") // does not see the annotation of the elements in another module
   public @Nullable Object[] executeAll(List<Execution> executions) throws Exception {
     @Nullable Object[] recorded = recorder.executeAll(executions);
     MachineCall call = MachineCall.of(executions);
