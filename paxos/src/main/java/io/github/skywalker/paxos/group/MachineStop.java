@@ -259,9 +259,11 @@ public final class MachineStop {
     if (known.equals(applier.skips())) {
       return;
     }
+    // A machine with its own state is ahead of a log that has failed or stalled before a crash.
+    boolean isPassed = skip.instance() <= addedUpTo || skip.spans(applier.heldUpTo());
     // The machines stop first, because they may not have reached the command yet.
     Cause outdated =
-        skip.instance() <= addedUpTo
+        isPassed
             ? outdate(
                 "command " + skip.command() + " of instance " + skip.instance() + " is skipped")
             : null;
