@@ -21,7 +21,7 @@ record HeardVersions(PeerGroups peers, Grants grants, Clock clock, NodeDirectory
 
   @Override
   public boolean isUp(int node) {
-    return peers.isConnected(node) && grants.hears(node, clock.nanos()) && !peers.isClosing(node);
+    return peers.isConnected(node) && grants.hears(node, clock.nanos());
   }
 
   @Override

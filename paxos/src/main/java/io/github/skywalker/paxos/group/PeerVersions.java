@@ -20,7 +20,7 @@ public interface PeerVersions {
   /** Returns the connected nodes. */
   List<Integer> nodes();
 
-  /** Returns whether a node is connected, was heard from within the lease, and is not closing. */
+  /** Returns whether a node is connected, and was heard from within the lease. */
   boolean isUp(int node);
 
   /**
