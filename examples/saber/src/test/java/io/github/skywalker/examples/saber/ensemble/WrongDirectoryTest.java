@@ -59,11 +59,15 @@ class WrongDirectoryTest {
       List<String> lines = startWithObserver(cluster);
       Writes writes = foundAgain(cluster, lines);
 
-      cluster.launchWith(2, lines);
+      // Only the participant knows it as an observer.
+      cluster.launchWith(2, List.of(cluster.line(1), cluster.line(2)));
       Await.until(
           "the observer has called",
           () -> hasHalted(cluster, 1) || log.count("WARN", "observer 2") > 0);
       assertFalse(hasHalted(cluster, 1));
+      cluster.stop(2);
+
+      cluster.launchWith(2, lines);
       Await.until("it explains", () -> cluster.ruok(2).contains("empty " + cluster.data(2)));
       assertFalse(cluster.ruok(2).contains("stop all servers"));
       writes.checkAndAdd(1);
