@@ -52,7 +52,7 @@ public final class MachineRenewal {
    * Closes the old machines, and starts new ones. Thread: any.
    *
    * @param options creates the machines and the listeners, on a thread that may block
-   * @return completed when the replay is queued, or the replica has halted
+   * @return completed when the new machines are in place, or the replica has halted
    */
   public CompletableFuture<Void> start(Callable<GroupOptions> options) {
     return group
@@ -130,6 +130,8 @@ public final class MachineRenewal {
     services.peers().comparison().forget(group.id());
     Applier applier = group.applier();
     applier.restart(machines, () -> group.machineStop().resume(stop));
+    // Not earlier: until then, the replica still appears to need new machines.
+    applier.inOrder(() -> done.complete(null));
     if (image != null) {
       checkpoints.load(image.instance(), state.time(), false);
     }
@@ -138,7 +140,6 @@ public final class MachineRenewal {
     group.machineStop().forgetTold();
     group.outcomes().renewListeners(options);
     group.reads().resume(last);
-    done.complete(null);
   }
 
   private interface Step {
