@@ -1,5 +1,7 @@
 package io.github.skywalker.testkit;
 
+import io.github.skywalker.api.QueryMachine;
+import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.testkit.sim.Experiment;
 import io.github.skywalker.testkit.sim.ExperimentRunner;
