@@ -5,7 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
 import io.github.skywalker.storage.disk.DamagedException;
+import io.github.skywalker.storage.disk.Disk;
+import io.github.skywalker.storage.disk.DurableFiles;
+import io.github.skywalker.storage.disk.ReadOnlyDisk;
 import io.github.skywalker.util.Checksum;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -91,6 +95,28 @@ public record BackupManifest(
   /** Returns the total size of the state of all groups in bytes. */
   public long totalBytes() {
     return groups.stream().mapToLong(Group::bytes).sum();
+  }
+
+  /**
+   * Reads the manifest of a backup. Does not verify the files of the groups.
+   *
+   * @throws IOException if the directory is no backup, or the backup is incomplete or damaged
+   */
+  public static BackupManifest read(Path directory) throws IOException {
+    Disk disk = new ReadOnlyDisk();
+    if (disk.kind(directory) == Disk.Kind.NOTHING) {
+      throw new IOException(directory + " does not exist.");
+    }
+    Path file = directory.resolve(FILE);
+    byte[] bytes = disk.kind(file) == Disk.Kind.FILE ? DurableFiles.read(disk, file) : null;
+    if (bytes == null) {
+      throw new DamagedException(
+          directory
+              + " contains no "
+              + FILE
+              + ": it is not a backup, or the backup is incomplete. Use a complete backup.");
+    }
+    return decode(bytes, file);
   }
 
   byte[] encode() {

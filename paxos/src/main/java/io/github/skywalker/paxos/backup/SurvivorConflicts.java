@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.backup;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
+import io.github.skywalker.paxos.copy.SurvivingNode;
 import io.github.skywalker.storage.node.PeerRecord;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -6,6 +6,7 @@ import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.copy.SavedGroup;
 import io.github.skywalker.paxos.copy.SavedGroup.SavedCheckpoint;
+import io.github.skywalker.paxos.copy.SurvivingNode;
 import io.github.skywalker.paxos.copy.ValueConverter;
 import io.github.skywalker.storage.disk.DamagedException;
 import java.io.Closeable;

@@ -12,6 +12,7 @@ import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;
+import io.github.skywalker.util.Checksum;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -84,6 +85,35 @@ public record SavedGroup(
         image.instance(),
         SavedGroup::none,
         0);
+  }
+
+  /**
+   * Reads a group that the manifest of a backup lists, and compares all its files with their
+   * checksums.
+   *
+   * @param checksum the checksum of the checkpoint's manifest
+   * @throws DamagedException if a file is missing or damaged
+   */
+  public static SavedGroup inBackup(Path backup, int id, long instance, int checksum)
+      throws IOException {
+    if (instance == 0) {
+      return empty(id, LogRecordCodec.NO_FOUNDERS);
+    }
+    try {
+      GroupCheckpoints kept = GroupCheckpoints.openReadOnly(backup, id);
+      SavedGroup group = inBackup(kept, instance);
+      if (Checksum.of(kept.manifest(instance).encode()) != checksum) {
+        throw new DamagedException(kept.directoryOf(instance) + " belongs to another backup");
+      }
+      return group;
+    } catch (DamagedException damaged) {
+      throw new DamagedException(
+          "The backup "
+              + backup
+              + " is damaged: "
+              + damaged.getMessage()
+              + ". Use another backup.");
+    }
   }
 
   /**

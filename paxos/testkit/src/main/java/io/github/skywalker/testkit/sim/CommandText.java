@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param ofCommand the user's method for commands; null to show their bytes
  */
 @NullMarked
-record CommandText(@Nullable Function<byte[], String> ofCommand) {
+public record CommandText(@Nullable Function<byte[], String> ofCommand) {
 
   private static final int MAX_BYTES = 200;
 
@@ -56,7 +56,7 @@ record CommandText(@Nullable Function<byte[], String> ofCommand) {
   }
 
   /** Shows bytes as text if all of them are printable, else in hexadecimal digits. */
-  private static String ofBytes(byte[] bytes) {
+  public static String ofBytes(byte[] bytes) {
     byte[] shown = Arrays.copyOf(bytes, Math.min(bytes.length, MAX_BYTES));
     String rest = bytes.length > MAX_BYTES ? "… (" + bytes.length + " bytes)" : "";
     String text = new String(shown, UTF_8);

@@ -1,8 +1,7 @@
-package io.github.skywalker.paxos.backup;
+package io.github.skywalker.paxos.copy;
 
 import io.github.skywalker.paxos.checkpoint.LastValueMark;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
-import io.github.skywalker.paxos.copy.SavedGroup;
 import io.github.skywalker.paxos.copy.SavedGroup.SavedCheckpoint;
 import io.github.skywalker.proto.NodeCard;
 import io.github.skywalker.storage.LogRecord;
@@ -24,10 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The data directory of a stopped node whose cluster has lost its majority. Changes nothing in it.
- * Records and checkpoints that are damaged are logged, and count as missing.
+ * The data directory of a stopped node, for a recovery or a replay. Changes nothing in it. Records
+ * and checkpoints that are damaged are logged, and count as missing.
  */
-final class SurvivingNode implements Closeable {
+public final class SurvivingNode implements Closeable {
 
   private static final Logger log = LoggerFactory.getLogger(SurvivingNode.class);
 
@@ -36,7 +35,7 @@ final class SurvivingNode implements Closeable {
   private final SortedSet<Integer> groups;
 
   /** Opens the directory, which no node can use until this object is closed. */
-  SurvivingNode(Path dataDirectory) throws IOException {
+  public SurvivingNode(Path dataDirectory) throws IOException {
     node = new OfflineLog(dataDirectory);
     try {
       records = node.records();
@@ -48,31 +47,31 @@ final class SurvivingNode implements Closeable {
     }
   }
 
-  Path directory() {
+  public Path directory() {
     return node.directory();
   }
 
-  NodeMeta meta() {
+  public NodeMeta meta() {
     return node.meta();
   }
 
   /** Returns the card of the node's managed cluster; null if it has joined none. */
-  @Nullable NodeCard cluster() throws IOException {
+  public @Nullable NodeCard cluster() throws IOException {
     byte[] stored = NodeDirectory.readCluster(new ReadOnlyDisk(), directory());
     return stored == null ? null : NodeCard.parseFrom(stored);
   }
 
-  OfflineRecords records() {
+  public OfflineRecords records() {
     return records;
   }
 
   /** Returns the groups with a record or a checkpoint. */
-  SortedSet<Integer> groups() {
+  public SortedSet<Integer> groups() {
     return groups;
   }
 
   /** Returns the newest state record of a group; null if there is none. */
-  LogRecordCodec.@Nullable State state(int group) throws IOException {
+  public LogRecordCodec.@Nullable State state(int group) throws IOException {
     try {
       LogRecord record = records.state(group);
       return record == null ? null : LogRecordCodec.readState(record);
@@ -83,12 +82,12 @@ final class SurvivingNode implements Closeable {
   }
 
   /** Returns the newest checkpoint of a group whose files are all intact; null if there is none. */
-  @Nullable SavedCheckpoint checkpoint(int group) throws IOException {
+  public @Nullable SavedCheckpoint checkpoint(int group) throws IOException {
     return SavedGroup.newestCheckpoint(node.directory(), group);
   }
 
   /** Returns the checksum of the last value of each checkpoint that names it, by instance. */
-  NavigableMap<Long, Integer> lastValues(int group) throws IOException {
+  public NavigableMap<Long, Integer> lastValues(int group) throws IOException {
     GroupCheckpoints kept = GroupCheckpoints.openReadOnly(node.directory(), group);
     NavigableMap<Long, Integer> checksums = new TreeMap<>();
     for (long instance : kept.instances()) {
@@ -103,12 +102,12 @@ final class SurvivingNode implements Closeable {
   }
 
   /** See {@link GroupCheckpoints#disputedInstance}. */
-  long disputedInstance(int group) throws IOException {
+  public long disputedInstance(int group) throws IOException {
     return GroupCheckpoints.openReadOnly(node.directory(), group).disputedInstance();
   }
 
   /** Returns the value of an instance; null if the log has none. */
-  LogRecordCodec.@Nullable Held value(int group, long instance) throws IOException {
+  public LogRecordCodec.@Nullable Held value(int group, long instance) throws IOException {
     try {
       LogRecord record = records.read(group, instance);
       return record == null ? null : LogRecordCodec.readHeld(record);
@@ -119,7 +118,7 @@ final class SurvivingNode implements Closeable {
   }
 
   /** Returns the instance up to which all instances are known to be chosen. Rule D6. */
-  long hint(int group, long from) throws IOException {
+  public long hint(int group, long from) throws IOException {
     LogRecordCodec.State state = state(group);
     long hint = state == null ? 0 : state.hint();
     for (long instance = Math.max(from, hint) + 1; instance <= records.last(group); instance++) {
