@@ -58,6 +58,8 @@ public final class Simulation {
         options.unchecked(),
         result.events(),
         result.figures().getOrDefault(ExperimentRunner.QUERIES, 0L),
-        result.figures().getOrDefault(ExperimentRunner.MOVES, 0L));
+        result.figures().getOrDefault(ExperimentRunner.MOVES, 0L),
+        result.figures().getOrDefault(ExperimentRunner.ROLLBACKS, 0L),
+        result.figures().getOrDefault(ExperimentRunner.NEW_COMMANDS, 0L));
   }
 }

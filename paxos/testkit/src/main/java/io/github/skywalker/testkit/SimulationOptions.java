@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit;
 
+import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.StateMachine;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +69,9 @@ public final class SimulationOptions {
       final MachineFactory factory;
       final Function<RandomGenerator, byte[]> commands;
       @Nullable Function<RandomGenerator, byte[]> questions;
+      @Nullable MachineFactory newRelease;
+      @Nullable Function<RandomGenerator, byte[]> newCommands;
+      @Nullable ToIntFunction<byte[]> requiredVersion;
 
       Machine(MachineFactory factory, Function<RandomGenerator, byte[]> commands) {
         this.factory = factory;
@@ -111,8 +116,55 @@ public final class SimulationOptions {
      * @param questions draws a question of at most 1 MiB. It must depend only on the generator.
      */
     public Builder queries(Function<RandomGenerator, byte[]> questions) {
-      machines.get(machines.size() - 1).questions = Objects.requireNonNull(questions);
+      last().questions = Objects.requireNonNull(questions);
       return this;
+    }
+
+    /**
+     * Deploys a new release of the machine that was added last, during the faults. One node after
+     * the other restarts with it; some nodes are rolled back once before the groups can rise to its
+     * {@link StateMachine#version}. Until they rise, both releases must have equal outputs and
+     * digests, and must load the checkpoints of each other. Default: no deployment.
+     *
+     * @param machine creates a new machine for each start of a node
+     */
+    public Builder newRelease(Supplier<? extends StateMachine> machine) {
+      Objects.requireNonNull(machine);
+      return newRelease(directory -> machine.get());
+    }
+
+    /**
+     * Like {@link #newRelease(Supplier)}, for a machine that stores its own state. Both releases
+     * use the same directory on a node.
+     */
+    public Builder newRelease(MachineFactory machine) {
+      last().newRelease = Objects.requireNonNull(machine);
+      return this;
+    }
+
+    /**
+     * Sets the commands that only the new release of the last machine knows. Nodes with that
+     * release propose them among the other commands. Default: none.
+     *
+     * @param commands see {@link #machine}
+     */
+    public Builder newCommands(Function<RandomGenerator, byte[]> commands) {
+      last().newCommands = Objects.requireNonNull(commands);
+      return this;
+    }
+
+    /**
+     * Sets the {@link ProposeOptions#requiredVersion} of each command for the machine that was
+     * added last. Pass the function that your program uses, so that it is tested too. Default: the
+     * version of the new release for {@link #newCommands}, and 0 for all other commands.
+     */
+    public Builder requiredVersion(ToIntFunction<byte[]> ofCommand) {
+      last().requiredVersion = Objects.requireNonNull(ofCommand);
+      return this;
+    }
+
+    private Machine last() {
+      return machines.get(machines.size() - 1);
     }
 
     /**
@@ -184,7 +236,8 @@ public final class SimulationOptions {
      * Returns the options. Creates one instance of each machine to find out what it supports.
      *
      * @throws IllegalArgumentException if two machines have the same id, if a machine with
-     *     questions is no {@link QueryMachine}, or if a managed cluster has too few nodes
+     *     questions is no {@link QueryMachine}, if a new release does not fit its machine, or if a
+     *     managed cluster has too few nodes
      */
     public SimulationOptions build() {
       int size = nodes != 0 ? nodes : isManaged ? LEAST_MANAGED_NODES : 3;
@@ -213,7 +266,10 @@ public final class SimulationOptions {
                 traits.machineId(),
                 each.factory::create,
                 limited("command", each.commands),
-                each.questions == null ? null : limited("question", each.questions)));
+                each.questions == null ? null : limited("question", each.questions),
+                traits.version(),
+                newReleaseOf(each, traits),
+                each.requiredVersion));
         if (!traits.hasDigest()) {
           unchecked.add(
               traits.name()
@@ -238,6 +294,49 @@ public final class SimulationOptions {
               outputCheck,
               commandText);
       return new SimulationOptions(experiment, List.copyOf(unchecked));
+    }
+
+    private static Experiment.@Nullable NewRelease newReleaseOf(
+        Machine machine, ExperimentRunner.Traits old) {
+      MachineFactory factory = machine.newRelease;
+      Function<RandomGenerator, byte[]> commands = machine.newCommands;
+      if (factory == null) {
+        require(
+            commands == null,
+            old.name() + " has new commands, and no new release. Call newRelease() too.");
+        return null;
+      }
+      ExperimentRunner.Traits next = ExperimentRunner.inspect(factory::create);
+      String name = "The new release " + next.name();
+      require(
+          next.machineId() == old.machineId(),
+          name
+              + (" has the id " + next.machineId() + ", and the old one " + old.machineId())
+              + ". newRelease() applies to the machine that was added last.");
+      require(
+          next.version() >= old.version(),
+          name
+              + (" has version " + next.version() + ", and the old one " + old.version())
+              + ". Pass the old release to the builder, and the new one to newRelease().");
+      require(
+          commands == null || next.version() > old.version(),
+          name + " has new commands, and the version of the old release. Raise its version().");
+      require(
+          next.hasCheckpoint() == old.hasCheckpoint() && next.hasDigest() == old.hasDigest(),
+          name
+              + " and the old one must both have checkpoint() or both lack it, and likewise"
+              + " stateDigest().");
+      require(
+          machine.questions == null || next.hasQueries(),
+          name + " has questions, and does not implement QueryMachine.");
+      return new Experiment.NewRelease(
+          factory::create, next.version(), commands == null ? null : limited("command", commands));
+    }
+
+    private static void require(boolean condition, String otherwise) {
+      if (!condition) {
+        throw new IllegalArgumentException(otherwise);
+      }
     }
 
     private static Function<RandomGenerator, byte[]> limited(

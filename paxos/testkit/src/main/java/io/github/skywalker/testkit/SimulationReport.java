@@ -13,6 +13,8 @@ import java.util.List;
  * @param trace the events in their order, one per line, each with its virtual time and its node
  * @param queries the number of queries that were answered
  * @param moves how often a managed group has changed its members
+ * @param rollbacks how often a node has returned from the new release to the old one
+ * @param newCommands the number of executed commands that only the new release knows
  */
 public record SimulationReport(
     long seed,
@@ -21,15 +23,17 @@ public record SimulationReport(
     List<String> unchecked,
     List<String> trace,
     long queries,
-    long moves) {
+    long moves,
+    long rollbacks,
+    long newCommands) {
 
-  /** Creates the report of a run without queries and moves. */
+  /** Creates the report of a run without queries, moves and a new release. */
   public SimulationReport(
       long seed,
       long executions,
       long checkpointsLoaded,
       List<String> unchecked,
       List<String> trace) {
-    this(seed, executions, checkpointsLoaded, unchecked, trace, 0, 0);
+    this(seed, executions, checkpointsLoaded, unchecked, trace, 0, 0, 0, 0);
   }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 record Answer(
-    String replica,
+    ReplicaName replica,
     long instance,
     byte[] question,
     byte @Nullable [] bytes,
@@ -26,7 +26,7 @@ record Answer(
     @Nullable String refusal) {
 
   /** Asks a machine. An exception is a valid result, which must be the same on all replicas. */
-  static Answer of(String replica, long instance, StateMachine machine, byte[] question) {
+  static Answer of(ReplicaName replica, long instance, StateMachine machine, byte[] question) {
     byte[] answer;
     try {
       answer = ((QueryMachine) machine).query(question.clone());

@@ -78,8 +78,9 @@ final class Bounds {
       return;
     }
     checkLimit(waiting.reads(), swarm.maxReads, group, "reads wait for their answers or machines");
+    int ofNode = waiting.proposals() - proposals[group];
     boolean areEqual =
-        waiting.proposals() == proposals[group]
+        (ofNode == 0 || (ofNode == 1 && mayRaise(group)))
             && waiting.proposalBytes() == proposalBytes[group]
             && waiting.reads() >= reads[group];
     if (!areEqual) {
@@ -93,6 +94,12 @@ final class Bounds {
           proposalBytes[group],
           reads[group]);
     }
+  }
+
+  /** Whether the node may itself propose a raise, which counts as a proposal without bytes. */
+  private boolean mayRaise(int group) {
+    return process.api().control().versions(group).stream()
+        .anyMatch(machine -> machine.nodeVersions().get(process.host().nodeId()) > 0);
   }
 
   /* Values that a node holds */

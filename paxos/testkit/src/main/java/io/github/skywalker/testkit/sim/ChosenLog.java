@@ -236,7 +236,8 @@ final class ChosenLog {
 
   private Verdict execute(long instance, Entry entry) {
     Operation operation = null;
-    if (!entry.isTombstone() && !isManaged()) {
+    boolean isRaise = entry.machine() == Entry.RAISE_VERSIONS;
+    if (!entry.isTombstone() && !isManaged() && !isRaise) {
       operation = operations.find(Payload.operation(entry.payload()));
       if (operation == null
           || operation.group != group
@@ -270,6 +271,9 @@ final class ChosenLog {
     if (entry.fence() != 0 && entry.fence() != masterVersion) {
       figures.count("entries fenced off");
       return Verdict.FENCED;
+    }
+    if (isRaise && entry.payload().getLong() != version()) {
+      return Verdict.FENCED; // Rule U2.
     }
     if (operation != null) {
       execute(instance, operation);

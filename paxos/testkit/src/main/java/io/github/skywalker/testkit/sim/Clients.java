@@ -38,6 +38,9 @@ final class Clients {
   private final Figures figures;
   private final LatencyCheck latencyCheck;
 
+  /** The machines of a user; null in the tests of the protocol. */
+  private final HostedMachines hosted;
+
   Clients(
       Swarm swarm,
       Agenda agenda,
@@ -46,7 +49,9 @@ final class Clients {
       Operations operations,
       ResultChecker results,
       Figures figures,
-      LatencyCheck latencyCheck) {
+      LatencyCheck latencyCheck,
+      HostedMachines hosted) {
+    this.hosted = hosted;
     this.latencyCheck = latencyCheck;
     this.swarm = swarm;
     this.agenda = agenda;
@@ -137,15 +142,13 @@ final class Clients {
   /** Proposes a value and checks the result. */
   Operation propose(SplittableRandom random, Host host, int group, ProposeOptions options) {
     int machine = options.machineId().getAsInt();
-    byte[] command =
-        swarm.experiment == null
-            ? null
-            : swarm.experiment.subject(machine).commands().apply(random);
+    Releases.Drawn drawn =
+        hosted == null ? null : hosted.draw(host.process(), machine, agenda.hasStopped(), random);
     Operation operation = operations.add(Operation.Kind.PROPOSAL, host.process(), group, machine);
     byte[] payload =
-        command == null
+        drawn == null
             ? Payload.of(operation.number, 8 + random.nextInt(swarm.maxPayloadBytes))
-            : Payload.carrying(operation.number, command);
+            : Payload.carrying(operation.number, drawn.command());
     int length = payload.length;
     latencyCheck.asked(operation);
     results.calling(operation);
@@ -156,7 +159,7 @@ final class Clients {
         .propose(
             group,
             payload,
-            options,
+            drawn == null ? options : drawn.addTo(options),
             result -> {
               bounds.proposalAnswered(group, length);
               results.proposal(operation, result);

@@ -3,8 +3,10 @@ package io.github.skywalker.testkit.sim;
 import io.github.skywalker.api.StateMachine;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -41,12 +43,37 @@ public record Experiment(
    * @param id the result of {@link StateMachine#machineId}
    * @param commands draws a command
    * @param questions draws a question; null if the machine is not asked
+   * @param version the result of {@link StateMachine#version}
+   * @param newRelease replaces the machine during the run; null if it stays
+   * @param requiredVersion returns the version that a command requires; null if only new commands
+   *     require one
    */
   public record Subject(
       int id,
       Factory factory,
       Function<RandomGenerator, byte[]> commands,
-      @Nullable Function<RandomGenerator, byte[]> questions) {}
+      @Nullable Function<RandomGenerator, byte[]> questions,
+      int version,
+      @Nullable NewRelease newRelease,
+      @Nullable ToIntFunction<byte[]> requiredVersion) {
+
+    /** The version of the machine at the end of the run. */
+    int newestVersion() {
+      return newRelease == null ? version : newRelease.version();
+    }
+
+    Factory factoryOf(Release release) {
+      return release == Release.NEW ? Objects.requireNonNull(newRelease).factory() : factory;
+    }
+  }
+
+  /**
+   * The release of a machine that is deployed during a run.
+   *
+   * @param commands draws a command that the old release does not know; null if there are none
+   */
+  public record NewRelease(
+      Factory factory, int version, @Nullable Function<RandomGenerator, byte[]> commands) {}
 
   /** Creates a machine for one start of a node. */
   @FunctionalInterface

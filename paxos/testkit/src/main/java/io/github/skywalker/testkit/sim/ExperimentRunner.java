@@ -16,6 +16,8 @@ public final class ExperimentRunner {
   public static final String EXECUTIONS = "commands executed";
   public static final String QUERIES = "questions answered";
   public static final String MOVES = "replicas moved";
+  public static final String ROLLBACKS = "releases rolled back";
+  public static final String NEW_COMMANDS = "new commands executed";
 
   /** Limits for the search for a smaller run, which takes some seconds at most. */
   private static final long MAX_EVENTS = 2_000_000;
@@ -44,7 +46,12 @@ public final class ExperimentRunner {
 
   /** The parts of a machine that the simulator can use. */
   public record Traits(
-      String name, int machineId, boolean hasCheckpoint, boolean hasDigest, boolean hasQueries) {}
+      String name,
+      int machineId,
+      int version,
+      boolean hasCheckpoint,
+      boolean hasDigest,
+      boolean hasQueries) {}
 
   private ExperimentRunner() {}
 
@@ -56,6 +63,7 @@ public final class ExperimentRunner {
         return new Traits(
             machine.getClass().getName(),
             machine.machineId(),
+            machine.version(),
             machine.checkpoint().isPresent(),
             ReplicaStates.digestOf(machine) != null,
             machine instanceof QueryMachine);

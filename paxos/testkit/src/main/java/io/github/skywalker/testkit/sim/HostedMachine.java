@@ -30,8 +30,11 @@ final class HostedMachine implements QueryMachine {
   /** The part of a checkpoint that belongs to the user's machine. */
   private static final String FILES = "files";
 
+  /** An empty file in the checkpoints that the new release has written. */
+  private static final String OF_NEW_RELEASE = "new-release";
+
   private final Host host;
-  private final String node;
+  private final ReplicaName node;
   private final int nodeId;
   private final int group;
   private final StateMachine machine;
@@ -56,6 +59,7 @@ final class HostedMachine implements QueryMachine {
    */
   HostedMachine(
       Host host,
+      ReplicaName node,
       int group,
       StateMachine machine,
       long durableUpTo,
@@ -63,7 +67,7 @@ final class HostedMachine implements QueryMachine {
       HostedMachines all) {
     this.host = host;
     this.nodeId = host.id();
-    this.node = "node " + nodeId;
+    this.node = node;
     this.machine = machine;
     this.group = group;
     this.durableUpTo = durableUpTo;
@@ -78,13 +82,19 @@ final class HostedMachine implements QueryMachine {
   }
 
   /** Fails the run because a method of the user's machine has thrown an exception. */
-  static void failed(Judge judge, String replica, String during, Throwable thrown) {
+  static void failed(Judge judge, ReplicaName replica, String during, Throwable thrown) {
+    failed(judge, replica, during, thrown, "");
+  }
+
+  /** Fails the run because of an exception, with further lines at the end of the message. */
+  static void failed(
+      Judge judge, ReplicaName replica, String during, Throwable thrown, String advice) {
     StringBuilder frames = new StringBuilder();
     StackTraceElement[] stack = thrown.getStackTrace();
     for (int i = 0; i < stack.length && !isOwn(stack[i]); i++) {
       frames.append("\n      at ").append(stack[i]);
     }
-    judge.fail(NO_EXCEPTION, "%s: %s throws %s%s", replica, during, thrown, frames);
+    judge.fail(NO_EXCEPTION, "%s: %s throws %s%s%s", replica, during, thrown, frames, advice);
   }
 
   private static boolean isOwn(StackTraceElement frame) {
@@ -123,7 +133,7 @@ final class HostedMachine implements QueryMachine {
 
   @Override
   public void wakeUp(Instant time) throws Exception {
-    make(new MachineCall(group, all.appliedUpTo(host, group) + 1, time, true, List.of()));
+    make(new MachineCall(group, all.appliedUpTo(host, group) + 1, time, true, List.of(), 0));
   }
 
   @Override
@@ -152,14 +162,20 @@ final class HostedMachine implements QueryMachine {
       trace.event(nodeId, "wakes up at %s", call.time());
     } else {
       String commands = text.of(call, SHOWN_COMMANDS);
-      trace.event(nodeId, "executes instance %d: %s", call.instance(), commands);
+      String version = call.version() == 0 ? "" : " in version " + call.version();
+      trace.event(nodeId, "executes instance %d%s: %s", call.instance(), version, commands);
     }
     List<@Nullable Object> outputs;
     try {
       outputs = call.make(machine, (byte) nodeId);
     } catch (Throwable thrown) {
       String commands = text.of(call, ReplicaStates.MAX_COMMANDS);
-      failed(judge, node, "instance " + call.instance() + " (" + commands + ")", thrown);
+      failed(
+          judge,
+          node,
+          "instance " + call.instance() + " (" + commands + ")",
+          thrown,
+          states.releases().explainException(call));
       throw thrown;
     }
     heldUpTo = call.instance();
@@ -187,7 +203,7 @@ final class HostedMachine implements QueryMachine {
     }
     trace.event(nodeId, "answers %s: %s", asked, answer.text(text));
     states.answered(answer);
-    states.loaded(node, heldUpTo, digest(), "after it has answered the question " + asked);
+    states.loaded(node, heldUpTo, digest(), "after it has answered the question " + asked, "");
     return ByteBuffer.allocate(Long.BYTES).putLong(heldUpTo).array();
   }
 
@@ -235,6 +251,9 @@ final class HostedMachine implements QueryMachine {
         public void writeTo(Path directory) throws IOException {
           recorded.writeTo(directory);
           files.save(directory.resolve(FILES), local -> write(captured, local));
+          if (node.release() == Release.NEW) {
+            host.disk().open(directory.resolve(OF_NEW_RELEASE)).close();
+          }
         }
 
         @Override
@@ -259,17 +278,29 @@ final class HostedMachine implements QueryMachine {
       ofRecorder.restore(instance, directory);
       heldUpTo = instance;
       trace.event(nodeId, "loads the checkpoint of instance %d", instance);
-      files.load(directory.resolve(FILES), local -> restoreFrom(instance, local));
+      String advice = Releases.explainCheckpoint(writerOf(directory), node.release());
+      files.load(directory.resolve(FILES), local -> restoreFrom(instance, local, advice));
     }
 
-    private void restoreFrom(long instance, Path directory) throws IOException {
+    private Release writerOf(Path checkpoint) throws IOException {
+      if (node.release() == Release.ONLY) {
+        return Release.ONLY;
+      }
+      return host.disk().exists(checkpoint.resolve(OF_NEW_RELEASE)) ? Release.NEW : Release.OLD;
+    }
+
+    private void restoreFrom(long instance, Path directory, String advice) throws IOException {
       try {
         own.restore(instance, directory);
         byte[] digest = ReplicaStates.digestOf(machine);
         states.loaded(
-            node, instance, digest, "after it has loaded the checkpoint of instance " + instance);
+            node,
+            instance,
+            digest,
+            "after it has loaded the checkpoint of instance " + instance,
+            advice);
       } catch (Throwable thrown) {
-        failed(judge, node, "loading the checkpoint of instance " + instance, thrown);
+        failed(judge, node, "loading the checkpoint of instance " + instance, thrown, advice);
         throw thrown instanceof IOException known ? known : new IOException(thrown);
       }
     }

@@ -13,8 +13,10 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +44,13 @@ final class HostedMachines implements AutoCloseable {
 
   private record Output(byte[] command, @Nullable Object output) {}
 
+  /**
+   * The last change of the release on a host.
+   *
+   * @param former the process that ran at that time, with the other release; null if there was none
+   */
+  private record Installation(boolean isNew, @Nullable SimProcess former) {}
+
   final Judge judge;
   final Trace trace;
   final CommandText text;
@@ -64,6 +73,11 @@ final class HostedMachines implements AutoCloseable {
   /** The output of the last execution of each proposal. */
   private final Map<Proposal, Output> outputs = new HashMap<>();
 
+  /** By machine id. */
+  private final Map<Integer, Releases> releases = new HashMap<>();
+
+  private final Map<Host, Installation> installations = new HashMap<>();
+
   HostedMachines(
       Experiment experiment, Oracle oracle, Machines machines, Judge judge, Trace trace) {
     this.experiment = experiment;
@@ -72,6 +86,40 @@ final class HostedMachines implements AutoCloseable {
     this.judge = judge;
     this.trace = trace;
     this.text = new CommandText(experiment.commandText());
+    experiment.subjects().forEach(each -> releases.put(each.id(), new Releases(each)));
+  }
+
+  /** Changes the release of the later processes of a host. */
+  void install(Host host, boolean isNew) {
+    installations.put(host, new Installation(isNew, host.process()));
+  }
+
+  /** Returns the releases of a machine, the old one first. */
+  List<Release> releasesOf(int machine) {
+    return experiment.subject(machine).newRelease() == null
+        ? List.of(Release.ONLY)
+        : List.of(Release.OLD, Release.NEW);
+  }
+
+  private Release releaseOf(SimProcess process, int machine) {
+    Installation last = installations.get(process.host());
+    boolean isNew = last != null && (process == last.former() ? !last.isNew() : last.isNew());
+    List<Release> all = releasesOf(machine);
+    return all.get(isNew ? all.size() - 1 : 0);
+  }
+
+  /**
+   * Draws a command that a process proposes to a machine.
+   *
+   * @param isLast whether the faults have ended. The new release then draws only new commands, so
+   *     that a short run has some too.
+   */
+  Releases.Drawn draw(SimProcess process, int machine, boolean isLast, RandomGenerator random) {
+    return releasesById(machine).draw(releaseOf(process, machine), isLast, random);
+  }
+
+  private Releases releasesById(int machine) {
+    return Objects.requireNonNull(releases.get(machine));
   }
 
   /** Returns the states of each machine. */
@@ -119,7 +167,7 @@ final class HostedMachines implements AutoCloseable {
   private StateMachine create(SimProcess process, Key key, Recorders recorders) {
     Host host = process.host();
     Path home = homes.computeIfAbsent(new Home(host.id(), key), one -> scratch.fresh());
-    String replica = "node " + host.id();
+    ReplicaName replica = new ReplicaName("node " + host.id(), releaseOf(process, key.machine()));
     StateMachine machine = create(replica, key.machine(), home);
     open.computeIfAbsent(new Replica(process, key.group()), one -> new ArrayList<>()).add(machine);
     ReplicaStates all = statesOf(key);
@@ -131,10 +179,11 @@ final class HostedMachines implements AutoCloseable {
           replica,
           durableUpTo,
           digest(replica, machine),
-          "after a restart with the state of instance " + durableUpTo);
+          "after a restart with the state of instance " + durableUpTo,
+          "");
     }
     StateMachine recorder = recorders.create(key.machine(), durableUpTo);
-    return new HostedMachine(host, key.group(), machine, durableUpTo, recorder, this);
+    return new HostedMachine(host, replica, key.group(), machine, durableUpTo, recorder, this);
   }
 
   /** Closes the machines of a managed group that has left a node, and deletes their files. */
@@ -154,7 +203,8 @@ final class HostedMachines implements AutoCloseable {
   }
 
   ReplicaStates statesOf(Key key) {
-    return states.computeIfAbsent(key, one -> new ReplicaStates(key.group(), judge, text));
+    return states.computeIfAbsent(
+        key, one -> new ReplicaStates(key.group(), judge, text, releasesById(key.machine())));
   }
 
   /** Returns the last instance that a group has applied on a node. */
@@ -170,6 +220,12 @@ final class HostedMachines implements AutoCloseable {
   /** Adds the numbers that the report of the run shows. */
   void count(Figures figures) {
     figures.add(ExperimentRunner.EXECUTIONS, outputs.size());
+    outputs.forEach(
+        (proposal, output) -> {
+          if (releasesById(proposal.key().machine()).isNew(output.command())) {
+            figures.count(ExperimentRunner.NEW_COMMANDS);
+          }
+        });
     for (int group : groups()) {
       GroupOracle checks = oracle.group(group);
       figures.add(
@@ -195,7 +251,7 @@ final class HostedMachines implements AutoCloseable {
     }
   }
 
-  private byte @Nullable [] digest(String replica, StateMachine machine) {
+  private byte @Nullable [] digest(ReplicaName replica, StateMachine machine) {
     try {
       return ReplicaStates.digestOf(machine);
     } catch (Exception | Error thrown) {
@@ -205,13 +261,13 @@ final class HostedMachines implements AutoCloseable {
   }
 
   /** Creates a machine that no node uses. */
-  StateMachine createSpare(String replica, int id) {
+  StateMachine createSpare(ReplicaName replica, int id) {
     return create(replica, id, scratch.fresh());
   }
 
-  private StateMachine create(String replica, int id, Path directory) {
+  private StateMachine create(ReplicaName replica, int id, Path directory) {
     try {
-      StateMachine machine = experiment.subject(id).factory().create(directory);
+      StateMachine machine = experiment.subject(id).factoryOf(replica.release()).create(directory);
       if (!created.add(machine) && hasFields(machine.getClass())) {
         throw new IllegalArgumentException(
             "The factory returned the same machine twice. Create a new one in each call, because"
@@ -257,7 +313,8 @@ final class HostedMachines implements AutoCloseable {
         try {
           closeable.close();
         } catch (Exception | Error thrown) {
-          HostedMachine.failed(judge, machine.toString(), "close", thrown);
+          HostedMachine.failed(
+              judge, new ReplicaName(machine.toString(), Release.ONLY), "close", thrown);
         }
       }
     }

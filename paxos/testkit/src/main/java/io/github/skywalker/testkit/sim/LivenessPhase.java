@@ -73,7 +73,12 @@ final class LivenessPhase {
     this.step = step;
   }
 
-  void run() {
+  /**
+   * Runs the phase.
+   *
+   * @param precondition must be reached without faults, before the last operations
+   */
+  void run(Goal precondition) {
     pickCore();
     if (core.isEmpty()) {
       figures.count("runs that no majority survived");
@@ -81,7 +86,7 @@ final class LivenessPhase {
     }
     heal();
     long begin = scheduler.now();
-    await(LIMIT_FACTOR * swarm.longestNanos(), this::missingWork);
+    await(LIMIT_FACTOR * swarm.longestNanos(), () -> missingWork(precondition));
     figures.add("milliseconds to settle", (scheduler.now() - begin) / Scheduler.MILLIS);
     if (!judge.hasFailed()) {
       fabric.idleGroups().watch(this::isIdle);
@@ -97,7 +102,7 @@ final class LivenessPhase {
     return oracle.groups().stream().filter(GroupOracle::isActive).toList();
   }
 
-  private interface Goal {
+  interface Goal {
     /** Describes what is missing; null if the goal is reached. */
     String missing();
   }
@@ -238,7 +243,7 @@ final class LivenessPhase {
   /* The goals. */
 
   /** Describes an operation or value that the core has not completed; null if there is none. */
-  private String missingWork() {
+  private String missingWork(Goal precondition) {
     for (Host host : core) {
       if (!host.isOpen()) {
         return "node " + host.id() + " does not run";
@@ -261,6 +266,10 @@ final class LivenessPhase {
       }
     }
     if (finalOperations.isEmpty()) {
+      String unmet = precondition.missing();
+      if (unmet != null) {
+        return unmet;
+      }
       proposeAll();
       return "the last proposals";
     }
@@ -402,13 +411,15 @@ final class LivenessPhase {
       return false;
     }
     return switch (operation.status) {
-      // A node that was away may not know yet that it is a member, or may have tombstones to send.
+        // A node that was away may not know yet that it is a member, or may have tombstones to
+        // send.
       case INVALID_NODE, OVERLOADED -> true;
-      // Reads have the configured timeout, which may be too short. Rule E6 covers the proposals.
+        // Reads have the configured timeout, which may be too short. Rule E6 covers the proposals.
       case TIMEOUT ->
           operation.kind == Operation.Kind.READ
               || operation.detail.contains("a checkpoint was loaded");
-      // After its start, a node waits until members that are down had time to tell their machines.
+        // After its start, a node waits until members that are down had time to tell their
+        // machines.
       case UNAVAILABLE -> operation.detail.contains("is new in group");
       default -> false;
     };

@@ -17,10 +17,11 @@ import org.jspecify.annotations.Nullable;
  * @param isWakeUp whether the method is {@link StateMachine#wakeUp}; otherwise, it is {@link
  *     StateMachine#executeAll}
  * @param commands the commands of the instance for this machine
+ * @param version the {@link Execution#version} of the commands; 0 if there are none
  */
 @NullMarked
 record MachineCall(
-    int group, long instance, Instant time, boolean isWakeUp, List<Command> commands) {
+    int group, long instance, Instant time, boolean isWakeUp, List<Command> commands, int version) {
 
   /** A user's command, and the node that has proposed it. */
   record Command(int origin, byte[] bytes) {}
@@ -32,7 +33,8 @@ record MachineCall(
       commands.add(new Command(each.origin(), Payload.command(each.value())));
     }
     Execution first = executions.get(0);
-    return new MachineCall(first.group(), first.instance(), first.time(), false, commands);
+    return new MachineCall(
+        first.group(), first.instance(), first.time(), false, commands, first.version());
   }
 
   /** The position among all calls of the machine. */
@@ -57,7 +59,7 @@ record MachineCall(
       byte[] value = command.bytes().clone();
       values.add(value);
       ByteBuffer view = ByteBuffer.wrap(value).asReadOnlyBuffer();
-      executions.add(new Execution(group, instance, command.origin(), view, time));
+      executions.add(new Execution(group, instance, command.origin(), view, time, version));
     }
     @Nullable Object[] outputs = machine.executeAll(executions);
     values.forEach(value -> Arrays.fill(value, filler));

@@ -143,12 +143,18 @@ final class ManagedRun {
     if (!convergence.await(0)) {
       return;
     }
+    Deployment deployment = new Deployment(script, agenda.draws(), faults.crashes(), hosted);
+    deployment.begin();
     operator.beginMoves();
     clients.begin(operator);
     faults.begin();
     script.pass(swarm.runNanos);
     agenda.stop();
-    if (endFaults() && convergence.await(0)) {
+    if (!endFaults()) {
+      return;
+    }
+    script.await(deployment::missing);
+    if (convergence.await(0)) {
       ChosenLog log = oracle.group(operator.groups().get(0).id).chosen();
       convergence.await(log.members(log.version()).first());
     }

@@ -37,11 +37,15 @@ final class ReplicaStates {
    * @param digest the digest of the state after the call; null if the machine has none
    */
   record Result(
-      MachineCall call, String replica, List<@Nullable Object> outputs, byte @Nullable [] digest) {}
+      MachineCall call,
+      ReplicaName replica,
+      List<@Nullable Object> outputs,
+      byte @Nullable [] digest) {}
 
   private final int group;
   private final Judge judge;
   private final CommandText text;
+  private final Releases releases;
   private final TreeMap<Long, Result> results = new TreeMap<>();
 
   /** The answers of the nodes, by the {@link MachineCall#order} of the last call before them. */
@@ -50,10 +54,25 @@ final class ReplicaStates {
   /** The replica that was created first, and the digest of its state. */
   private @Nullable Result initial;
 
-  ReplicaStates(int group, Judge judge, CommandText text) {
+  ReplicaStates(int group, Judge judge, CommandText text, Releases releases) {
+    this.releases = releases;
     this.group = group;
     this.judge = judge;
     this.text = text;
+  }
+
+  /** Returns new states of the same machine, for calls that no node has made. */
+  ReplicaStates branch() {
+    return new ReplicaStates(group, judge, text, releases);
+  }
+
+  /** The state of a new machine, as the result of a call without commands at instance 0. */
+  Result initial() {
+    return Objects.requireNonNull(initial);
+  }
+
+  Releases releases() {
+    return releases;
   }
 
   /** All calls so far, in order. */
@@ -78,21 +97,24 @@ final class ReplicaStates {
   }
 
   /** Checks the state of a new machine. */
-  void created(String replica, byte @Nullable [] digest) {
+  void created(ReplicaName replica, byte @Nullable [] digest) {
     if (initial == null) {
       initial =
           new Result(
-              new MachineCall(group, 0, Instant.EPOCH, false, List.of()),
+              new MachineCall(group, 0, Instant.EPOCH, false, List.of(), 0),
               replica,
               List.of(),
               digest);
     }
-    compareStates(initial, replica, digest, "before the first command");
+    compareStates(initial, replica, digest, "before the first command", "");
   }
 
   /** Checks the result of a call. */
   void called(
-      String replica, MachineCall call, List<@Nullable Object> outputs, byte @Nullable [] digest) {
+      ReplicaName replica,
+      MachineCall call,
+      List<@Nullable Object> outputs,
+      byte @Nullable [] digest) {
     Result expected = results.get(call.order());
     if (expected == null) {
       results.put(call.order(), new Result(call, replica, outputs, digest));
@@ -102,30 +124,38 @@ final class ReplicaStates {
       if (!areEqual(expected.outputs().get(i), outputs.get(i))) {
         judge.fail(
             EQUAL_OUTPUTS,
-            "%s",
+            "%s%s",
             difference(
                 replica + " returns another output than " + expected.replica() + after(call),
                 text.of(call.commands().get(i).bytes()),
                 expected.replica(),
                 text.ofOutput(expected.outputs().get(i)),
                 replica,
-                text.ofOutput(outputs.get(i))));
+                text.ofOutput(outputs.get(i))),
+            releases.explainDifference(call, expected.replica(), replica));
         return;
       }
     }
-    compareStates(expected, replica, digest, after(call).strip());
+    compareStates(
+        expected,
+        replica,
+        digest,
+        after(call).strip(),
+        releases.explainDifference(call, expected.replica(), replica));
   }
 
   /**
    * Checks the state of a machine that contains all calls up to an instance.
    *
-   * @param when the end of the message, if the state is wrong
+   * @param when the end of the first line of the message, if the state is wrong
+   * @param advice further lines of that message
    */
-  void loaded(String replica, long instance, byte @Nullable [] digest, String when) {
+  void loaded(
+      ReplicaName replica, long instance, byte @Nullable [] digest, String when, String advice) {
     Map.Entry<Long, Result> last = results.floorEntry(2 * instance + 1);
     Result expected = last == null ? initial : last.getValue();
     if (expected != null) {
-      compareStates(expected, replica, digest, when);
+      compareStates(expected, replica, digest, when, advice);
     }
   }
 
@@ -173,23 +203,29 @@ final class ReplicaStates {
   }
 
   private void compareStates(
-      Result expected, String replica, byte @Nullable [] digest, String when) {
+      Result expected, ReplicaName replica, byte @Nullable [] digest, String when, String advice) {
     if (!Arrays.equals(expected.digest(), digest)) {
       judge.fail(
           EQUAL_STATES,
-          "%s",
+          "%s%s",
           difference(
               replica + " has another state than " + expected.replica() + " " + when,
               text.of(expected.call(), MAX_COMMANDS),
               expected.replica(),
               text.ofDigest(expected.digest()),
               replica,
-              text.ofDigest(digest)));
+              text.ofDigest(digest)),
+          advice);
     }
   }
 
   private static String difference(
-      String sentence, String command, String one, String ofOne, String other, String ofOther) {
+      String sentence,
+      String command,
+      ReplicaName one,
+      String ofOne,
+      ReplicaName other,
+      String ofOther) {
     return sentence
         + ("\n  command: " + command)
         + ("\n  " + one + ": " + ofOne)

@@ -133,21 +133,21 @@ final class RoutedClients {
       return;
     }
     int number = history(group).proposed(host.process());
-    propose(host, group, script.swarm.machineId(0), number, Payload.of(number, bytes), callback);
+    propose(host, group, ProposeOptions.DEFAULT, number, Payload.of(number, bytes), callback);
   }
 
   /** Proposes a command of a user to any of the machines. */
   private void proposeCommand(
       SplittableRandom random, Host host, int group, ProposeCallback callback) {
     int machine = script.swarm.machineId(random.nextInt(script.swarm.machines));
-    byte[] command = script.swarm.experiment.subject(machine).commands().apply(random);
+    Releases.Drawn drawn = hosted.draw(host.process(), machine, agenda.hasStopped(), random);
     int number = history(group, machine).proposed(host.process());
     propose(
         host,
         group,
-        machine,
+        drawn.addTo(ProposeOptions.DEFAULT.withMachine(machine)),
         number,
-        Payload.carrying(number, command),
+        Payload.carrying(number, drawn.command()),
         result -> {
           if (result.status() == Status.OK) {
             hosted.checkOutput(new HostedMachines.Key(group, machine), number);
@@ -157,14 +157,19 @@ final class RoutedClients {
   }
 
   private void propose(
-      Host host, int group, int machine, int number, byte[] payload, ProposeCallback callback) {
-    GroupHistory history = history(group, machine);
+      Host host,
+      int group,
+      ProposeOptions options,
+      int number,
+      byte[] payload,
+      ProposeCallback callback) {
+    GroupHistory history = history(group, options.machineId().orElse(script.swarm.machineId(0)));
     AtomicBoolean hasReturned = new AtomicBoolean();
     Script.node(host)
         .propose(
             group,
             payload,
-            hosted == null ? ProposeOptions.DEFAULT : ProposeOptions.DEFAULT.withMachine(machine),
+            options,
             result -> {
               figures.count("routed proposal: " + result.status());
               history.answered(number, result, !hasReturned.get());

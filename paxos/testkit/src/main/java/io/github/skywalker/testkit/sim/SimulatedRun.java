@@ -114,7 +114,9 @@ public final class SimulatedRun {
     latencyCheck =
         new LatencyCheck(swarm, scheduler, agenda, fabric, hosts, oracle, judge, figures);
     ResultChecker results = new ResultChecker(judge, oracle, figures, trace, machines, hosted);
-    clients = new Clients(swarm, agenda, hosts, oracle, operations, results, figures, latencyCheck);
+    clients =
+        new Clients(
+            swarm, agenda, hosts, oracle, operations, results, figures, latencyCheck, hosted);
     operator =
         new Operator(
             swarm,
@@ -234,6 +236,11 @@ public final class SimulatedRun {
     clients.begin();
     faultInjector.begin();
     operator.begin();
+    Deployment deployment =
+        hosted == null ? null : new Deployment(script, draws, faultInjector.crashes(), hosted);
+    if (deployment != null) {
+      deployment.begin();
+    }
     playUntil(swarm.runNanos);
     agenda.stop();
     faultInjector.end();
@@ -252,7 +259,7 @@ public final class SimulatedRun {
               figures,
               trace,
               this::step)
-          .run();
+          .run(() -> deployment == null ? null : deployment.missing());
     }
   }
 
