@@ -207,21 +207,14 @@ public final class Operator {
         });
   }
 
-  /** Waits until the given nodes, which may be down, are members of no group. */
+  /** Waits until the given nodes, which may be down, have no replica that another node can take. */
   public void awaitEmpty(List<Integer> nodes) throws InterruptedException {
     Set<String> hosts =
         nodes.stream().map(node -> addresses.member(node).host()).collect(Collectors.toSet());
     List<Integer> others = allNodes().stream().filter(node -> !nodes.contains(node)).toList();
     await(
         "the replicas have not left the nodes " + nodes,
-        () ->
-            flaw(
-                others,
-                layout ->
-                    layout.nodes().stream()
-                        .filter(host -> host.replicas() > 0 && hosts.contains(host.member().host()))
-                        .map(Layout.Host::toString)
-                        .collect(Collectors.joining(", "))));
+        () -> flaw(others, layout -> PlacementCheck.flawOfEmptied(layout, hosts)));
   }
 
   /** Waits until the placement is final, and runs a fault before another group is created. */

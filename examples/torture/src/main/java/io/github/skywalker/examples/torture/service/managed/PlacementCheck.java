@@ -45,8 +45,7 @@ final class PlacementCheck {
     List<Integer> ids = running.stream().map(NodeStatus::node).sorted().toList();
     boolean isExact =
         layout.nodes().stream().map(host -> host.member().nodeId()).sorted().toList().equals(ids)
-            && layout.nodes().stream()
-                .allMatch(host -> host.isUp() && host.state() == Layout.State.ACTIVE);
+            && layout.nodes().stream().allMatch(host -> host.isUp() && isActive(host));
     return isExact
         ? ""
         : "the nodes "
@@ -55,6 +54,38 @@ final class PlacementCheck {
             + layout.nodes()
             + " "
             + layout.notes();
+  }
+
+  /**
+   * Checks that some hosts are members of no group. The catalog does not shrink because nodes are
+   * down, so a host that is not drained stays in it if all running nodes are members already.
+   */
+  static String flawOfEmptied(Layout layout, Set<String> hosts) {
+    Layout.Group catalog = layout.group("").orElse(null);
+    if (catalog == null) {
+      return "the node does not know the catalog: " + layout.notes();
+    }
+    boolean isDraining = layout.nodes().stream().anyMatch(host -> !isActive(host));
+    if (!isDraining && catalog.replicas().size() < CATALOG_MEMBERS) {
+      return "the catalog has shrunk without a drain: " + catalog;
+    }
+    boolean hasNoSpare =
+        layout.nodes().stream()
+            .allMatch(host -> !host.isUp() || holds(host.member().nodeId(), catalog));
+    return layout.nodes().stream()
+        .filter(host -> hosts.contains(host.member().host()))
+        .filter(
+            host -> {
+              boolean stays =
+                  hasNoSpare && isActive(host) && holds(host.member().nodeId(), catalog);
+              return host.replicas() > (stays ? 1 : 0);
+            })
+        .map(Layout.Host::toString)
+        .collect(Collectors.joining(", "));
+  }
+
+  private static boolean isActive(Layout.Host host) {
+    return host.state() == Layout.State.ACTIVE;
   }
 
   private static String flawOfGroup(Layout layout, Layout.Group group) {
