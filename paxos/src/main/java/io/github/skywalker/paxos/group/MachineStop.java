@@ -18,6 +18,7 @@ import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import java.io.IOException;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -232,6 +233,30 @@ public final class MachineStop {
   static boolean hasExecuted(MachinesTold answer, MachineFailure failure) {
     return answer.getState() != MachinesTold.State.OUTDATED
         && answer.getAppliedUpTo() >= failure.instance();
+  }
+
+  /**
+   * Asks whether the machines of another replica have executed an instance, and have failed nowhere
+   * unless this replica has too. Thread: any.
+   */
+  public CompletableFuture<Boolean> keepsUp(int node, long instance) {
+    CompletableFuture<Boolean> result = new CompletableFuture<>();
+    context
+        .loop()
+        .execute(
+            () -> survey.ask(answers -> result.complete(keepsUp(answers.get(node), instance))));
+    return result;
+  }
+
+  private boolean keepsUp(@Nullable MachinesTold answer, long instance) {
+    if (answer == null || answer.getAppliedUpTo() < instance) {
+      return false;
+    }
+    MachineFailure own = failure();
+    return answer.getState() == MachinesTold.State.RUNNING
+        || (answer.getState() == MachinesTold.State.FAILED
+            && own != null
+            && own.instance() == answer.getFailedAt());
   }
 
   /** Halts the replica. */

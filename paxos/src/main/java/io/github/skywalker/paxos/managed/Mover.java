@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.managed;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
@@ -44,8 +45,15 @@ final class Mover {
     /** When the last goal was set that the target has reached; null before the first one. */
     @Nullable Long reachedOneOf;
 
-    Goal(CatalogMove move, long instance, long now) {
+    /** The last instance that the machines of this node had executed when it first saw the move. */
+    final long executed;
+
+    /** Whether the target has answered that its machines have come as far. */
+    boolean isExecuted;
+
+    Goal(CatalogMove move, long instance, long executed, long now) {
       this.move = move;
+      this.executed = executed;
       this.instance = instance;
       this.setAt = now;
     }
@@ -89,10 +97,31 @@ final class Mover {
           () -> catalog.submit(CatalogCommand.newBuilder().setReport(report)));
     } else if (row.hasMove()
         && membership.version() == row.getVersion()
-        && isReady(row, replica, now)
+        && isReady(row, group, now)
         && replica.leads()) {
-      change(row.getMove(), group, membership);
+      Goal goal = goals.get(row.getId());
+      if (goal != null && needsSurvey(goal, row.getMove())) {
+        survey(goal, group);
+      } else {
+        change(row.getMove(), group, membership);
+      }
     }
+  }
+
+  private boolean needsSurvey(Goal goal, CatalogMove move) {
+    return goal.move.equals(move)
+        && !goal.isExecuted
+        && move.getGroup() != Catalog.GROUP
+        && view.hasFormat4();
+  }
+
+  /** Asks the target for its machines: it learns and votes even if they fail. Rule G2. */
+  private void survey(Goal goal, Group group) {
+    tasks.poll(
+        group.id(),
+        "Asking the new member for its progress",
+        () -> group.machineStop().keepsUp(goal.move.getTo(), goal.executed),
+        () -> goal.isExecuted = true);
   }
 
   /**
@@ -109,7 +138,7 @@ final class Mover {
   }
 
   /** Whether the new member has all values that were chosen a lease ago. */
-  private boolean isReady(CatalogGroup row, GroupView replica, long now) {
+  private boolean isReady(CatalogGroup row, Group group, long now) {
     CatalogMove move = row.getMove();
     if (move.getTo() == 0) {
       return true;
@@ -119,10 +148,11 @@ final class Mover {
       return false;
     }
     // This replica may lag now, and lead when the goal is reached.
-    long chosen = Math.max(replica.chosenUpTo(), view.replica(leader, row.getId()).chosenUpTo());
+    long chosen =
+        Math.max(group.view().chosenUpTo(), view.replica(leader, row.getId()).chosenUpTo());
     Goal goal = goals.get(move.getGroup());
     if (goal == null || !goal.move.equals(move)) {
-      goal = new Goal(move, chosen, now);
+      goal = new Goal(move, chosen, group.applier().appliedUpTo(), now);
       goals.put(move.getGroup(), goal);
     }
     Layout.Replica target = view.replica(move.getTo(), move.getGroup());

@@ -30,6 +30,8 @@ final class Tasks {
   /** Is longer than the time in which a command to the catalog fails. */
   private static final Duration SLOW = Duration.ofSeconds(30);
 
+  private static final Duration POLL = Duration.ofMillis(50);
+
   private static final Logger log = LoggerFactory.getLogger(Tasks.class);
 
   private final RunLoop loop;
@@ -87,6 +89,33 @@ final class Tasks {
                   }
                 },
                 loop);
+  }
+
+  /**
+   * Asks a question as a step. The answer no is not a failure, but the key stays busy for a pause.
+   *
+   * @param yes called if the answer is yes
+   */
+  void poll(
+      int key, String description, Supplier<CompletableFuture<Boolean>> question, Runnable yes) {
+    run(
+        key,
+        description,
+        () ->
+            question
+                .get()
+                .thenComposeAsync(
+                    answer -> {
+                      CompletableFuture<Void> over = new CompletableFuture<>();
+                      if (answer) {
+                        yes.run();
+                        over.complete(null);
+                      } else {
+                        loop.at(clock.nanos() + POLL.toNanos(), () -> over.complete(null));
+                      }
+                      return over;
+                    },
+                    loop));
   }
 
   private void failed(int key, String why, Throwable failure) {
