@@ -24,7 +24,7 @@ final class ExecutedVersions {
   ExecutedVersions(int group, Map<Integer, StateMachine> machines) {
     this.group = group;
     this.machines = machines.keySet();
-    this.supported = MachineVersions.supportedBy(machines.values());
+    this.supported = SupportedVersions.of(machines.values());
   }
 
   /** Returns the version in which a machine executes the present value. */

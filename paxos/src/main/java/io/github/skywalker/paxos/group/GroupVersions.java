@@ -10,6 +10,7 @@ import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.MachineVersions;
+import io.github.skywalker.machine.SupportedVersions;
 import io.github.skywalker.machine.VersionRaise;
 import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.paxos.peers.VersionReport;
@@ -74,7 +75,7 @@ public final class GroupVersions {
       BooleanSupplier isJustOpened) {
     this.self = self;
     this.options = options;
-    this.supported = MachineVersions.supportedBy(options.machines());
+    this.supported = SupportedVersions.of(options.machines());
     this.group = group;
     this.peers = peers;
     this.isJustOpened = isJustOpened;
