@@ -411,15 +411,15 @@ final class LivenessPhase {
       return false;
     }
     return switch (operation.status) {
-        // A node that was away may not know yet that it is a member, or may have tombstones to
-        // send.
+      // A node that was away may not know yet that it is a member, or may have tombstones to
+      // send.
       case INVALID_NODE, OVERLOADED -> true;
-        // Reads have the configured timeout, which may be too short. Rule E6 covers the proposals.
+      // Reads have the configured timeout, which may be too short. Rule E6 covers the proposals.
       case TIMEOUT ->
           operation.kind == Operation.Kind.READ
               || operation.detail.contains("a checkpoint was loaded");
-        // After its start, a node waits until members that are down had time to tell their
-        // machines.
+      // After its start, a node waits until members that are down had time to tell their
+      // machines.
       case UNAVAILABLE -> operation.detail.contains("is new in group");
       default -> false;
     };
