@@ -153,6 +153,18 @@ public interface Node extends AutoCloseable {
   }
 
   /**
+   * Like {@link #query(int, byte[], ReadConsistency)}, but asks one of several machines of a group.
+   * Nodes of version 0.3.0 refuse such a query with {@link Status#CONFLICT}.
+   *
+   * @param machineId the {@link StateMachine#machineId} of a {@link QueryMachine}
+   */
+  default CompletableFuture<byte[]> query(
+      int group, int machineId, byte[] question, ReadConsistency consistency) {
+    return CompletableFuture.failedFuture(
+        new UnsupportedOperationException("This node has no queries to a chosen machine"));
+  }
+
+  /**
    * Returns the membership of a group that this node executed last.
    *
    * @throws NodeException if the group is not open on this node

@@ -44,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
@@ -361,15 +362,26 @@ public final class PaxosNode implements Node {
 
   @Override
   public CompletableFuture<byte[]> query(int group, byte[] question, ReadConsistency consistency) {
+    return query(group, OptionalInt.empty(), question, consistency);
+  }
+
+  @Override
+  public CompletableFuture<byte[]> query(
+      int group, int machineId, byte[] question, ReadConsistency consistency) {
+    return query(group, OptionalInt.of(machineId), question, consistency);
+  }
+
+  private CompletableFuture<byte[]> query(
+      int group, OptionalInt machine, byte[] question, ReadConsistency consistency) {
     Objects.requireNonNull(question, "question");
     Objects.requireNonNull(consistency, "consistency");
     if (managed != null && managed.routes(group)) {
-      return managed.query(group, question, consistency);
+      return managed.query(group, machine, question, consistency);
     }
     Group found = groups.getUnlessClosed(group);
     return found == null
         ? failed(groups.notOpen(group))
-        : found.reads().query(question, consistency);
+        : found.reads().query(machine, question, consistency);
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.RequestRouter;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -75,7 +76,16 @@ public final class RemoteGroup {
    * @return the answer. The future fails with {@link io.github.skywalker.api.NodeException}.
    */
   public CompletableFuture<byte[]> query(byte[] question, ReadConsistency consistency) {
-    return router.query(key, question, consistency, timeout);
+    return router.query(key, OptionalInt.empty(), question, consistency, timeout);
+  }
+
+  /**
+   * Asks one of several machines of the group, like {@link io.github.skywalker.api.Node#query(int,
+   * int, byte[], ReadConsistency)}.
+   */
+  public CompletableFuture<byte[]> query(
+      int machineId, byte[] question, ReadConsistency consistency) {
+    return router.query(key, OptionalInt.of(machineId), question, consistency, timeout);
   }
 
   /** Calls {@link #query(byte[], ReadConsistency)} with {@link ReadConsistency#LINEARIZABLE}. */

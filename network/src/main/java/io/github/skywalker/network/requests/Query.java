@@ -6,6 +6,7 @@ import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ final class Query<T> {
   final long id;
 
   private final GroupKey group;
+  private final OptionalInt machine;
   private final byte[] question;
   private final ReadConsistency consistency;
   private final long deadline;
@@ -28,6 +30,7 @@ final class Query<T> {
 
   Query(
       GroupKey group,
+      OptionalInt machine,
       byte[] question,
       ReadConsistency consistency,
       long deadline,
@@ -35,6 +38,7 @@ final class Query<T> {
       long now) {
     this.id = shared.random.nextLong();
     this.group = group;
+    this.machine = machine;
     this.question = question;
     this.consistency = consistency;
     this.deadline = deadline;
@@ -61,7 +65,9 @@ final class Query<T> {
       isSent = true;
       attempts.send(
           group
-              .request(GroupRequest.Kind.QUERY)
+              .request(
+                  machine.isEmpty() ? GroupRequest.Kind.QUERY : GroupRequest.Kind.QUERY_MACHINE)
+              .setMachine(machine.orElse(0))
               .setAttempt(attempts.id())
               .setSession(id)
               .setValue(UnsafeByteOperations.unsafeWrap(question))
@@ -79,7 +85,7 @@ final class Query<T> {
       var unused = attempts.succeeded(from, reply, now);
       answer.complete(bytes);
     } else if (reply.getKind() == GroupReply.Kind.REFUSED) {
-      fail(Replies.statusOf(reply), reply.getDetail());
+      fail(Replies.statusOf(reply), explainRefusal(reply.getDetail()));
     } else if (reply.getKind() == GroupReply.Kind.NO_GROUP) {
       fail(Status.INVALID_NODE, reply.getDetail());
     } else if (Replies.isHalted(reply)) {
@@ -89,6 +95,15 @@ final class Query<T> {
       isSent = false;
       tick(now);
     }
+  }
+
+  private String explainRefusal(String detail) {
+    return machine.isPresent() && detail.equals(Replies.INVALID_KIND)
+        ? "A node of "
+            + group
+            + " runs version 0.3.0, which cannot pass a query to a chosen machine. Upgrade all"
+            + " nodes first."
+        : detail;
   }
 
   /** Ends the attempt if it is at a node that cannot serve it any more. Returns whether it was. */

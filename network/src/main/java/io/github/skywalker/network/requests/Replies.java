@@ -8,6 +8,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates replies. */
 public final class Replies {
+  /** The detail with which each version refuses a request of a kind that it does not know. */
+  public static final String INVALID_KIND =
+      "the kind or the sequence number of the request is invalid";
+
   private Replies() {}
 
   /** Begins the reply to a request. */

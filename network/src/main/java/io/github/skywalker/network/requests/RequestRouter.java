@@ -17,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -134,9 +135,17 @@ public final class RequestRouter<T> {
     }
   }
 
-  /** Asks a group a question. Thread: any. */
+  /**
+   * Asks a group a question. Thread: any.
+   *
+   * @param machine the id of the machine; empty for the first one that answers queries
+   */
   public CompletableFuture<byte[]> query(
-      GroupKey group, byte[] question, ReadConsistency consistency, Duration timeout) {
+      GroupKey group,
+      OptionalInt machine,
+      byte[] question,
+      ReadConsistency consistency,
+      Duration timeout) {
     Objects.requireNonNull(consistency, "consistency");
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
     long deadline = clock.nanos() + timeout.toNanos();
@@ -151,7 +160,13 @@ public final class RequestRouter<T> {
                         begin(
                             new QueryKey(group, consistency),
                             new Query<>(
-                                group, question, consistency, deadline, shared, clock.nanos()),
+                                group,
+                                machine,
+                                question,
+                                consistency,
+                                deadline,
+                                shared,
+                                clock.nanos()),
                             answer)));
     return refusal == null
         ? answer

@@ -15,6 +15,7 @@ import io.github.skywalker.network.requests.ScriptedNodes.Node;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,7 +66,7 @@ final class ClientRoutesTest {
         ? propose().thenApply(result -> result.status() == Status.OK)
         : client
             .router()
-            .query(GROUP, new byte[1], ReadConsistency.LINEARIZABLE, TIMEOUT)
+            .query(GROUP, OptionalInt.empty(), new byte[1], ReadConsistency.LINEARIZABLE, TIMEOUT)
             .handle((answer, failure) -> failure == null);
   }
 

@@ -2,17 +2,21 @@ package io.github.skywalker.network.requests;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -87,7 +91,9 @@ final class RequestRouterTest {
 
   private List<CompletableFuture<byte[]>> ask(int count, byte[] question) {
     return Stream.generate(
-            () -> router.query(GROUP, question, ReadConsistency.LINEARIZABLE, TIMEOUT))
+            () ->
+                router.query(
+                    GROUP, OptionalInt.empty(), question, ReadConsistency.LINEARIZABLE, TIMEOUT))
         .limit(count)
         .toList();
   }
@@ -103,6 +109,25 @@ final class RequestRouterTest {
     assertEquals(64, answer(large));
     assertEquals(4, answerAll(large));
     answers.forEach(answer -> assertEquals(large, answer.getNow(null)));
+  }
+
+  /** Version 0.3.0 ignores the machine of an ordinary query, and refuses unknown kinds. */
+  @Test
+  void aQueryToAChosenMachineTellsWhyAnOldNodeRefusesIt() {
+    CompletableFuture<byte[]> answer =
+        router.query(GROUP, OptionalInt.of(1002), new byte[0], ReadConsistency.LOCAL, TIMEOUT);
+    GroupRequest sent = routes.takeSent().get(0);
+    assertEquals(GroupRequest.Kind.QUERY_MACHINE, sent.getKind());
+
+    GroupReply refusal =
+        Replies.refusal(
+            sent, Status.CONFLICT, "the kind or the sequence number of the request is invalid");
+    router.received(NODE, List.of(new RequestRouter.Reply(refusal, null)));
+    loop.run();
+
+    String message =
+        assertThrows(CompletionException.class, () -> answer.getNow(null)).getMessage();
+    assertTrue(message.contains("runs version 0.3.0"), message);
   }
 
   @Test
@@ -132,8 +157,15 @@ final class RequestRouterTest {
   void queriesThatWaitForAMajorityDelayNoOthersAndEndInTime() {
     List<CompletableFuture<byte[]>> waiting = ask(1_000, new byte[0]);
     routes.takeSent();
-    var unused = router.query(GROUP, new byte[0], ReadConsistency.LOCAL, TIMEOUT);
-    unused = router.query(GroupKey.of("b"), new byte[0], ReadConsistency.LINEARIZABLE, TIMEOUT);
+    var unused =
+        router.query(GROUP, OptionalInt.empty(), new byte[0], ReadConsistency.LOCAL, TIMEOUT);
+    unused =
+        router.query(
+            GroupKey.of("b"),
+            OptionalInt.empty(),
+            new byte[0],
+            ReadConsistency.LINEARIZABLE,
+            TIMEOUT);
     assertEquals(2, answer(new byte[0]));
     loop.advance(TIMEOUT);
     assertTrue(waiting.stream().allMatch(CompletableFuture::isCompletedExceptionally));

@@ -20,6 +20,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -235,36 +236,67 @@ public final class GroupReads {
   }
 
   /** Like {@link #query}; the future is completed like a {@link LibraryCallback}. */
-  public CompletableFuture<byte[]> libraryQuery(byte[] question, ReadConsistency consistency) {
-    return query(question, consistency, true);
+  public CompletableFuture<byte[]> libraryQuery(
+      OptionalInt machineId, byte[] question, ReadConsistency consistency) {
+    return query(machineId, question, consistency, true);
   }
 
-  /** See {@link io.github.skywalker.api.Node#query}. */
-  public CompletableFuture<byte[]> query(byte[] question, ReadConsistency consistency) {
-    return query(question, consistency, false);
+  /**
+   * See {@link io.github.skywalker.api.Node#query}.
+   *
+   * @param machineId empty for the first machine that answers queries
+   */
+  public CompletableFuture<byte[]> query(
+      OptionalInt machineId, byte[] question, ReadConsistency consistency) {
+    return query(machineId, question, consistency, false);
   }
 
   private CompletableFuture<byte[]> query(
-      byte[] question, ReadConsistency consistency, boolean isOfLibrary) {
-    int group = context.options().id();
-    for (StateMachine machine : applier.machines()) {
-      if (machine instanceof QueryMachine asked) {
-        return begin(consistency, null, () -> answerOf(asked, group, question), isOfLibrary);
-      }
+      OptionalInt machineId, byte[] question, ReadConsistency consistency, boolean isOfLibrary) {
+    try {
+      var unused = machineToAsk(machineId);
+    } catch (NodeException absent) {
+      return CompletableFuture.failedFuture(absent);
     }
-    return CompletableFuture.failedFuture(
-        new NodeException(
-            Status.CONFLICT, "No machine of group " + group + " implements QueryMachine"));
+    // The machine is looked up again on the apply loop, since a skip may replace it meanwhile.
+    return begin(consistency, null, () -> answerOf(machineToAsk(machineId), question), isOfLibrary);
   }
 
-  private static byte[] answerOf(QueryMachine machine, int group, byte[] question) {
+  private QueryMachine machineToAsk(OptionalInt machineId) {
+    List<Integer> others = new ArrayList<>();
+    for (StateMachine machine : applier.machines()) {
+      if (machine instanceof QueryMachine asked) {
+        if (machineId.isEmpty() || machineId.getAsInt() == asked.machineId()) {
+          return asked;
+        }
+        others.add(asked.machineId());
+      }
+    }
+    int group = context.options().id();
+    throw new NodeException(
+        Status.CONFLICT,
+        others.isEmpty()
+            ? "No machine of group " + group + " implements QueryMachine"
+            : "Group "
+                + group
+                + " has no QueryMachine with the id "
+                + machineId.orElseThrow()
+                + ". Ask one of "
+                + others
+                + ".");
+  }
+
+  private byte[] answerOf(QueryMachine machine, byte[] question) {
     try {
       return Objects.requireNonNull(machine.query(question), "its answer is null");
     } catch (Exception failed) {
       NodeException why =
           new NodeException(
               Status.CONFLICT,
-              "The machine of group " + group + " has not answered the query: " + failed);
+              "The machine of group "
+                  + context.options().id()
+                  + " has not answered the query: "
+                  + failed);
       why.initCause(failed);
       throw why;
     }

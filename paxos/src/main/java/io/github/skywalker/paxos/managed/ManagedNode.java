@@ -39,6 +39,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -367,8 +368,11 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   }
 
   /** See {@link io.github.skywalker.api.Node#query}. */
-  public CompletableFuture<byte[]> query(int group, byte[] question, ReadConsistency consistency) {
-    return routes.router().query(GroupKey.of(group), question, consistency, timeoutOf(group));
+  public CompletableFuture<byte[]> query(
+      int group, OptionalInt machine, byte[] question, ReadConsistency consistency) {
+    return routes
+        .router()
+        .query(GroupKey.of(group), machine, question, consistency, timeoutOf(group));
   }
 
   private Duration timeoutOf(int id) {

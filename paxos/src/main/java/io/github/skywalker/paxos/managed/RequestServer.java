@@ -21,6 +21,7 @@ import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -133,7 +134,8 @@ final class RequestServer {
               "node " + view.self() + " reaches no majority of " + GroupKey.of(request));
       refusal.set(reply);
       from.reply(reply);
-    } else if (request.getKind() == GroupRequest.Kind.QUERY) {
+    } else if (request.getKind() == GroupRequest.Kind.QUERY
+        || request.getKind() == GroupRequest.Kind.QUERY_MACHINE) {
       query(from, request, row, group);
     } else {
       String notReached =
@@ -238,8 +240,7 @@ final class RequestServer {
         ? request.getSequence() != 0
         : request.getSequence() < 1
             || !(proposes || request.getKind() == GroupRequest.Kind.CANCEL)) {
-      throw new IllegalArgumentException(
-          "the kind or the sequence number of the request is invalid");
+      throw new IllegalArgumentException(Replies.INVALID_KIND);
     }
     group
         .proposals()
@@ -313,10 +314,14 @@ final class RequestServer {
     if (consistency == null) {
       throw new IllegalArgumentException("the consistency of the query is unknown");
     }
+    OptionalInt machine =
+        request.getKind() == GroupRequest.Kind.QUERY
+            ? OptionalInt.empty()
+            : OptionalInt.of(request.getMachine());
     var unused =
         group
             .reads()
-            .libraryQuery(request.getValue().toByteArray(), consistency)
+            .libraryQuery(machine, request.getValue().toByteArray(), consistency)
             .whenComplete(
                 (bytes, failure) -> {
                   if (failure == null && bytes.length <= maxOutputBytes) {

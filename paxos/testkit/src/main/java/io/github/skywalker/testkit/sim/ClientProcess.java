@@ -10,6 +10,7 @@ import io.github.skywalker.network.requests.RequestRouter;
 import io.github.skywalker.util.RunLoop;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
 /** A process that runs the code of a client, with simulated connections and the true time. */
@@ -60,7 +61,12 @@ final class ClientProcess {
   CompletableFuture<byte[]> query(String group) {
     return routes
         .router()
-        .query(GroupKey.of(group), new byte[0], ReadConsistency.LINEARIZABLE, TIMEOUT);
+        .query(
+            GroupKey.of(group),
+            OptionalInt.empty(),
+            new byte[0],
+            ReadConsistency.LINEARIZABLE,
+            TIMEOUT);
   }
 
   /** Runs each task as one event. */
