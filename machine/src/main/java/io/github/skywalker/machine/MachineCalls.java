@@ -82,7 +82,7 @@ final class MachineCalls {
 
   private MachineFailure describe(long instance, Throwable thrown) {
     MemoryAlarm.check(thrown);
-    return new MachineFailure(group, instance, calledMachine, thrown.toString(), thrown, List.of());
+    return MachineFailure.of(group, instance, calledMachine, thrown);
   }
 
   void begin(int machine) {
