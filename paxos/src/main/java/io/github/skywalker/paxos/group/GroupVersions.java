@@ -238,10 +238,18 @@ public final class GroupVersions {
   /** Returns why the group does not rise to some versions by itself; null if it does. */
   private @Nullable String whyNotRising(GroupView view, Nodes nodes, MachineVersions wanted) {
     String obstacle = obstacle(view, nodes, wanted);
-    return obstacle != null || options.autoRaiseVersions()
-        ? obstacle
-        : "all nodes have that version, so run \"skywalker raise-versions\" or call"
-            + " control().raiseVersions";
+    if (obstacle != null || options.autoRaiseVersions()) {
+      return obstacle;
+    }
+    MachineVersions highest = nodes.highest();
+    String refusal = obstacle(view, nodes, highest);
+    return refusal == null
+        ? "all nodes have that version, so run \"skywalker raise-versions\" or call"
+            + " control().raiseVersions"
+        : "all nodes have that version, but \"skywalker raise-versions\" raises the group only to "
+            + highest
+            + ": "
+            + refusal;
   }
 
   /** Returns why a proposal that requires a version is refused; null if it is admitted. */

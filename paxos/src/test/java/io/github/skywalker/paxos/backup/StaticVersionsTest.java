@@ -250,6 +250,14 @@ final class StaticVersionsTest {
   }
 
   @Test
+  void aRefusalDoesNotRecommendARaiseThatWouldFail() throws IOException {
+    options = group -> group.autoRaiseVersions(false);
+    found(1, 1, 2);
+    awaitRefusal(1, 1, "only to version 2 of machine 1001: the nodes [1, 2] lack that version");
+    assertEquals(Status.UNAVAILABLE, raise(1).status());
+  }
+
+  @Test
   void aMemberThatIsDownAndAnOldFollowerPreventTheRaise() throws IOException {
     found(0, 0, 1);
     deploy(4, 0);
