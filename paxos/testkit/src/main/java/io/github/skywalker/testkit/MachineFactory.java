@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit;
 
+import io.github.skywalker.api.CloseableMachine;
 import io.github.skywalker.api.StateMachine;
 import java.nio.file.Path;
 
@@ -8,8 +9,8 @@ import java.nio.file.Path;
 public interface MachineFactory {
 
   /**
-   * Creates the machine for one start of a node. If it is {@link AutoCloseable}, it is closed when
-   * the process of the node ends, also if the process is killed.
+   * Creates the machine for one start of a node. If it is a {@link CloseableMachine} or {@link
+   * AutoCloseable}, it is closed when the process of the node ends, also if the process is killed.
    *
    * @param directory a real directory that belongs to this machine on this node. It is empty at the
    *     first start, and keeps its files when the node restarts.

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.CloseableMachine;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.testkit.SimulationKitTest.Votes;
@@ -18,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -132,6 +134,29 @@ class QueriesAndMovesTest {
                 small(directory -> new Votes()).managed(true).nodes(3)::build)
             .getMessage(),
         "nodes of a managed cluster must be 4 to 7; got 3");
+  }
+
+  @Test
+  void eachCloseableMachineIsClosedOnce() {
+    class Closed extends Poll implements CloseableMachine {
+      int closes;
+
+      @Override
+      public void close() {
+        closes++;
+      }
+    }
+    List<Closed> made = new ArrayList<>();
+    MachineFactory factory =
+        directory -> {
+          Closed machine = new Closed();
+          made.add(machine);
+          return machine;
+        };
+
+    assertTrue(Simulation.run(1, small(factory).managed(true).build()).moves() > 0);
+
+    assertEquals(List.of(1), made.stream().map(machine -> machine.closes).distinct().toList());
   }
 
   /** Stores its state in one file, which a real machine would sync. */

@@ -68,9 +68,7 @@ public final class ExperimentRunner {
             ReplicaStates.digestOf(machine) != null,
             machine instanceof QueryMachine);
       } finally {
-        if (machine instanceof AutoCloseable closeable) {
-          closeable.close();
-        }
+        HostedMachines.closeMachine(machine);
       }
     } catch (RuntimeException refused) {
       throw refused;

@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim;
 
+import io.github.skywalker.api.CloseableMachine;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.StateMachine;
 import java.lang.reflect.Field;
@@ -309,14 +310,21 @@ final class HostedMachines implements AutoCloseable {
   /** Closes machines that are closeable. */
   void closeAll(Collection<StateMachine> ended) {
     for (StateMachine machine : ended) {
-      if (machine instanceof AutoCloseable closeable) {
-        try {
-          closeable.close();
-        } catch (Exception | Error thrown) {
-          HostedMachine.failed(
-              judge, new ReplicaName(machine.toString(), Release.ONLY), "close", thrown);
-        }
+      try {
+        closeMachine(machine);
+      } catch (Exception | Error thrown) {
+        HostedMachine.failed(
+            judge, new ReplicaName(machine.toString(), Release.ONLY), "close", thrown);
       }
+    }
+  }
+
+  /** Closes a machine that a node would close, or that the user's program would close. */
+  static void closeMachine(StateMachine machine) throws Exception {
+    if (machine instanceof CloseableMachine closeable) {
+      closeable.close();
+    } else if (machine instanceof AutoCloseable closeable) {
+      closeable.close();
     }
   }
 
