@@ -25,6 +25,7 @@ import io.github.skywalker.paxos.operations.Operations;
 import io.github.skywalker.paxos.operations.Request;
 import io.github.skywalker.paxos.operations.Row;
 import io.github.skywalker.paxos.runtime.Loops;
+import io.github.skywalker.paxos.runtime.MachineLife;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.time.TimeReset;
 import java.util.Comparator;
@@ -209,14 +210,25 @@ final class LocalControl implements NodeControl {
   /* Groups, formats and time. */
 
   CompletableFuture<Void> createGroup(GroupOptions group) {
-    options.checkFits(group);
+    try {
+      options.checkFits(group);
+    } catch (IllegalArgumentException unfit) {
+      MachineLife.discard(group.id(), group.machines());
+      throw unfit;
+    }
     if (isManaged(group.id())) {
-      return failed(
+      return refuseCreation(
+          group,
           "the id "
               + group.id()
               + " belongs to the managed groups; create those with control().catalog()");
     }
-    return groups.isClosed() ? failed("the node was closed") : groups.create(group);
+    return groups.isClosed() ? refuseCreation(group, "the node was closed") : groups.create(group);
+  }
+
+  private CompletableFuture<Void> refuseCreation(GroupOptions group, String reason) {
+    MachineLife.discard(group.id(), group.machines());
+    return failed(reason);
   }
 
   @Override

@@ -185,6 +185,37 @@ class MachineLifeTest {
   }
 
   @Test
+  void aRefusedCreationClosesItsMachines() throws Exception {
+    Node node = startManaged(group -> group.machine(execution -> null));
+    List<GatedMachine> made =
+        List.of(
+            new GatedMachine("nothing"), new GatedMachine("nothing"), new GatedMachine("nothing"));
+    GroupOptions tooLarge =
+        GroupOptions.builder(1)
+            .machine(made.get(0))
+            .foundingMembers(List.of(node.self()))
+            .maxValueBytes(8 << 20)
+            .maxProposalBytes(8 << 20)
+            .build();
+    GroupOptions managedId =
+        GroupOptions.builder(Catalog.GROUP + 1)
+            .machine(made.get(1))
+            .foundingMembers(List.of(node.self()))
+            .build();
+    GroupOptions late =
+        GroupOptions.builder(2).machine(made.get(2)).foundingMembers(List.of(node.self())).build();
+
+    assertThrows(IllegalArgumentException.class, () -> node.control().createGroup(tooLarge).join());
+    assertThrows(RuntimeException.class, () -> node.control().createGroup(managedId).join());
+    node.close();
+    assertThrows(CompletionException.class, node.control().createGroup(late)::join);
+
+    assertEquals(
+        Collections.nCopies(3, List.of("close")),
+        made.stream().map(GatedMachine::sinceClose).toList());
+  }
+
+  @Test
   void aFailedStartClosesOpenedAndUnopenedMachines() throws Exception {
     Node node = start(List.of("nothing", "nothing"));
     node.control().local().removeGroup(1).join();
