@@ -126,11 +126,12 @@ public final class NodeDirectory implements Closeable {
       long start = IdHash.of(fresh);
       int creatorsFormat = meta.bootCount() == 0 ? NEWEST_FORMAT : readMadeFor(disk, directory);
       NodeDirectory opened = new NodeDirectory(disk, directory, lock, meta, start, creatorsFormat);
-      opened.replace(meta.started(start));
       if (meta.bootCount() == 0) {
+        // First, because node.meta without this file marks a directory of version 0.1.0.
         byte[] format = Integer.toString(NEWEST_FORMAT).getBytes(US_ASCII);
         DurableFiles.write(disk, directory.resolve(MADE_FOR), format);
       }
+      opened.replace(meta.started(start));
       return opened;
     } catch (IOException | RuntimeException e) {
       try {
@@ -265,7 +266,8 @@ public final class NodeDirectory implements Closeable {
                 name -> !name.equals(LOCK) && !name.equals(META + DurableFiles.TEMPORARY_SUFFIX))
             .filter(name -> !name.equals("lost+found"))
             .toList();
-    if (!found.isEmpty()) {
+    Set<String> ofInterruptedStart = Set.of(MADE_FOR, MADE_FOR + DurableFiles.TEMPORARY_SUFFIX);
+    if (!ofInterruptedStart.containsAll(found)) {
       throw new DamagedException(
           directory
               + " holds "

@@ -63,7 +63,9 @@ class NodeDirectoryTest {
         left[0] = (seed + attempt * 7) % 20;
       }
       each.setFaults((operation, file) -> null);
-      assertTrue(open(each).bootCount() > boots);
+      NodeDirectory opened = open(each);
+      assertTrue(opened.bootCount() > boots);
+      assertEquals(NodeDirectory.NEWEST_FORMAT, opened.creatorsFormat(), "seed " + seed);
     }
   }
 
