@@ -60,10 +60,7 @@ final class GroupRoutes {
         MessageCase.CHECKPOINT_GONE);
     route(this::toDirectory, MessageCase.CLUSTER_WANTED, MessageCase.CLUSTER_NEWS);
     route(this::toComparison, MessageCase.STATE_DIGESTS);
-    route(
-        (group, node, message) -> group.machineStop().received(node, message),
-        MessageCase.MACHINES_ASKED,
-        MessageCase.MACHINES_TOLD);
+    route(this::toSurvey, MessageCase.MACHINES_ASKED, MessageCase.MACHINES_TOLD);
   }
 
   private static MessageCase[] ofReplicas() {
@@ -122,6 +119,9 @@ final class GroupRoutes {
   private void toReplica(Group group, int node, Envelope message) throws MalformedMessageException {
     Message read = MessageCodec.read(message);
     if (!message.getLearned().getSkips().isEmpty()) { // In the mailbox, to precede the values.
+      if (dropsForLog(node)) {
+        return;
+      }
       Runnable learning = group.machineStop().learning(message.getLearned().getSkips());
       resources.loops().mailboxOf(group.id()).offer(node, 0, learning);
     }
@@ -131,8 +131,7 @@ final class GroupRoutes {
   }
 
   private void step(Group group, int node, Message message, long cost) {
-    if (resources.writer().waitingBytes() > maxBytes) { // Rule Q3.
-      refuse(node, "more than " + maxBytes + " bytes wait for the log");
+    if (dropsForLog(node)) {
       return;
     }
     Event event = new Event.Received(node, message);
@@ -142,6 +141,22 @@ final class GroupRoutes {
       mailbox.offerFirst(node, cost, step);
     } else {
       mailbox.offer(node, cost, step);
+    }
+  }
+
+  /** Refuses a message that may cause a write if too many bytes wait for the log. Rule Q3. */
+  private boolean dropsForLog(int node) {
+    boolean isFull = resources.writer().waitingBytes() > maxBytes;
+    if (isFull) {
+      refuse(node, "more than " + maxBytes + " bytes wait for the log");
+    }
+    return isFull;
+  }
+
+  /** An answer may cause a write: it can contain skips, or lead to a proposal. */
+  private void toSurvey(Group group, int node, Envelope message) throws MalformedMessageException {
+    if (message.hasMachinesAsked() || !dropsForLog(node)) {
+      group.machineStop().received(node, message);
     }
   }
 
