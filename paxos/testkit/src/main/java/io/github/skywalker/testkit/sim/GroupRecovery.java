@@ -30,6 +30,9 @@ final class GroupRecovery {
   /** The ids that the group has had, with the present one last. */
   private final List<Integer> ids = new ArrayList<>();
 
+  /** The id of the group on the host whose power was cut during the recovery; 0 before that. */
+  private int idAtCrash;
+
   GroupRecovery(Script script, Oracle oracle, RoutedClients clients) {
     this.script = script;
     this.oracle = oracle;
@@ -104,14 +107,20 @@ final class GroupRecovery {
         .call(
             "the recovery of group " + former,
             () ->
-                catalog(caller)
-                    .findGroup(NAME)
+                findGroup(caller, former)
                     .thenCompose(
                         id ->
                             id > former
                                 ? CompletableFuture.completedFuture(id)
                                 : catalog(caller).recoverGroup(former)))
         .ifPresent(ids::add);
+  }
+
+  /** After the crash two hosts are down, and the catalog may have no majority to answer. */
+  private CompletableFuture<Integer> findGroup(Host caller, int former) {
+    return idAtCrash > former
+        ? CompletableFuture.completedFuture(idAtCrash)
+        : catalog(caller).findGroup(NAME);
   }
 
   /** Cuts the power of a host at one of its first writes after it has learned of the recovery. */
@@ -123,6 +132,7 @@ final class GroupRecovery {
           if (chosen.isOpen()
               && !Script.node(chosen).groups().contains(former)
               && --writesLeft[0] == 0) {
+            idAtCrash = catalog(chosen).layout().group(NAME).map(Layout.Group::id).orElse(0);
             script
                 .fabric
                 .scheduler()
