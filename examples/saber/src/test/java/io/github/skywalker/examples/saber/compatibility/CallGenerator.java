@@ -83,7 +83,8 @@ final class CallGenerator {
       case 26 ->
           oneOf(
               new Call(OpCode.whoAmI, null),
-              new Call(OpCode.sync, new SyncRequest(path())),
+              // ZooKeeper returns the path, with a character above U+FFFF as invalid UTF-8.
+              new Call(OpCode.sync, new SyncRequest(path().replace("\uD83D\uDE00", ""))),
               Call.PING);
       default ->
           oneOf(
