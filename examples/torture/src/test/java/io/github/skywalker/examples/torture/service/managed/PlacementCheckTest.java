@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,7 @@ class PlacementCheckTest {
   private final Map<Integer, List<Integer>> members =
       new TreeMap<>(
           Map.of(Catalog.GROUP, List.of(1, 2, 3, 4, 5), 1, List.of(1, 2, 3), 2, List.of(4, 5, 6)));
+  private Set<Integer> down = Set.of();
   private Layout.State state = Layout.State.ACTIVE;
   private Optional<Layout.Move> move = Optional.empty();
   private boolean votes = true;
@@ -35,8 +37,8 @@ class PlacementCheckTest {
                         new Member(node, "node" + node, 1),
                         "zone-" + ManagedService.zoneOf(node),
                         state,
-                        true,
-                        0))
+                        !down.contains(node),
+                        (int) members.values().stream().filter(of -> of.contains(node)).count()))
             .toList();
     List<Layout.Group> groups = new ArrayList<>();
     members.forEach(
@@ -44,7 +46,7 @@ class PlacementCheckTest {
             groups.add(
                 new Layout.Group(
                     id,
-                    "",
+                    id == Catalog.GROUP ? "" : "group-" + id,
                     "",
                     nodes.size(),
                     nodes.stream().map(node -> new Layout.Replica(node, votes, 0)).toList(),
@@ -122,6 +124,30 @@ class PlacementCheckTest {
   void anUnevenZoneIsAFlaw() {
     members.put(2, List.of(1, 5, 6));
     assertFlaw("uneven", running());
+  }
+
+  private String flawOfLostZone() {
+    down = Set.of(1, 4);
+    return PlacementCheck.flawOfEmptied(layout(), Set.of("node1", "node4"));
+  }
+
+  @Test
+  void aLostNodeStaysInTheCatalogOnlyIfNoNodeIsSpare() {
+    members.putAll(Map.of(1, List.of(2, 3, 5), 2, List.of(3, 5, 6)));
+    assertTrue(flawOfLostZone().contains("node1"), "node 6 is spare");
+    members.put(Catalog.GROUP, List.of(1, 2, 3, 5, 6));
+    assertEquals("", flawOfLostZone());
+    members.put(1, List.of(1, 2, 3));
+    assertTrue(flawOfLostZone().contains("node1"), "node 1 has another group");
+  }
+
+  @Test
+  void aCatalogThatShrinksWithoutADrainIsAFlaw() {
+    members.putAll(Map.of(1, List.of(2, 3, 5), 2, List.of(3, 5, 6)));
+    members.put(Catalog.GROUP, List.of(2, 3, 5, 6));
+    assertTrue(flawOfLostZone().contains("has shrunk"));
+    state = Layout.State.DRAINING;
+    assertEquals("", flawOfLostZone());
   }
 
   @Test
