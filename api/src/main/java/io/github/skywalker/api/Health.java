@@ -9,16 +9,32 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Whether a node can serve all its groups, and if not, the reasons. See {@link Node#health}.
+ * The groups that a node cannot serve, the reasons, and whether the node is at fault. See {@link
+ * Node#health}.
  *
- * @param problems the reasons; empty if the node is ready
+ * @param problems the reasons; empty if the node can serve all its groups
  * @param warnings replicas that are missing: a group that is on the disk of this node but not open,
  *     a connected member that has not opened a group of this node, and a connected node whose group
  *     with the same id has other founding members. Also a link between two running nodes of a group
  *     that is cut, a clock that has jumped, groups whose time is ahead of the clocks, and a
  *     certificate that expires soon. They do not keep the node from being ready.
+ * @param brokenGroups the groups of this node that are broken everywhere: their replica has halted,
+ *     waits at a failed command or cannot be opened on this node and on a majority of the members,
+ *     and works on no running member
+ * @param waitingGroups the groups whose replica on this node waits at a failed command. A restart
+ *     of the same release does not change that.
+ * @param isFit whether this node can do what its peers can: each of its problems is due to a group
+ *     that is broken everywhere, or to the broken replicas of other nodes
+ * @param isReady whether the node should get requests, and a rollout may continue. A managed node
+ *     is ready if it is fit. A static node is ready if it can serve all its groups.
  */
-public record Health(List<Problem> problems, List<Problem> warnings) {
+public record Health(
+    List<Problem> problems,
+    List<Problem> warnings,
+    SortedSet<Integer> brokenGroups,
+    SortedSet<Integer> waitingGroups,
+    boolean isFit,
+    boolean isReady) {
 
   /**
    * A reason why the node cannot serve some of its groups.
@@ -76,10 +92,23 @@ public record Health(List<Problem> problems, List<Problem> warnings) {
     }
   }
 
-  /** Copies the lists. */
+  /** Copies the collections. */
   public Health {
     problems = List.copyOf(problems);
     warnings = List.copyOf(warnings);
+    brokenGroups = Collections.unmodifiableSortedSet(new TreeSet<>(brokenGroups));
+    waitingGroups = Collections.unmodifiableSortedSet(new TreeSet<>(waitingGroups));
+  }
+
+  /** Creates the health of a node that is fit and ready unless it has problems. */
+  public Health(List<Problem> problems, List<Problem> warnings) {
+    this(
+        problems,
+        warnings,
+        new TreeSet<>(),
+        new TreeSet<>(),
+        problems.isEmpty(),
+        problems.isEmpty());
   }
 
   /** Creates a health without warnings. */
@@ -87,16 +116,13 @@ public record Health(List<Problem> problems, List<Problem> warnings) {
     this(problems, List.of());
   }
 
-  /** Whether the node can serve all its groups. */
-  public boolean isReady() {
-    return problems.isEmpty();
-  }
-
-  /** Returns "ready" or the problems, and then the warnings, one on each line. */
+  /** Returns "ready" if the node is, the problems, and then the warnings, one on each line. */
   @Override
   public String toString() {
     return Stream.concat(
-            isReady() ? Stream.of("ready") : problems.stream().map(Problem::toString),
+            Stream.concat(
+                isReady ? Stream.of("ready") : Stream.empty(),
+                problems.stream().map(Problem::toString)),
             warnings.stream().map(warning -> "warning: " + warning))
         .collect(Collectors.joining("\n"));
   }

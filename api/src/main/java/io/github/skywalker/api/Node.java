@@ -209,19 +209,23 @@ public interface Node extends AutoCloseable {
    * is not far behind the others. In a group without a master (see {@link GroupOptions#useMaster}),
    * a majority of the members must be available instead.
    *
-   * <p>The result also has warnings about missing replicas and cut links. The call is cheap and can
-   * be used for a readiness probe.
+   * <p>The result also has warnings about missing replicas and cut links. The call is cheap, and
+   * {@link Health#isReady} can be used for a readiness probe.
    */
   default Health health() {
     throw new UnsupportedOperationException("This node does not report its health");
   }
 
   /**
-   * Waits until this node can serve all its groups. Call it after the start. Before the next node
-   * of a rolling restart is stopped, also call {@link ClusterControl#checkStop}.
+   * Waits until this node can serve all its groups. A managed node does not wait for groups that
+   * are broken everywhere, or only on other nodes: see {@link Health#isFit}. Call it after the
+   * start. Before the next node of a rolling restart is stopped, also call {@link
+   * ClusterControl#checkStop}.
    *
    * @return completed when {@link #health} is ready for the first time after the call. The future
-   *     fails with {@link NodeException} if a group has halted on this node, or the node is closed.
+   *     fails with {@link NodeException} if the node is closed, or a group has halted on it. On a
+   *     managed node, a halt counts only if the group works on another member, or all groups have
+   *     halted.
    */
   default CompletableFuture<Void> ready() {
     return CompletableFuture.failedFuture(

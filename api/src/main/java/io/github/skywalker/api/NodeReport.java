@@ -72,7 +72,9 @@ public record NodeReport(
         List.of());
   }
 
-  /** Whether the node can serve all its groups. */
+  /**
+   * Whether the node can serve all its groups. {@link Health#isReady} asks less of a managed node.
+   */
   public boolean isReady() {
     return problems.isEmpty() && !isClosing;
   }

@@ -108,6 +108,7 @@ public record NodeStatistics(
    * @param maxLearningLag the same number in the group where it is highest
    * @param applyingLag the sum of the learned instances that the state machines have not applied
    * @param maxApplyingLag the same number in the group where it is highest
+   * @param broken the number of {@link Health#brokenGroups}
    */
   public record Groups(
       int open,
@@ -118,7 +119,33 @@ public record NodeStatistics(
       long learningLag,
       long maxLearningLag,
       long applyingLag,
-      long maxApplyingLag) {}
+      long maxApplyingLag,
+      int broken) {
+
+    /** Creates the totals of a node without broken groups. */
+    public Groups(
+        int open,
+        int led,
+        int unavailable,
+        long elections,
+        long electionsWon,
+        long learningLag,
+        long maxLearningLag,
+        long applyingLag,
+        long maxApplyingLag) {
+      this(
+          open,
+          led,
+          unavailable,
+          elections,
+          electionsWon,
+          learningLag,
+          maxLearningLag,
+          applyingLag,
+          maxApplyingLag,
+          0);
+    }
+  }
 
   /**
    * The checkpoints of the open groups.

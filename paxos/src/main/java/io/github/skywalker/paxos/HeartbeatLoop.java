@@ -25,6 +25,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +53,7 @@ final class HeartbeatLoop {
   private final NodePeers peers;
   private final LogStore log;
   private final Runnable onBeat;
+  private final BooleanSupplier cannotOpen;
   private final VersionRaiser raiser;
 
   /** The groups whose progress the next heartbeat reports. */
@@ -75,9 +77,14 @@ final class HeartbeatLoop {
    *
    * @param groups a view of the groups that are open on the node
    * @param onBeat runs after each heartbeat
+   * @param cannotOpen whether this node has failed to open some of its managed groups
    */
   HeartbeatLoop(
-      NodeResources resources, NodePeers peers, Map<Integer, Group> groups, Runnable onBeat) {
+      NodeResources resources,
+      NodePeers peers,
+      Map<Integer, Group> groups,
+      Runnable onBeat,
+      BooleanSupplier cannotOpen) {
     this.peers = peers;
     this.heartbeats = peers.heartbeats;
     this.grants = peers.grants;
@@ -92,6 +99,7 @@ final class HeartbeatLoop {
     this.log = resources.storage().log();
     this.groups = groups;
     this.onBeat = onBeat;
+    this.cannotOpen = cannotOpen;
     this.raiser = new VersionRaiser(resources.nodeId(), groups);
   }
 
@@ -162,6 +170,9 @@ final class HeartbeatLoop {
   private void send(int node, Heartbeats.Heartbeat beat) {
     Envelope encoded =
         HeartbeatCodec.write(beat, log.syncedBatch(), peers.steadyClock.jumpMillis());
+    if (cannotOpen.getAsBoolean()) {
+      encoded = HeartbeatCodec.withCannotOpen(encoded);
+    }
     network.sendFirst(node, peers.admission.addRefusals(encoded)); // Rule S1.
   }
 
@@ -178,7 +189,8 @@ final class HeartbeatLoop {
               view.foundersHash(),
               hosting(group, view),
               group.readOnly().hasFastFailover(),
-              group.versions().report()));
+              group.versions().report(),
+              group.machineStop().reason() != null));
       busy.add(group);
       raiser.changed(group);
     }
@@ -245,7 +257,10 @@ final class HeartbeatLoop {
       throws MessageCodec.MalformedMessageException {
     long cost = Mailbox.cost(message);
     Heartbeats.Heartbeat heartbeat = HeartbeatCodec.read(message.getHeartbeat());
-    loops.mailboxOfHeartbeats().offerFirst(from, cost, () -> answer(from, fromBoot, heartbeat));
+    boolean lacksGroups = message.getHeartbeat().getCannotOpen();
+    loops
+        .mailboxOfHeartbeats()
+        .offerFirst(from, cost, () -> answer(from, fromBoot, heartbeat, lacksGroups));
   }
 
   /** Receives the answer to a heartbeat. Thread: any. */
@@ -266,13 +281,14 @@ final class HeartbeatLoop {
             });
   }
 
-  private void answer(int from, int fromBoot, Heartbeats.Heartbeat heartbeat) {
+  private void answer(int from, int fromBoot, Heartbeats.Heartbeat heartbeat, boolean lacksGroups) {
     if (stopped) {
       return;
     }
     boolean isNew = !grants.hears(from, fromBoot, clock.nanos());
     peerGroups.heard(
         from, fromBoot, heartbeat, isNew); // Before the grant, which the health check reads first.
+    peerGroups.setCannotOpen(from, fromBoot, lacksGroups);
     Heartbeats.Grant grant = heartbeats.answer(from, fromBoot, heartbeat, clock.nanos());
     if (grant == null) {
       return;

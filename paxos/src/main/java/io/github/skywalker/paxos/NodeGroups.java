@@ -88,7 +88,8 @@ final class NodeGroups {
             this::handOver);
     this.clockWatch =
         new ClockWatch(options.self(), peers.clocks, clock, balancer, options.observer());
-    this.heartbeatLoop = new HeartbeatLoop(resources, peers, open, this::afterBeat);
+    this.heartbeatLoop =
+        new HeartbeatLoop(resources, peers, open, this::afterBeat, monitors.health::cannotOpen);
     this.routes = new GroupRoutes(resources, peers, open, heartbeatLoop);
     start();
   }

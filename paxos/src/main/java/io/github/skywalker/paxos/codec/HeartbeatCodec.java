@@ -57,10 +57,18 @@ public final class HeartbeatCodec {
               .addAllMachines(mark.machines())
               .setFounders(mark.founders())
               .setFastFailover(mark.fastFailover())
+              .setMachinesStopped(mark.machinesStopped())
               .addAllVersions(write(mark.versions()))
               .setHosting(io.github.skywalker.proto.Hosting.valueOf(mark.hosting().name())));
     }
     return Envelope.newBuilder().setHeartbeat(out).build();
+  }
+
+  /** Adds to an encoded heartbeat that this node has failed to open some of its managed groups. */
+  public static Envelope withCannotOpen(Envelope encoded) {
+    return encoded.toBuilder()
+        .setHeartbeat(encoded.getHeartbeat().toBuilder().setCannotOpen(true))
+        .build();
   }
 
   private static List<MachineVersionMark> write(VersionReport versions) {
@@ -114,7 +122,8 @@ public final class HeartbeatCodec {
               mark.getFastFailover(),
               mark.getVersionsCount() == 0
                   ? VersionReport.NONE
-                  : reports.computeIfAbsent(mark.getVersionsList(), HeartbeatCodec::readVersions)));
+                  : reports.computeIfAbsent(mark.getVersionsList(), HeartbeatCodec::readVersions),
+              mark.getMachinesStopped()));
     }
     return new Heartbeats.Heartbeat(
         in.getSentNanos(),

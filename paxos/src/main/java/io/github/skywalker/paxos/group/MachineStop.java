@@ -68,6 +68,9 @@ public final class MachineStop {
   /** Null while the machines run. Thread: any. */
   private final AtomicReference<@Nullable Cause> cause = new AtomicReference<>();
 
+  /** The time of the last failure of a command. */
+  private volatile long failedAt;
+
   /** The cause that reads and listeners were told of last. */
   private @Nullable Cause told;
 
@@ -108,6 +111,11 @@ public final class MachineStop {
     return failure() != null && group.view().phase() != Phase.HALTED;
   }
 
+  /** Whether the replica waits at a command that has failed after a time. Thread: any. */
+  boolean hasFailedAfter(long nanos) {
+    return waitsAtCommand() && failedAt - nanos > 0;
+  }
+
   /** Whether a majority of the members has reported the same failed instance. Thread: any. */
   public boolean failsOnMajority() {
     return failsOnMajority && waitsAtCommand();
@@ -133,7 +141,9 @@ public final class MachineStop {
   /** Called when a machine has failed. Thread: apply loop. */
   void failed(MachineFailure failure) {
     Cause failed = new Cause(failure.describe() + advice(failure), failure);
+    failedAt = context.clock().nanos();
     if (cause.compareAndSet(null, failed)) {
+      group.announce();
       context.loop().execute(() -> begin(failed));
     }
   }
@@ -316,6 +326,7 @@ public final class MachineStop {
     group.applier().stop();
     failsOnMajority = false;
     witness = null;
+    group.announce();
     context.loop().execute(() -> tell(outdated));
     return outdated;
   }
@@ -363,7 +374,9 @@ public final class MachineStop {
    * @return false if there is a newer stop
    */
   boolean resume(Object stop) {
-    return stop instanceof Cause over && cause.compareAndSet(over, null);
+    boolean isOver = stop instanceof Cause over && cause.compareAndSet(over, null);
+    group.announce();
+    return isOver;
   }
 
   /** Called when the group has new listeners, which know of no stop. */

@@ -52,6 +52,16 @@ public final class ReadOnlyGroup implements GroupMembers {
         : view.halted(stopped);
   }
 
+  /** Whether the replica has halted for good. One whose machines have only stopped still votes. */
+  public boolean hasEnded() {
+    return group.view().phase() == GroupReport.Phase.HALTED;
+  }
+
+  /** See {@link MachineStop#hasFailedAfter}. */
+  public boolean hasFailedAfter(long nanos) {
+    return group.machineStop().hasFailedAfter(nanos);
+  }
+
   /** See {@link MachineStop#waitsAtCommand}. */
   public boolean waitsAtCommand() {
     return group.machineStop().waitsAtCommand();

@@ -42,6 +42,7 @@ final class LocalReplicas {
   private final FormerReplicas former;
   private final ReplicaRemoval removal;
   private final TypeVersions versions;
+  private final OpenFailures failures;
   private final CatalogAccess catalog;
   private final Consumer<GroupOptions.Builder> listen;
 
@@ -70,6 +71,7 @@ final class LocalReplicas {
       CatalogAccess catalog,
       ReplicaRemoval removal,
       TypeVersions versions,
+      OpenFailures failures,
       Consumer<GroupOptions.Builder> listen) {
     this.options = resources.options();
     this.types = options.managed().orElseThrow().groupTypes();
@@ -80,6 +82,7 @@ final class LocalReplicas {
     this.catalog = catalog;
     this.removal = removal;
     this.versions = versions;
+    this.failures = failures;
     this.mover = new Mover(options, view, tasks, catalog);
     this.former = new FormerReplicas(resources.nodeId(), groups, tasks, catalog);
     this.listen = listen;
@@ -116,6 +119,7 @@ final class LocalReplicas {
           view.local(id) != null || !state.own().contains(id) || tasks.failures().containsKey(id);
     }
     mover.retain(state.own());
+    failures.forgetSettled();
     return areOpen;
   }
 
@@ -260,6 +264,7 @@ final class LocalReplicas {
     return opened.whenComplete(
         (nothing, failure) -> {
           var unused = failure == null ? unopenable.remove(id) : unopenable.add(id);
+          failures.opened(row, failure);
           versions.opened(row);
           opening.remove(id);
         });
@@ -273,7 +278,7 @@ final class LocalReplicas {
             throw new IOException(
                 "an earlier replica is set aside on this node. Delete its directory");
           }
-          return configure(row.getId(), type, founders);
+          return configure(row, type, founders);
         },
         () -> removal.tellTypes(row.getId()),
         row.hasRecoveredFrom());
@@ -287,12 +292,14 @@ final class LocalReplicas {
         .start(
             () -> {
               removal.tellTypes(row.getId());
-              return configure(row.getId(), typeOf(row), founders);
+              return configure(row, typeOf(row), founders);
             });
   }
 
   /** Thread: the loop that opens the group. */
-  private GroupOptions configure(int id, GroupType type, List<Member> founders) throws Exception {
+  private GroupOptions configure(CatalogGroup row, GroupType type, List<Member> founders)
+      throws Exception {
+    int id = row.getId();
     GroupOptions.Builder builder = GroupOptions.builder(id);
     try {
       type.configure(builder);
@@ -305,8 +312,10 @@ final class LocalReplicas {
               .fastFailover(true)
               .build();
       options.checkFits(group);
+      failures.configured(row, true);
       return group;
     } catch (Exception | Error failed) {
+      failures.configured(row, false);
       MachineLife.discard(id, builder.machines());
       throw failed;
     }

@@ -24,6 +24,7 @@ import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.monitoring.HealthCheck;
 import io.github.skywalker.paxos.monitoring.PeerGroups;
+import io.github.skywalker.paxos.monitoring.PeerReplicas;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.paxos.runtime.NodeResources;
@@ -96,6 +97,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   private final Outages outages;
   private final TypeVersions typeVersions;
   private final Planner planner;
+  private final OpenFailures openFailures;
   private final LocalReplicas replicas;
   private final Joining joining;
   private final HostedGroups groups;
@@ -155,9 +157,19 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
     this.typeVersions = new TypeVersions(view, peers);
     this.planner = new Planner(options, view, machine, outages, typeVersions, tasks, access);
     this.removal = new ReplicaRemoval(resources, groups);
+    this.openFailures =
+        new OpenFailures(view, new PeerReplicas(resources.nodeId(), peers, grants, clock));
     this.replicas =
         new LocalReplicas(
-            resources, view, groups, tasks, access, removal, typeVersions, this::listen);
+            resources,
+            view,
+            groups,
+            tasks,
+            access,
+            removal,
+            typeVersions,
+            openFailures,
+            this::listen);
     this.surveys = new Surveys(resources, network, view, access, replicas::isOpening, isOlder);
     this.endings = new GroupEndings(resources, network, view, access, surveys);
     this.calls =
@@ -462,6 +474,16 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
         || row == null
         || !row.getMembersList().contains(view.self())
         || !group.membership().contains(view.self());
+  }
+
+  @Override
+  public Stream<HealthCheck.Unopened> unopened() {
+    return openFailures.problems();
+  }
+
+  @Override
+  public boolean cannotOpen() {
+    return phase == Phase.STARTED && !openFailures.isEmpty();
   }
 
   @Override

@@ -26,12 +26,15 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the groups that a node cannot serve, and the reason for each. Reads only the last state of
- * each group, so it is cheap even for thousands of groups. Thread: any.
+ * Finds the groups that a node cannot serve, the reason for each, and whether other nodes can serve
+ * them. Reads only the last state of each group, so it is cheap even for thousands of groups.
+ * Thread: any.
  */
 public final class HealthCheck {
 
@@ -52,6 +55,18 @@ public final class HealthCheck {
   /** A problem that several groups can have in common. */
   public record Finding(Kind kind, String reason) {}
 
+  /**
+   * A managed group that this node has failed to open.
+   *
+   * @param isBroken whether the group is broken everywhere
+   * @param isOwnFault whether other nodes can do what has failed here, or that is unknown
+   */
+  public record Unopened(int group, String reason, boolean isBroken, boolean isOwnFault) {
+    private Finding finding() {
+      return new Finding(Kind.REFUSES, "this node cannot open the group: " + reason);
+    }
+  }
+
   /** The part of a managed cluster in the health of a node. Thread: any. */
   public interface Managed {
     /** Returns why the node cannot serve any group yet; null if it can. */
@@ -60,13 +75,30 @@ public final class HealthCheck {
     /** Whether the node serves requests even if this replica does not work. */
     boolean isOptional(ReadOnlyGroup group);
 
+    /** Returns the groups that this node should serve, and has failed to open. */
+    Stream<Unopened> unopened();
+
+    /** Whether this node has tried to open all its groups, and some have failed. */
+    boolean cannotOpen();
+
     List<Health.Problem> warnings();
   }
+
+  private static final String BROKEN =
+      "the group is broken on all its running members, so a restart of this node does not help. The"
+          + " problems of the members have the cause";
+
+  /** The time that the peers get to report that a command has failed for them too. */
+  private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  /** Whether a check has found this node fit since its start. */
+  private volatile boolean hasBeenFit;
 
   private final int self;
   private final Collection<ReadOnlyGroup> groups;
   private final Grants grants;
   private final PeerGroups peers;
+  private final PeerReplicas peerReplicas;
   private final ReplicaCheck replicas;
   private final Supplier<List<Health.Problem>> otherWarnings;
   private final Network network;
@@ -92,6 +124,7 @@ public final class HealthCheck {
     this.groups = groups;
     this.grants = grants;
     this.peers = peers;
+    this.peerReplicas = new PeerReplicas(self, peers, grants, resources.clock());
     this.replicas = replicas;
     this.otherWarnings = otherWarnings;
     this.network = network;
@@ -102,13 +135,86 @@ public final class HealthCheck {
   /** Returns the problems of all groups. */
   public Health health() {
     List<Health.Problem> problems = new ArrayList<>();
-    findings().forEach((finding, ids) -> problems.add(new Health.Problem(ids, finding.reason())));
-    return new Health(problems, warnings());
+    Map<Finding, SortedSet<Integer>> found = new LinkedHashMap<>();
+    boolean isFit = collect(found);
+    found.forEach((finding, ids) -> problems.add(new Health.Problem(ids, finding.reason())));
+    SortedSet<Integer> waiting = new TreeSet<>();
+    groups.stream().filter(ReadOnlyGroup::waitsAtCommand).forEach(each -> waiting.add(each.id()));
+    SortedSet<Integer> broken = brokenGroups();
+    boolean isReady = managed == null ? problems.isEmpty() : isFit;
+    return new Health(problems, warnings(broken), broken, waiting, isFit, isReady);
+  }
+
+  /** See {@link Health#brokenGroups}. */
+  SortedSet<Integer> brokenGroups() {
+    SortedSet<Integer> broken = new TreeSet<>();
+    for (ReadOnlyGroup group : groups) {
+      if (group.view().phase() == Phase.HALTED && isBroken(group)) {
+        broken.add(group.id());
+      }
+    }
+    unopened().filter(Unopened::isBroken).forEach(each -> broken.add(each.group()));
+    return broken;
+  }
+
+  /** See {@link Managed#cannotOpen}. */
+  public boolean cannotOpen() {
+    Managed layer = managed;
+    return layer != null && layer.cannotOpen();
+  }
+
+  private Stream<Unopened> unopened() {
+    Managed layer = managed;
+    return layer == null ? Stream.empty() : layer.unopened();
+  }
+
+  /** Whether a group that has halted on this node is broken everywhere. */
+  private boolean isBroken(ReadOnlyGroup group) {
+    PeerReplicas.Count others = others(group);
+    return group.membership().contains(self)
+        ? others.shareFault()
+        : others.working() == 0 && others.blockGroup();
+  }
+
+  private PeerReplicas.Count others(ReadOnlyGroup group) {
+    return peerReplicas.count(
+        group.id(), group.membership().members().stream().map(Member::nodeId).toList());
+  }
+
+  /** Whether the problem of a group leaves this node fit. */
+  private boolean isExcused(ReadOnlyGroup group, Finding finding) {
+    return switch (finding.kind()) {
+      case HALTED -> isBroken(group) || awaitsPeers(group);
+      case NO_MASTER -> others(group).blockGroup();
+      case REFUSES, LAGS, DISPUTED -> false;
+    };
+  }
+
+  /**
+   * Whether a command has just failed, and the peers may not have reported their failures yet.
+   * Without this delay, all members would be unfit at once. A node that has never been fit gets no
+   * delay, because its release may be the cause.
+   */
+  private boolean awaitsPeers(ReadOnlyGroup group) {
+    return hasBeenFit && group.hasFailedAfter(clock.nanos() - REPORT_NANOS);
+  }
+
+  /** Whether all groups have halted for good, as after a failure of the log. */
+  private boolean hasNodeHalted() {
+    return !groups.isEmpty() && groups.stream().allMatch(ReadOnlyGroup::hasEnded);
   }
 
   /** See {@link Health#warnings}. */
   List<Health.Problem> warnings() {
-    List<Health.Problem> all = new ArrayList<>(replicas.warnings());
+    return warnings(brokenGroups());
+  }
+
+  private List<Health.Problem> warnings(SortedSet<Integer> broken) {
+    List<Health.Problem> all = new ArrayList<>();
+    if (!broken.isEmpty()) {
+      all.add(new Health.Problem(broken, BROKEN));
+    }
+    all.addAll(replicas.warnings());
     all.addAll(otherWarnings.get());
     Managed layer = managed;
     if (layer != null) {
@@ -134,37 +240,78 @@ public final class HealthCheck {
 
   private @Nullable Finding ofNode() {
     Managed layer = managed;
-    String obstacle = layer == null ? null : layer.obstacle();
+    if (layer == null) {
+      return null;
+    }
+    if (hasNodeHalted()) { // The catalog may be the only group, and is optional.
+      return groups.stream()
+          .filter(group -> group.id() == Catalog.GROUP)
+          .findAny()
+          .map(catalog -> halted(catalog.view()))
+          .orElse(null);
+    }
+    String obstacle = layer.obstacle();
     return obstacle == null ? null : new Finding(Kind.REFUSES, obstacle);
   }
 
   /** Returns the ids of the groups that have each problem. */
   public Map<Finding, SortedSet<Integer>> findings() {
     Map<Finding, SortedSet<Integer>> found = new LinkedHashMap<>();
+    var unused = collect(found);
+    return found;
+  }
+
+  /** Adds all problems to a map. Returns whether the node is fit. */
+  private boolean collect(Map<Finding, SortedSet<Integer>> found) {
     Finding ofNode = ofNode();
     if (ofNode != null) {
       found.put(ofNode, new TreeSet<>(List.of(Catalog.GROUP)));
+    }
+    boolean isFit = ofNode == null && !hasNodeHalted();
+    // Before the open groups, so that a group that is opened meanwhile is in one of the two loops.
+    for (Unopened each : unopened().toList()) {
+      found.computeIfAbsent(each.finding(), none -> new TreeSet<>()).add(each.group());
+      isFit &= !each.isOwnFault();
     }
     long now = clock.nanos();
     for (ReadOnlyGroup group : groups) {
       Finding finding = find(group, now);
       if (finding != null) {
         found.computeIfAbsent(finding, each -> new TreeSet<>()).add(group.id());
+        isFit = isFit && isExcused(group, finding);
       }
     }
-    return found;
+    if (isFit) {
+      hasBeenFit = true;
+    }
+    return isFit;
   }
 
-  /** Returns the first problem that is found; null if the node can serve all groups. */
+  /**
+   * Returns the first problem that keeps the node from being ready; null if there is none. Its kind
+   * is {@link Kind#HALTED} only if waiting cannot help.
+   */
   @Nullable Finding first() {
+    // Read first: the groups that the start of a managed node opens or gives up are then complete.
+    Finding ofNode = ofNode();
+    Optional<Unopened> unopened = unopened().filter(Unopened::isOwnFault).findFirst();
+    boolean isStrict = managed == null || hasNodeHalted();
     long now = clock.nanos();
     for (ReadOnlyGroup group : groups) {
       Finding finding = find(group, now);
-      if (finding != null) {
-        return finding;
+      if (finding == null || (!isStrict && isExcused(group, finding))) {
+        continue;
       }
+      boolean mayBeBroken =
+          !isStrict
+              && finding.kind() == Kind.HALTED
+              && (!group.hasEnded() || others(group).working() == 0);
+      return mayBeBroken ? new Finding(Kind.REFUSES, finding.reason()) : finding;
     }
-    return ofNode();
+    if (unopened.isEmpty() && ofNode == null) {
+      hasBeenFit = true;
+    }
+    return unopened.map(Unopened::finding).orElse(ofNode);
   }
 
   private @Nullable Finding find(ReadOnlyGroup group, long now) {
@@ -172,10 +319,14 @@ public final class HealthCheck {
     return layer != null && layer.isOptional(group) ? null : examine(group, now);
   }
 
+  private static Finding halted(GroupView view) {
+    return new Finding(Kind.HALTED, "halted on this node: " + view.haltReason());
+  }
+
   private @Nullable Finding examine(ReadOnlyGroup group, long now) {
     GroupView view = group.view();
     if (view.phase() == Phase.HALTED) {
-      return new Finding(Kind.HALTED, "halted on this node: " + view.haltReason());
+      return halted(view);
     }
     if (view.dispute() != null) {
       List<String> missing = missing(group, view, now, true);

@@ -34,7 +34,8 @@ public final class PeerGroups {
       Participation participation,
       Hosting hosting,
       boolean fastFailover,
-      VersionReport versions) {}
+      VersionReport versions,
+      boolean machinesStopped) {}
 
   /** One process of a peer. */
   private static final class Peer {
@@ -54,6 +55,9 @@ public final class PeerGroups {
     volatile boolean isComplete;
 
     volatile boolean isClosing;
+
+    /** Whether the peer has failed to open some of its managed groups. */
+    volatile boolean cannotOpen;
 
     Peer(int boot) {
       this.boot = boot;
@@ -119,6 +123,20 @@ public final class PeerGroups {
     }
   }
 
+  /** Notes whether a peer has failed to open some of its managed groups. */
+  public void setCannotOpen(int node, int boot, boolean cannotOpen) {
+    Peer peer = peers.get(node);
+    if (peer != null && peer.boot == boot) {
+      peer.cannotOpen = cannotOpen;
+    }
+  }
+
+  /** Returns whether a peer lacks a group, and has failed to open some of its managed groups. */
+  boolean cannotOpen(int node, int group) {
+    Peer peer = peers.get(node);
+    return peer != null && peer.cannotOpen && lacks(node, group);
+  }
+
   private static void take(Peer peer, Heartbeats.GroupProgress mark) {
     if (mark.participation() == Participation.ENDED && mark.hosting() != Hosting.OPEN) {
       peer.groups.remove(mark.group());
@@ -139,7 +157,8 @@ public final class PeerGroups {
             mark.participation(),
             mark.hosting(),
             mark.fastFailover(),
-            mark.versions()));
+            mark.versions(),
+            mark.machinesStopped()));
   }
 
   /** Returns whether any peer has ever reported a machine with a version. */

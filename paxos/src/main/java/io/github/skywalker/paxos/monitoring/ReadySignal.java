@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Completes futures when the node can serve all its groups. Checks the groups repeatedly, but only
- * while a future is pending.
+ * Completes futures when the node is ready. Checks the groups repeatedly, but only while a future
+ * is pending.
  *
  * <p>Thread: the loop that is passed to the constructor, unless a method says otherwise.
  */

@@ -38,6 +38,7 @@ public final class StatisticsCodec {
             .setGroups(groups.open())
             .setLed(groups.led())
             .setUnavailable(groups.unavailable())
+            .setBroken(groups.broken())
             .setElections(groups.elections())
             .setElectionsWon(groups.electionsWon())
             .setLearningLag(groups.learningLag())
@@ -94,7 +95,8 @@ public final class StatisticsCodec {
             in.getLearningLag(),
             in.getMaxLearningLag(),
             in.getApplyingLag(),
-            in.getMaxApplyingLag()),
+            in.getMaxApplyingLag(),
+            in.getBroken()),
         new Checkpoints(in.getCheckpoints(), in.getFailedCheckpoints(), in.getCheckpointBytes()),
         in.getQueuesList().stream().map(StatisticsCodec::read).toList(),
         new Connections(

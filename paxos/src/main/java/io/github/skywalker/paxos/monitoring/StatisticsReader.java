@@ -110,7 +110,8 @@ public final class StatisticsReader {
         learning,
         maxLearning,
         applying,
-        maxApplying);
+        maxApplying,
+        healthCheck.brokenGroups().size());
   }
 
   private List<Queue> queues(Network.Traffic traffic) {

@@ -67,7 +67,7 @@ public final class Operations {
         new Operation(
                 "status",
                 true,
-                "Prints the state of each node; fails unless all are ready.",
+                "Prints the state of each node; fails unless all can serve all their groups.",
                 (node, request) -> Effects.status(node))
             .shows(
                 (request, rows) ->
@@ -76,7 +76,7 @@ public final class Operations {
             .succeedsIf(report -> report.all(row -> row.is("state", "READY"))),
         reads(
                 "health",
-                "Prints why a node cannot serve all groups; fails unless all nodes can.",
+                "Prints why a node cannot serve all groups; fails unless all nodes are ready.",
                 node -> List.of(Effects.health(node)))
             .runsOn(EACH_NODE)
             .shows((request, rows) -> Views.withProblems(rows, "node", "ready"))

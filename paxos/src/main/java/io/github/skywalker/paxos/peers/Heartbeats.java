@@ -47,6 +47,7 @@ public final class Heartbeats {
    * @param machines the ids of the group's machines; empty if it has only the usual one, or if the
    *     sender is of an earlier version
    * @param founders a hash of the ids of the founding members; 0 if it is unknown
+   * @param machinesStopped whether the machines have failed or are outdated
    */
   public record GroupProgress(
       int group,
@@ -56,9 +57,10 @@ public final class Heartbeats {
       int founders,
       Hosting hosting,
       boolean fastFailover,
-      VersionReport versions) {
+      VersionReport versions,
+      boolean machinesStopped) {
 
-    /** Creates the state of a group whose machines have no versions. */
+    /** Creates the state of a group whose machines run and have no versions. */
     public GroupProgress(
         int group,
         long chosenUpTo,
@@ -75,7 +77,8 @@ public final class Heartbeats {
           founders,
           hosting,
           fastFailover,
-          VersionReport.NONE);
+          VersionReport.NONE,
+          false);
     }
 
     /** Creates the state as version 0.1.0 tells it. */

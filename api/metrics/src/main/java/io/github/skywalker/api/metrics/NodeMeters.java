@@ -105,6 +105,11 @@ final class NodeMeters {
         null,
         "Groups that this node cannot serve",
         now -> now.groups().unavailable());
+    gauge(
+        "skywalker.groups.broken",
+        null,
+        "Groups of this node that work on none of their running members",
+        now -> now.groups().broken());
     counter(
         "skywalker.elections",
         null,

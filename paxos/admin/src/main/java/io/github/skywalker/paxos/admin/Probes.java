@@ -1,10 +1,12 @@
 package io.github.skywalker.paxos.admin;
 
 import io.github.skywalker.api.ClusterControl.GroupSelection;
+import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeReport;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Answers the liveness and readiness probes, for example of Kubernetes. Thread: any. */
@@ -14,7 +16,10 @@ record Probes(Node node) {
     return node.control().report(node.self().nodeId(), GroupSelection.NONE);
   }
 
-  /** Says whether the process can continue. If not, it must be restarted. */
+  /**
+   * Says whether the process can continue. If not, it must be restarted. A replica that waits at a
+   * failed command would fail there again, and is needed to skip the command.
+   */
   CompletableFuture<Response> live() {
     return report()
         .thenApply(
@@ -23,23 +28,35 @@ record Probes(Node node) {
               if (report.isClosing()) {
                 return failed("The node is closed.");
               }
-              return groups > 0 && report.haltedGroups() == groups
+              return groups > 0
+                      && report.haltedGroups() == groups
+                      && node.health().waitingGroups().isEmpty()
                   ? failed("All groups have halted:\n" + problems(report))
                   : Response.text(HttpResponseStatus.OK, "live");
             });
   }
 
-  /** Says whether the node can serve all its groups. */
+  /** Answers with {@link Health#isReady}. */
   CompletableFuture<Response> ready() {
+    return answer("ready", Health::isReady);
+  }
+
+  /** Answers with {@link Health#isFit}. */
+  CompletableFuture<Response> fit() {
+    return answer("fit", Health::isFit);
+  }
+
+  private CompletableFuture<Response> answer(String word, Predicate<Health> passes) {
     return report()
         .thenApply(
             report -> {
               if (report.isClosing()) {
                 return failed("The node is closed.");
               }
-              return report.isReady()
-                  ? Response.text(HttpResponseStatus.OK, "ready")
-                  : failed(problems(report));
+              Health health = node.health();
+              return passes.test(health)
+                  ? Response.text(HttpResponseStatus.OK, word)
+                  : failed(problems(health));
             });
   }
 
@@ -57,6 +74,13 @@ record Probes(Node node) {
   private static String problems(NodeReport report) {
     return report.problems().stream()
         .map(NodeReport.Problem::text)
+        .collect(Collectors.joining("\n"));
+  }
+
+  private static String problems(Health health) {
+    return health.problems().stream()
+        .limit(NodeReport.MAX_PROBLEMS)
+        .map(Health.Problem::toString)
         .collect(Collectors.joining("\n"));
   }
 

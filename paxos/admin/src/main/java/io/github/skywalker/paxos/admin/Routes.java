@@ -169,6 +169,7 @@ final class Routes {
     return switch (path) {
       case "/health/live" -> probes.live();
       case "/health/ready" -> probes.ready();
+      case "/health/fit" -> probes.fit();
       case "/health/stoppable" -> probes.stoppable();
       case "/metrics" ->
           done(
@@ -187,7 +188,7 @@ final class Routes {
   private static Response notFound() {
     return Response.text(
         NOT_FOUND,
-        "This server has /, /operations, /metrics, /health/live, /health/ready and"
+        "This server has /, /operations, /metrics, /health/live, /health/ready, /health/fit and"
             + " /health/stoppable.");
   }
 

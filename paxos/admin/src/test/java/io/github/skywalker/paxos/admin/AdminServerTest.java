@@ -13,6 +13,7 @@ import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.operations.Operation;
 import io.github.skywalker.paxos.operations.Operations;
+import io.github.skywalker.util.Await;
 import io.github.skywalker.util.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,6 +22,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -29,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -259,12 +262,14 @@ final class AdminServerTest {
     assertTrue(metrics.contains("node_id=\"1\""), metrics);
     assertStatus(200, get("/health/live"));
     assertStatus(200, get("/health/ready"));
+    assertStatus(200, get("/health/fit"));
     String stoppable = get("/health/stoppable");
     assertStatus(503, stoppable);
     assertTrue(stoppable.contains("without node 1, only 0 of 1 members would vote"), stoppable);
     node.close();
     assertStatus(503, get("/health/live"));
     assertStatus(503, get("/health/ready"));
+    assertStatus(503, get("/health/fit"));
   }
 
   @Test
@@ -285,16 +290,34 @@ final class AdminServerTest {
   }
 
   @Test
-  void aGroupThatHaltsMakesTheNodeUnreadyButNotDead() throws Exception {
+  void groupsThatWaitAtACommandLeaveAStaticNodeUnreadyButFitAndLive() throws Exception {
     byte[] fatal = NodeProcess.FATAL.getBytes(StandardCharsets.UTF_8);
     node.propose(5, fatal).get(30, TimeUnit.SECONDS);
     String ready = awaitUnavailable("/health/ready");
     assertTrue(ready.contains("group 5: halted"), ready);
-    assertStatus(200, get("/health/live"));
+    assertStatus(200, get("/health/fit"));
     for (int group : node.groups()) {
       node.propose(group, fatal).get(30, TimeUnit.SECONDS);
     }
+    Await.seconds(30).until(() -> node.health().waitingGroups().size() == node.groups().size());
+    assertStatus(200, get("/health/live"));
+    assertStatus(200, get("/health/fit"));
+  }
+
+  @Test
+  void aNodeWhoseGroupsHaveAllHaltedIsNeitherLiveNorFit() throws Exception {
+    // A node halts at its next write if another process has replaced this file.
+    Path identity;
+    try (Stream<Path> files = Files.walk(directory)) {
+      identity = files.filter(file -> file.endsWith("node.meta")).findAny().orElseThrow();
+    }
+    Files.move(
+        Files.copy(identity, identity.resolveSibling("copy")),
+        identity,
+        StandardCopyOption.ATOMIC_MOVE);
+    Await.seconds(30).until(() -> node.propose(5, new byte[1]).join().status() == Status.HALTED);
     awaitUnavailable("/health/live");
+    assertStatus(503, get("/health/fit"));
   }
 
   /** Waits until a probe fails, since callbacks can come before the group has halted. */

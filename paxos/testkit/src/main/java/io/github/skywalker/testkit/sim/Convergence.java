@@ -186,7 +186,7 @@ final class Convergence {
         return "values of group " + group.group() + ": " + node.report(group.group());
       }
     }
-    return node.health().isReady() ? null : "readiness";
+    return node.health().problems().isEmpty() ? null : "readiness";
   }
 
   /**

@@ -302,7 +302,7 @@ final class ManagedRun {
     host.loseDisk(); // The oracle ignores the host from now on.
     managed.setStranger(host, true);
     host.start();
-    script.await("a second cluster", () -> Script.node(host).health().isReady());
+    script.await("a second cluster", () -> Script.node(host).health().problems().isEmpty());
     host.kill();
     managed.setStranger(host, false);
     host.start();

@@ -215,7 +215,7 @@ final class ManagedScript {
 
   private boolean isSettled(Host host) {
     Layout layout = ManagedHosts.layout(host);
-    return Script.node(host).health().isReady()
+    return Script.node(host).health().problems().isEmpty()
         && layout.nodes().stream().filter(Layout.Host::isUp).count() == running().size()
         && layout.groups().stream()
             .allMatch(

@@ -39,7 +39,7 @@ final class Namesakes {
     for (Host host : script.hosts) {
       List<ListMachine.Item> items = script.stored(host).items;
       if (!written.getOrDefault(host, 0).equals(items.size())
-          || !Script.node(host).health().isReady()) {
+          || !Script.node(host).health().problems().isEmpty()) {
         script
             .fabric
             .judge()

@@ -123,7 +123,7 @@ final class PartialPartition {
         "acknowledged: " + writes);
     for (Host host : serving) {
       Health health = Script.node(host).health();
-      expect(health.isReady(), "node " + host.id() + " is not ready");
+      expect(health.problems().isEmpty(), "node " + host.id() + " is not ready");
       if (bridges.contains(host.id()) && masters.members().contains(host)) {
         expect(
             health.warnings().size() == warnings.size() + script.hosts.size() - serving.size()

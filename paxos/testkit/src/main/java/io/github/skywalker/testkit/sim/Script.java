@@ -138,7 +138,8 @@ final class Script {
         () ->
             some.stream()
                 .map(Script::node)
-                .allMatch(node -> node.health().isReady() && node.formats().isFinalized()));
+                .allMatch(
+                    node -> node.health().problems().isEmpty() && node.formats().isFinalized()));
   }
 
   /** Proposes a new value, and does not wait. */

@@ -80,7 +80,7 @@ final class SecondProcesses {
       boolean isJoining =
           swarm.seed.scenario().isManaged()
               && host.isOpen()
-              && !Script.node(host).health().isReady();
+              && !Script.node(host).health().problems().isEmpty();
       if (!host.isOpen() || isJoining || network == null || !network.isConnectedWithAll()) {
         return false;
       }

@@ -144,7 +144,7 @@ final class SendersRun {
     hosts.forEach(Host::start);
     script.await(
         "nodes that are ready",
-        () -> hosts.stream().allMatch(host -> Script.node(host).health().isReady()));
+        () -> hosts.stream().allMatch(host -> Script.node(host).health().problems().isEmpty()));
   }
 
   private void create(String name, int replicas) {

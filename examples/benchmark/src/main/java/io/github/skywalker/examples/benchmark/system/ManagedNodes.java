@@ -61,7 +61,7 @@ public final class ManagedNodes implements AutoCloseable {
     }
     await(
         "the nodes have not joined",
-        () -> isSettled() && nodes.stream().allMatch(node -> node.health().isReady()));
+        () -> isSettled() && nodes.stream().allMatch(node -> node.health().problems().isEmpty()));
   }
 
   /** Starts another node, and does not wait until it has joined. */

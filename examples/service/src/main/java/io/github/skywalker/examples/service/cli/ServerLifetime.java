@@ -11,6 +11,9 @@ import io.github.skywalker.paxos.admin.AdminServer;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -99,9 +102,11 @@ public final class ServerLifetime {
   /**
    * Returns why a node needs a restart; null if it does not. The groups of a closed node count as
    * halted. A node that pauses, only learns, or has no majority needs no restart. Nor does a halted
-   * replica of a managed group, because the cluster replaces it.
+   * replica of a managed group, because the cluster replaces it. Nor does a replica that waits at a
+   * failed command: it would fail there again, and is needed to skip the command.
    */
   static @Nullable String findFailure(Node node) {
+    List<GroupReport> halted = new ArrayList<>();
     for (int group : node.groups()) {
       GroupReport report;
       try {
@@ -110,10 +115,23 @@ public final class ServerLifetime {
         continue; // A managed group has moved to another node meanwhile.
       }
       if (report.phase() == GroupReport.Phase.HALTED && !isManaged(node, group)) {
-        return "group " + group + " has halted: " + report.haltReason().orElse("see the log");
+        halted.add(report);
       }
     }
-    return null;
+    if (halted.isEmpty()) {
+      return null;
+    }
+    Set<Integer> waiting = node.health().waitingGroups();
+    return halted.stream()
+        .filter(report -> !waiting.contains(report.group()))
+        .map(
+            report ->
+                "group "
+                    + report.group()
+                    + " has halted: "
+                    + report.haltReason().orElse("see the log"))
+        .findFirst()
+        .orElse(null);
   }
 
   private static boolean isManaged(Node node, int group) {

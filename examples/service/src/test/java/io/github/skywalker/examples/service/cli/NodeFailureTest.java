@@ -4,19 +4,24 @@ import static io.github.skywalker.examples.service.cli.ServerLifetime.findFailur
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.FailedCommand;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.storage.disk.SmallMount;
+import io.github.skywalker.util.Await;
 import io.github.skywalker.util.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,8 +57,31 @@ class NodeFailureTest {
       while (node.report(1).phase() != Phase.HALTED) {
         var unused = node.propose(1, new byte[1]).join();
       }
-      String failure = findFailure(node);
+      // The cluster has no format yet in which a replica can wait.
+      String failure = Await.seconds(30).until(() -> findFailure(node), Objects::nonNull);
       assertTrue(failure.startsWith("group 1 has halted") && failure.contains("a test"), failure);
+    }
+  }
+
+  @Test
+  void aGroupThatWaitsAtACommandNeedsARestartOnlyAfterTheSkip() throws Exception {
+    StateMachine faulty =
+        execution -> {
+          throw new IOException("a test");
+        };
+    try (Node node = PaxosNode.start(options().group(group(0, faulty, self)).build())) {
+      node.ready().join();
+      var unused = node.propose(0, new byte[1]).join();
+      Await.seconds(30).until(() -> node.report(0).phase() == Phase.HALTED);
+      assertNull(findFailure(node));
+
+      FailedCommand failed = node.control().failedCommand(0).join();
+      int number = failed.commands().get(0).number();
+      Await.slowly(30, "the skip")
+          .until(
+              () -> node.control().skipCommand(0, failed.instance(), number, Set.of()).join(),
+              result -> result.status() == Status.OK);
+      Await.seconds(30).until(() -> String.valueOf(findFailure(node)).contains("is skipped"));
     }
   }
 

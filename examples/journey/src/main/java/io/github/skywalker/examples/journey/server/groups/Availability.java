@@ -44,7 +44,7 @@ public final class Availability {
     for (Health.Problem problem : node.health().problems()) {
       for (int group : problem.groups()) {
         withProblem.add(group);
-        if (lacksMajority(node.membership(group))) {
+        if (lacksMajority(group)) {
           Outage known = outages.get(group);
           found.put(
               group,
@@ -72,7 +72,13 @@ public final class Availability {
         && known.status() == Status.INVALID_NODE;
   }
 
-  private boolean lacksMajority(Membership membership) {
+  private boolean lacksMajority(int group) {
+    Membership membership;
+    try {
+      membership = node.membership(group);
+    } catch (NodeException notOpen) {
+      return false; // Other nodes may serve a managed group that is not open here.
+    }
     return !membership.members().isEmpty()
         && membership.members().stream().filter(this::answers).count() < membership.majority();
   }
