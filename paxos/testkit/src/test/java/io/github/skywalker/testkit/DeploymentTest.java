@@ -144,6 +144,15 @@ class DeploymentTest {
     assertTrue(report.executions() > report.newCommands(), report::toString);
   }
 
+  /** With this seed, a group whose version has risen moves to a node with the old release. */
+  @Test
+  void aReplicaThatHaltsAsTooOldIsNoError() {
+    SimulationOptions options =
+        to(New::new).queries(DeploymentTest::vote).managed(true).nodes(6).groups(2).build();
+    SimulationReport report = Simulation.run(102, options);
+    assertTrue(report.newCommands() > 0, report::toString);
+  }
+
   @Test
   void aSingleNodeIsNotRolledBack() {
     SimulationReport report = Simulation.run(1, to(New::new).nodes(1).build());

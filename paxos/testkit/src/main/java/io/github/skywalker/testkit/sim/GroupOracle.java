@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 /** Checks the invariants of one group on all hosts, after each step of a replica. */
@@ -45,6 +46,9 @@ final class GroupOracle {
   private boolean exists;
   private boolean leaving;
 
+  /** Decides whether a machine's fault or age justifies the reason of a halt. */
+  private final BiPredicate<ObservedReplica, String> excusesHalt;
+
   GroupOracle(
       int group,
       Swarm swarm,
@@ -52,7 +56,9 @@ final class GroupOracle {
       Judge judge,
       Operations operations,
       Figures figures,
-      Scheduler scheduler) {
+      Scheduler scheduler,
+      BiPredicate<ObservedReplica, String> excusesHalt) {
+    this.excusesHalt = excusesHalt;
     this.group = group;
     this.swarm = swarm;
     GroupOptions defaults = GroupOptions.builder(group).machine(execution -> null).build();
@@ -636,7 +642,9 @@ final class GroupOracle {
       }
     } else if (outcome instanceof Outcome.MembershipChanged changed) {
       checkMembership(observed, changed.membership().version(), changed.membership());
-    } else if (outcome instanceof Outcome.Halted halted && !mayHalt(observed)) {
+    } else if (outcome instanceof Outcome.Halted halted
+        && !excusesHalt.test(observed, halted.reason())
+        && !mayHalt(observed)) {
       judge.fail(
           "liveness: no group halts without a fault",
           "group %d, node %d: %s",

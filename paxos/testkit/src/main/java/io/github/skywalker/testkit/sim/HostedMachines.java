@@ -88,6 +88,18 @@ final class HostedMachines implements AutoCloseable {
     this.trace = trace;
     this.text = new CommandText(experiment.commandText());
     experiment.subjects().forEach(each -> releases.put(each.id(), new Releases(each)));
+    oracle.excuseHalts(this::isTooOld);
+  }
+
+  /** A move may reach a node before the cluster knows that it has the old release. Rule U4. */
+  private boolean isTooOld(ObservedReplica observed, String reason) {
+    return experiment.isManaged()
+        && experiment.subjects().stream()
+            .anyMatch(
+                each ->
+                    each.version() < each.newestVersion()
+                        && releaseOf(observed.process(), each.id()) == Release.OLD
+                        && reason.contains("machine " + each.id() + " is too old"));
   }
 
   /** Changes the release of the later processes of a host. */

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 
 /** Observes the groups on all nodes, and checks the invariants after each event. */
 final class Oracle {
@@ -28,6 +29,7 @@ final class Oracle {
   private int lastObserved = Integer.MAX_VALUE;
 
   private boolean isCatalogReplaced;
+  private BiPredicate<ObservedReplica, String> excusesHalt = (observed, reason) -> false;
 
   Oracle(
       Swarm swarm,
@@ -41,7 +43,15 @@ final class Oracle {
     this.trace = trace;
     this.create =
         (group, members) ->
-            new GroupOracle(group, swarm, members, judge, operations, figures, scheduler);
+            new GroupOracle(
+                group,
+                swarm,
+                members,
+                judge,
+                operations,
+                figures,
+                scheduler,
+                (observed, reason) -> excusesHalt.test(observed, reason));
     for (int group = 0; group < swarm.allGroups() && !swarm.seed.scenario().isManaged(); group++) {
       add(group, founders);
       if (group < swarm.groups) {
@@ -64,6 +74,11 @@ final class Oracle {
       replica.state().founding().members().forEach(member -> founders.add(member.nodeId()));
       add(group, founders).begin();
     }
+  }
+
+  /** Sets a test that gets each halt with its reason, and returns true if it is no error. */
+  void excuseHalts(BiPredicate<ObservedReplica, String> excuses) {
+    excusesHalt = excuses;
   }
 
   /** Observes no group that is created from now on. */
