@@ -30,14 +30,28 @@ final class Ledger implements QueryMachine, StreamCheckpoint {
   /** The highest amount and the highest balance. The sum of two such numbers fits into a long. */
   static final long MAX_AMOUNT = 999_999_999_999_999_999L;
 
+  /** The version that has added the command {@code split}. */
+  static final int SPLIT_VERSION = 1;
+
   private static final Pattern NAME = Pattern.compile("[\\w.-]{1,64}");
   private static final Pattern AMOUNT = Pattern.compile("[1-9]\\d{0,17}");
 
   private final SortedMap<String, Long> balances = new TreeMap<>();
+  private final Release release;
+
+  Ledger(Release release) {
+    this.release = release;
+  }
+
+  @Override
+  public int version() {
+    return release.machineVersion();
+  }
 
   @Override
   public byte[] execute(Execution execution) {
-    return resultOf(() -> apply(new String(execution.copyValue(), UTF_8).split(" ", 5)));
+    String[] words = new String(execution.copyValue(), UTF_8).split(" ", 5);
+    return resultOf(() -> apply(words, execution.version()));
   }
 
   private static byte[] resultOf(Supplier<String> action) {
@@ -49,7 +63,7 @@ final class Ledger implements QueryMachine, StreamCheckpoint {
   }
 
   /** Checks a command, executes it, and returns the new balances. */
-  private String apply(String[] words) {
+  private String apply(String[] words, int version) {
     if (words[0].equals("open") && words.length == 2) {
       require(!balances.containsKey(name(words[1])), "the account " + words[1] + " exists already");
       require(balances.size() < MAX_ACCOUNTS, "a tenant has at most " + MAX_ACCOUNTS + " accounts");
@@ -59,6 +73,11 @@ final class Ledger implements QueryMachine, StreamCheckpoint {
     if (words[0].equals("deposit") && words.length == 3) {
       credit(words[1], amount(words[2]));
       return line(words[1]);
+    }
+    // In version 0, the result must be that of the first release: the refusal below.
+    if (words[0].equals("split") && version >= SPLIT_VERSION) {
+      require(words.length == 3, "the command is \"split FROM AMOUNT\"");
+      return split(words[1], amount(words[2]));
     }
     require(
         words[0].equals("transfer") && words.length == 4,
@@ -72,10 +91,30 @@ final class Ledger implements QueryMachine, StreamCheckpoint {
     return line(words[1]) + line(words[2]);
   }
 
+  /** Gives equal shares of an amount to all other accounts. The remainder stays at its source. */
+  private String split(String from, long amount) {
+    long available = balance(from);
+    require(amount <= available, "the account " + from + " has only " + available);
+    List<String> others = balances.keySet().stream().filter(name -> !name.equals(from)).toList();
+    if (release != Release.FAULTY) { // The deliberate bug: that release divides by zero.
+      require(!others.isEmpty(), "a split needs another account");
+    }
+    long share = amount / others.size();
+    others.forEach(account -> requireRoom(account, share));
+    others.forEach(account -> credit(account, share));
+    balances.put(from, available - share * others.size());
+    return line(from);
+  }
+
   private void credit(String account, long amount) {
-    long sum = balance(account) + amount;
-    require(sum <= MAX_AMOUNT, "the balance of " + account + " would exceed " + MAX_AMOUNT);
-    balances.put(account, sum);
+    requireRoom(account, amount);
+    balances.put(account, balance(account) + amount);
+  }
+
+  private void requireRoom(String account, long amount) {
+    require(
+        balance(account) + amount <= MAX_AMOUNT,
+        "the balance of " + account + " would exceed " + MAX_AMOUNT);
   }
 
   /** Returns the balance of the named account; of all accounts if the question is empty. */

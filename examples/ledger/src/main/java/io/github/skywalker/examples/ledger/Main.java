@@ -2,6 +2,7 @@ package io.github.skywalker.examples.ledger;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.client.Client;
@@ -84,6 +85,19 @@ final class Main {
     return propose(tenant, "transfer " + from + " " + to + " " + amount);
   }
 
+  @Command(
+      mixinStandardHelpOptions = true,
+      description = "Shares an amount equally among all other accounts.",
+      footer = {"Example:", "  ledger split acme alice 30"})
+  int split(
+      @Mixin Tenant tenant,
+      @Parameters(index = "1", paramLabel = "FROM") String from,
+      @Parameters(index = "2", paramLabel = "AMOUNT") long amount)
+      throws IOException {
+    ProposeOptions how = ProposeOptions.DEFAULT.withRequiredVersion(Ledger.SPLIT_VERSION);
+    return propose(tenant, "split " + from + " " + amount, how);
+  }
+
   @Command(mixinStandardHelpOptions = true, description = "Prints one balance, or all of a tenant.")
   int balance(
       @Mixin Tenant tenant,
@@ -97,8 +111,12 @@ final class Main {
   }
 
   private int propose(Tenant tenant, String command) throws IOException {
+    return propose(tenant, command, ProposeOptions.DEFAULT);
+  }
+
+  private int propose(Tenant tenant, String command, ProposeOptions how) throws IOException {
     try (Client client = Client.connect(tenant.nodes)) {
-      ProposeResult result = client.group(tenant.name).propose(command.getBytes(UTF_8)).join();
+      ProposeResult result = client.group(tenant.name).propose(command.getBytes(UTF_8), how).join();
       if (result.output() instanceof byte[] output) {
         return print(output);
       }

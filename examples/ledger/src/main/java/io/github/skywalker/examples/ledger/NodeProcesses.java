@@ -9,7 +9,9 @@ import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
@@ -24,17 +26,23 @@ final class NodeProcesses implements AutoCloseable {
 
   private static final List<String> ZONES = List.of("a", "b", "c");
   private static final int READY_SECONDS = 120;
+  private static final int DEPLOY_SECONDS = 60;
   private static final int STOP_SECONDS = 15;
   private static final int POLL_MILLIS = 200;
   private static final int PROBE_MILLIS = 5_000;
 
   private final ClusterPlan plan;
   private final AdminPages pages;
+  private final RolloutFlags rollout;
+
+  /** The nodes that were given another release than that of the options. Guarded by this. */
+  private final Map<Integer, Release> deployed = new HashMap<>();
 
   /** The processes that were started, and are not meant to exit. */
   private final SortedMap<Integer, Process> running = new ConcurrentSkipListMap<>();
 
-  NodeProcesses(ClusterPlan plan) throws IOException {
+  NodeProcesses(ClusterPlan plan, RolloutFlags rollout) throws IOException {
+    this.rollout = rollout;
     this.plan = plan;
     this.pages = new AdminPages(plan);
   }
@@ -58,7 +66,11 @@ final class NodeProcesses implements AutoCloseable {
                 "--zone=" + zone,
                 "--join=" + String.join(",", addressOf(1), addressOf(2), addressOf(3)),
                 "--data=" + plan.dataOf(node),
-                "--replace-after=" + REPLACE_AFTER_SECONDS));
+                "--replace-after=" + REPLACE_AFTER_SECONDS,
+                "--release=" + deployed.getOrDefault(node, rollout.release)));
+    if (rollout.raisesManually) {
+      words.add("--manual-raise");
+    }
     words.addAll(pages.words(node));
     // The input of the node ends when this process exits, even if it is killed.
     words.add(ServerLifetime.STOP_AT_END_OF_INPUT);
@@ -96,6 +108,29 @@ final class NodeProcesses implements AutoCloseable {
       process.destroyForcibly().waitFor();
       System.out.println("Node " + node + " is killed.");
     }
+  }
+
+  /** Takes one step of a rollout: restarts a node with a release, and waits until it is ready. */
+  void deploy(int node, Release release) throws IOException, InterruptedException {
+    synchronized (this) {
+      Process process = running.remove(node);
+      if (process != null) {
+        stop(List.of(process));
+      }
+      deployed.put(node, release);
+      start(node);
+    }
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEPLOY_SECONDS);
+    while (!pages.words(node).isEmpty() && !isReady(node)) {
+      Process process = running.get(node);
+      if (process == null || !process.isAlive() || System.nanoTime() - deadline > 0) {
+        System.out.println(
+            "Node " + node + " is not ready. Stop the rollout, and run \"skywalker status\".");
+        return;
+      }
+      Thread.sleep(POLL_MILLIS);
+    }
+    System.out.println("Node " + node + " is ready with release " + release + ".");
   }
 
   /**
@@ -151,13 +186,20 @@ final class NodeProcesses implements AutoCloseable {
   public synchronized void close() {
     List<Process> all = List.copyOf(running.values());
     running.clear();
+    stop(all);
+  }
+
+  /** Lets nodes hand their groups over, and kills those that take too long. */
+  private static void stop(List<Process> all) {
     all.forEach(Process::destroy);
     for (Process process : all) {
       process
           .onExit()
           .completeOnTimeout(process, STOP_SECONDS, TimeUnit.SECONDS)
           .join()
-          .destroyForcibly();
+          .destroyForcibly()
+          .onExit()
+          .join();
     }
   }
 }

@@ -66,6 +66,8 @@ final class ServerCommand implements Callable<Integer> {
   @Option(names = ServerLifetime.STOP_AT_END_OF_INPUT, hidden = true)
   private boolean stopsAtEndOfInput;
 
+  @Mixin private RolloutFlags rollout = new RolloutFlags();
+
   @Mixin private AdminFlags admin = new AdminFlags();
 
   @Override
@@ -77,7 +79,12 @@ final class ServerCommand implements Callable<Integer> {
             .zone(zone)
             .join(join)
             .mayFound(!joinsOnly)
-            .groupType("ledger", group -> group.machine(new Ledger()))
+            .groupType(
+                "ledger",
+                group ->
+                    group
+                        .machine(new Ledger(rollout.release))
+                        .autoRaiseVersions(!rollout.raisesManually))
             .replaceAfter(Duration.ofSeconds(replaceAfter))
             .maxClients(MAX_CLIENTS)
             .build();

@@ -2,6 +2,7 @@ package io.github.skywalker.examples.ledger;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Execution;
@@ -12,6 +13,8 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,11 +22,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The rules of the ledger, without a cluster. */
 final class LedgerTest {
-  private final Ledger ledger = new Ledger();
+  private final Ledger ledger = new Ledger(Release.NEWEST);
 
   private String execute(String command) {
+    return execute(ledger, command, Ledger.SPLIT_VERSION);
+  }
+
+  private static String execute(Ledger executing, String command, int version) {
+    ByteBuffer value = ByteBuffer.wrap(command.getBytes(UTF_8));
     return new String(
-        ledger.execute(new Execution(0, 1, 1, ByteBuffer.wrap(command.getBytes(UTF_8)))), UTF_8);
+        executing.execute(new Execution(0, 1, 1, value, Instant.EPOCH, version)), UTF_8);
   }
 
   private static String ask(Ledger asked, String account) {
@@ -63,6 +71,10 @@ final class LedgerTest {
           transfer carol alice 1            | there is no account carol
           transfer alice alice 1            | a transfer needs two different accounts
           transfer alice bob 1 2            | a command is
+          split alice 101                   | the account alice has only 100
+          split carol 1                     | there is no account carol
+          split alice 0                     | an amount is a whole number
+          split alice                       | the command is
           withdraw alice 1                  | a command is
           ''                                | a command is
           """)
@@ -77,6 +89,42 @@ final class LedgerTest {
     execute("deposit bob " + Ledger.MAX_AMOUNT);
     assertTrue(execute("transfer alice bob 1").startsWith(Ledger.REFUSED));
     assertEquals("alice 100\nbob " + Ledger.MAX_AMOUNT + "\n", ask(ledger, ""));
+  }
+
+  @Test
+  void theRemainderOfASplitStaysAtItsSource() {
+    execute("open carol");
+    assertEquals("alice 70\n", execute("split alice 31"));
+    assertEquals("alice 70\nbob 15\ncarol 15\n", ask(ledger, ""));
+  }
+
+  @Test
+  void aSplitWithOneFullAccountChangesNoBalance() {
+    execute("open carol");
+    execute("deposit carol " + Ledger.MAX_AMOUNT);
+    assertTrue(execute("split alice 2").startsWith(Ledger.REFUSED));
+    assertEquals("alice 100\nbob 0\ncarol " + Ledger.MAX_AMOUNT + "\n", ask(ledger, ""));
+  }
+
+  @Test
+  void inVersion0ASplitIsAnUnknownCommand() {
+    assertEquals(
+        "Refused: a command is \"open ACCOUNT\", \"deposit ACCOUNT AMOUNT\" or \"transfer FROM TO"
+            + " AMOUNT\"",
+        execute(ledger, "split alice 10", 0));
+    assertEquals("alice 100\nbob 0\n", ask(ledger, ""));
+  }
+
+  @Test
+  void onlyTheFaultyReleaseThrowsAtASplitWithoutAnotherAccount() {
+    Ledger faulty = new Ledger(Release.FAULTY);
+    Ledger corrected = new Ledger(Release.NEWEST);
+    for (Ledger each : List.of(faulty, corrected)) {
+      execute(each, "open alice", 1);
+      execute(each, "deposit alice 5", 1);
+    }
+    assertThrows(ArithmeticException.class, () -> execute(faulty, "split alice 5", 1));
+    assertEquals("Refused: a split needs another account", execute(corrected, "split alice 5", 1));
   }
 
   @Test

@@ -31,8 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /**
- * Types the commands of README.md, with free ports, and compares their output with the page. The
- * nodes are real processes. The commands of the second terminal run in this JVM.
+ * Types the commands of README.md and of the manual's deploy.md, with free ports, and compares
+ * their output with the page. The nodes are real processes. The commands of the second terminal run
+ * in this JVM.
  */
 @Tag("extended")
 final class WalkThroughTest {
@@ -40,6 +41,11 @@ final class WalkThroughTest {
   private static final int PATIENCE_SECONDS = 90;
   private static final Pattern STEP = Pattern.compile("(?m)^([$>]) (.*)\\n((?:[^$>`].*\\n)*)");
   private static final Pattern LOOP = Pattern.compile("for tenant in (.*); do (.*); done");
+  private static final Pattern INSTANCE = Pattern.compile("(?<=instance |-command \\d{7} )\\d+");
+
+  /** The commands that a reader repeats until the cluster has settled. */
+  private static final Pattern REPEATED =
+      Pattern.compile("skywalker (zones|placement|versions|failed-command).*");
 
   @TempDir Path directory;
 
@@ -52,6 +58,12 @@ final class WalkThroughTest {
 
   /** The number of characters in the first terminal that were compared. */
   private int compared;
+
+  /** The instance that the output of a command has named last. It differs between runs. */
+  private String instance = "";
+
+  /** The line that was typed last. After a skip, a group needs a moment until it serves. */
+  private String lastLine = "";
 
   private record Result(int exitCode, String output) {}
 
@@ -68,9 +80,7 @@ final class WalkThroughTest {
     String page = Files.readString(Path.of("README.md"));
     List<String> counted = new ArrayList<>();
     for (String section : withOwnPorts(page).split("\n## ", -1)) {
-      for (MatchResult step : STEP.matcher(section).results().toList()) {
-        type(step.group(1), step.group(2), step.group(3));
-      }
+      follow(section);
       String title = section.substring(0, section.indexOf('\n'));
       for (String row :
           page.lines().filter(line -> line.startsWith("| " + title + " |")).toList()) {
@@ -95,6 +105,25 @@ final class WalkThroughTest {
     assertTrue(nodes.stream().noneMatch(ProcessHandle::isAlive));
   }
 
+  @Test
+  void theDeploymentPageIsTrue() throws Exception {
+    follow(withOwnPorts(Files.readString(Path.of("../../api/docs/deploy.md"))));
+    assertEquals("alice 70\nbob 30\n", run("ledger balance acme").output());
+
+    String help =
+        "Type \"deploy N RELEASE\", with N from 1 to 12, and the release 1.0, 2.0 or 2.1.\n";
+    type(">", "deploy 1 3.0", help);
+    type(">", "deploy 13 2.1", help);
+    type(">", "exit", "");
+    assertEquals(0, cluster.waitFor());
+  }
+
+  private void follow(String text) throws Exception {
+    for (MatchResult step : STEP.matcher(text).results().toList()) {
+      type(step.group(1), step.group(2), step.group(3));
+    }
+  }
+
   private String withOwnPorts(String page) {
     return Pattern.compile("(?<=127\\.0\\.0\\.1:)\\d+")
         .matcher(page)
@@ -103,8 +132,10 @@ final class WalkThroughTest {
 
   private void type(String prompt, String line, String expected) throws Exception {
     Matcher loop = LOOP.matcher(line);
-    if (line.equals("ledger cluster")) {
-      startCluster();
+    boolean followsSkip = lastLine.startsWith("skywalker skip-command");
+    lastLine = line;
+    if (line.startsWith("ledger cluster")) {
+      startCluster(line);
       awaitInFirstTerminal(expected);
     } else if (prompt.equals(">")) {
       cluster.getOutputStream().write((line + "\n").getBytes(UTF_8));
@@ -116,29 +147,46 @@ final class WalkThroughTest {
         output.append(run(loop.group(2).replace("$tenant", tenant)).output());
       }
       assertEquals(expected, stable(output.toString()));
-    } else if (line.matches("skywalker (zones|placement).*")) { // The reader repeats these, too.
+    } else if (REPEATED.matcher(line).matches() || followsSkip) {
+      UnaryOperator<String> form =
+          line.startsWith("skywalker versions") ? WalkThroughTest::sorted : WalkThroughTest::stable;
       Await.slowly(PATIENCE_SECONDS, line)
           .pollInterval(Duration.ofMillis(200))
-          .until(() -> stable(run(line).output()), stable(expected)::equals);
+          .until(() -> form.apply(run(line).output()), form.apply(expected)::equals);
     } else {
-      Result result = run(line);
+      Result result = run(INSTANCE.matcher(line).replaceAll(instance));
       assertEquals(stable(expected), stable(result.output()), line);
-      assertEquals(expected.startsWith(Ledger.REFUSED) ? 1 : 0, result.exitCode(), line);
+      assertEquals(exitCodeOf(expected), result.exitCode(), line);
     }
+  }
+
+  private static int exitCodeOf(String output) {
+    if (output.startsWith("The result is unknown")) {
+      return 3;
+    }
+    return (output.startsWith(Ledger.REFUSED) || output.startsWith("Not executed")) ? 1 : 0;
+  }
+
+  /** Returns the stable form of a table whose rows are in the order of random ids. */
+  private static String sorted(String output) {
+    return stable(output).lines().sorted().collect(Collectors.joining("\n"));
   }
 
   /** Removes the parts of an output that differ between runs: ids, counts and progress. */
   private static String stable(String output) {
-    return output
+    return INSTANCE
+        .matcher(output)
+        .replaceAll("N")
         .replaceAll(" +", " ")
         .replaceAll("\\b\\d{9}\\b", "ID")
         .replaceAll("(?m)( \\d+){4}$", "")
         .replaceAll("(?m)^(replicas left: |\\S+ has been running for ).*\\n", "");
   }
 
-  private void startCluster() throws IOException {
+  private void startCluster(String line) throws IOException {
+    List<String> words = List.of((line + " --base-port=" + basePort).split(" ", -1));
     ProcessBuilder builder =
-        new ProcessBuilder(LaunchCommand.command(List.of("cluster", "--base-port=" + basePort)))
+        new ProcessBuilder(LaunchCommand.command(words.subList(1, words.size())))
             .directory(directory.toFile())
             .redirectOutput(directory.resolve("terminal").toFile())
             .redirectError(directory.resolve("errors").toFile());
@@ -172,6 +220,7 @@ final class WalkThroughTest {
     StringWriter output = new StringWriter();
     PrintWriter terminal = new PrintWriter(output, true);
     int exitCode = program.setOut(terminal).setErr(terminal).execute(words.toArray(String[]::new));
+    INSTANCE.matcher(output.toString()).results().forEach(named -> instance = named.group());
     return new Result(exitCode, output.toString());
   }
 
