@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  * <p>Thread: any.
  */
 final class GroupRoutes {
+  private static final Runnable NOTHING = () -> {};
 
   /** The messages between replicas have the field numbers below this one. */
   private static final int FIRST_OF_NODES = 40;
@@ -60,7 +61,7 @@ final class GroupRoutes {
         MessageCase.CHECKPOINT_GONE);
     route(this::toDirectory, MessageCase.CLUSTER_WANTED, MessageCase.CLUSTER_NEWS);
     route(this::toComparison, MessageCase.STATE_DIGESTS);
-    route(this::toSurvey, MessageCase.MACHINES_ASKED, MessageCase.MACHINES_TOLD);
+    route(this::toMachineStop, MessageCase.MACHINES_ASKED, MessageCase.MACHINES_TOLD);
   }
 
   private static MessageCase[] ofReplicas() {
@@ -112,31 +113,49 @@ final class GroupRoutes {
     if (group == null || group.heartbeats().isStranger(node)) {
       return false;
     }
-    step(group, node, decoded.message(), Mailbox.cost(length));
+    step(group, node, decoded.message(), Mailbox.cost(length), NOTHING);
     return true;
   }
 
   private void toReplica(Group group, int node, Envelope message) throws MalformedMessageException {
     Message read = MessageCodec.read(message);
-    if (!message.getLearned().getSkips().isEmpty()) { // In the mailbox, to precede the values.
-      if (dropsForLog(node)) {
-        return;
-      }
-      Runnable learning = group.machineStop().learning(message.getLearned().getSkips());
-      resources.loops().mailboxOf(group.id()).offer(node, 0, learning);
-    }
+    Runnable learning =
+        message.getLearned().getSkips().isEmpty()
+            ? NOTHING
+            : group.machineStop().learning(message.getLearned().getSkips());
     if (read != null) {
-      step(group, node, read, Mailbox.cost(message));
+      step(group, node, read, Mailbox.cost(message), learning);
     }
   }
 
-  private void step(Group group, int node, Message message, long cost) {
+  private void toMachineStop(Group group, int node, Envelope message)
+      throws MalformedMessageException {
+    // An answer may cause a write: it can contain skips, or lead to a proposal.
+    if (message.hasMachinesTold() && dropsForLog(node)) {
+      return;
+    }
+    Mailbox mailbox = resources.loops().mailboxOf(group.id());
+    group
+        .machineStop()
+        .received(node, message, task -> mailbox.offer(node, Mailbox.cost(message), task));
+  }
+
+  /**
+   * Passes a message to the replica.
+   *
+   * @param first runs on the group loop just before the step, unless the message is dropped
+   */
+  private void step(Group group, int node, Message message, long cost, Runnable first) {
     if (dropsForLog(node)) {
       return;
     }
     Event event = new Event.Received(node, message);
     Mailbox mailbox = resources.loops().mailboxOf(group.id());
-    Runnable step = () -> group.groupLoop().step(event);
+    Runnable step =
+        () -> {
+          first.run();
+          group.groupLoop().step(event);
+        };
     if (message instanceof Message.Urgent) {
       mailbox.offerFirst(node, cost, step);
     } else {
@@ -151,13 +170,6 @@ final class GroupRoutes {
       refuse(node, "more than " + maxBytes + " bytes wait for the log");
     }
     return isFull;
-  }
-
-  /** An answer may cause a write: it can contain skips, or lead to a proposal. */
-  private void toSurvey(Group group, int node, Envelope message) throws MalformedMessageException {
-    if (message.hasMachinesAsked() || !dropsForLog(node)) {
-      group.machineStop().received(node, message);
-    }
   }
 
   private void toDirectory(Group group, int node, Envelope message)

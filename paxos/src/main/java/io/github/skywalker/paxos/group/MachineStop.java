@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -386,8 +387,13 @@ public final class MachineStop {
 
   /* Messages. */
 
-  /** Takes a message of a survey. Thread: any. */
-  public void received(int node, Envelope message) throws MalformedMessageException {
+  /**
+   * Takes a message of a survey. Thread: any.
+   *
+   * @param mailbox runs a task on the group loop, or drops it; the survey then asks again
+   */
+  public void received(int node, Envelope message, Executor mailbox)
+      throws MalformedMessageException {
     if (message.hasMachinesAsked()) {
       long id = message.getMachinesAsked().getId();
       survey.send(node, Envelope.newBuilder().setMachinesTold(state().setId(id)));
@@ -395,13 +401,11 @@ public final class MachineStop {
     }
     MachinesTold answer = message.getMachinesTold();
     Runnable learning = learning(answer.getSkips());
-    context
-        .loop()
-        .execute(
-            () -> {
-              learning.run();
-              survey.received(node, answer);
-            });
+    mailbox.execute(
+        () -> {
+          learning.run();
+          survey.received(node, answer);
+        });
   }
 
   /**
