@@ -7,6 +7,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.Entry;
+import io.github.skywalker.machine.Skip;
 import io.github.skywalker.machine.Value;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,6 +40,10 @@ final class ChosenLog {
   private final Judge judge;
   private final Operations operations;
   private final Figures figures;
+
+  /** Whether {@link #operations} has each proposal and change of the group. */
+  private final boolean knowsCalls;
+
   private final List<Chosen> log = new ArrayList<>();
   private final TreeMap<Long, SortedSet<Integer>> memberships = new TreeMap<>();
   private final Map<Integer, OriginRow> origins = new HashMap<>();
@@ -49,20 +54,19 @@ final class ChosenLog {
   private Ballot masterBallot = Ballot.ZERO;
 
   ChosenLog(
-      int group, SortedSet<Integer> founders, Judge judge, Operations operations, Figures figures) {
+      int group,
+      SortedSet<Integer> founders,
+      Scenario scenario,
+      Judge judge,
+      Operations operations,
+      Figures figures) {
+    // Otherwise a GroupHistory or a ReferenceExecution checks the proposals.
+    this.knowsCalls = group < Catalog.GROUP && !scenario.hasReleases();
     this.group = group;
     this.judge = judge;
     this.operations = operations;
     this.figures = figures;
     memberships.put(0L, founders);
-  }
-
-  /**
-   * In a managed group, the nodes request the changes, and {@link GroupHistory} checks the
-   * proposals.
-   */
-  private boolean isManaged() {
-    return group >= Catalog.GROUP;
   }
 
   /** Returns the number of chosen instances, which have no gap. */
@@ -186,7 +190,7 @@ final class ChosenLog {
   }
 
   private void change(long instance, Value.Change change) {
-    if (!isManaged() && operations.all().stream().noneMatch(each -> isRequestedBy(each, change))) {
+    if (knowsCalls && operations.all().stream().noneMatch(each -> isRequestedBy(each, change))) {
       judge.fail(
           "only proposed values are chosen",
           "group %d, instance %d is a change that no client requested: %s",
@@ -237,7 +241,7 @@ final class ChosenLog {
   private Verdict execute(long instance, Entry entry) {
     Operation operation = null;
     boolean isRaise = entry.machine() == Entry.RAISE_VERSIONS;
-    if (!entry.isTombstone() && !isManaged() && !isRaise) {
+    if (!entry.isTombstone() && knowsCalls && !isRaise) {
       operation = operations.find(Payload.operation(entry.payload()));
       if (operation == null
           || operation.group != group
@@ -268,7 +272,7 @@ final class ChosenLog {
       figures.count("entries cancelled");
       return Verdict.CANCEL;
     }
-    if (entry.fence() != 0 && entry.fence() != masterVersion) {
+    if (isFenced(instance, entry)) {
       figures.count("entries fenced off");
       return Verdict.FENCED;
     }
@@ -279,6 +283,12 @@ final class ChosenLog {
       execute(instance, operation);
     }
     return Verdict.EXECUTE;
+  }
+
+  /** Rules E7, K3. */
+  private boolean isFenced(long instance, Entry entry) {
+    return (entry.fence() != 0 && entry.fence() != masterVersion)
+        || (entry.machine() == Entry.SKIP && Skip.of(entry).decidedAt() != instance);
   }
 
   private void execute(long instance, Operation operation) {

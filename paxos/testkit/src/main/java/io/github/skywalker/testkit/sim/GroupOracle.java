@@ -67,7 +67,7 @@ final class GroupOracle {
     this.judge = judge;
     this.operations = operations;
     this.figures = figures;
-    this.chosen = new ChosenLog(group, founders, judge, operations, figures);
+    this.chosen = new ChosenLog(group, founders, swarm.seed.scenario(), judge, operations, figures);
     this.ballots = new Ballots(group, judge, chosen);
     this.leases = new Leases(group, judge, figures, swarm);
     this.moves = new Moves(group, swarm, scheduler, chosen, judge, figures);
@@ -287,6 +287,7 @@ final class GroupOracle {
     leases.recovered(observed);
     // A node whose directory was put back notes the loss when others refuse it.
     if (!returns
+        && !excusesHalt.test(observed, what)
         && !observed.host().storage().mayReturnWrongData()
         && !observed.host().isPutBack()) {
       judge.fail(

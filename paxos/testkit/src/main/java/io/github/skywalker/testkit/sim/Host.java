@@ -352,7 +352,7 @@ final class Host {
   }
 
   /** Stops starting processes on this host. */
-  private void giveUp() {
+  void giveUp() {
     fabric.trace().event(id, "is given up");
     givenUp = true;
   }

@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.paxos.core.HeldInstances;
 import io.github.skywalker.paxos.core.Ready;
@@ -54,6 +55,10 @@ final class ObservedReplica {
     this.judge = judge;
   }
 
+  int group() {
+    return group;
+  }
+
   Host host() {
     return host;
   }
@@ -93,7 +98,8 @@ final class ObservedReplica {
           instance);
     }
     appliedUpTo = instance;
-    if (host.swarm().durableMachines && isUnsynced(instance)) {
+    // The machine of the catalog never stores its own state.
+    if (host.swarm().durableMachines && group != Catalog.GROUP && isUnsynced(instance)) {
       judge.fail(
           "each applied value is in the log",
           "group %d, node %d has applied %d to a machine with its own state before its record is"
@@ -102,6 +108,11 @@ final class ObservedReplica {
           host.id(),
           instance);
     }
+  }
+
+  /** The replica gets new machines, which begin before the first instance. */
+  void renewed() {
+    appliedUpTo = 0;
   }
 
   private boolean isUnsynced(long instance) {

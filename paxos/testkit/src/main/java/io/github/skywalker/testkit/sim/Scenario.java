@@ -81,7 +81,12 @@ enum Scenario {
   /** A managed cluster whose nodes and groups come and go; see {@link ManagedRun}. */
   MANAGED,
   /** A managed cluster in which groups often return to nodes that have removed them. */
-  RETURNS;
+  RETURNS,
+
+  /** Commands throw and are skipped, and nodes change their releases; see {@link ReleasesRun}. */
+  RELEASES,
+  /** Like {@link #RELEASES}, in a managed cluster. */
+  ROLLOUTS;
 
   /** Finds a scenario by its name in lower case. */
   static Scenario named(String name) {
@@ -99,7 +104,12 @@ enum Scenario {
 
   /** Whether the cluster places its groups itself. */
   boolean isManaged() {
-    return this == MANAGED || this == RETURNS;
+    return this == MANAGED || this == RETURNS || this == ROLLOUTS;
+  }
+
+  /** Whether machines throw and have versions. */
+  boolean hasReleases() {
+    return this == RELEASES || this == ROLLOUTS;
   }
 
   /** Whether a {@link Script} drives the run, in place of random clients and faults. */
@@ -122,7 +132,11 @@ enum Scenario {
 
   /** Whether the time of day may jump. A jump ends sessions, which some scripts rely on. */
   boolean hasWrongClocks() {
-    return !placesMasters() && this != SENDERS && this != CATALOGS && this != REPAIRS;
+    return !placesMasters()
+        && !hasReleases()
+        && this != SENDERS
+        && this != CATALOGS
+        && this != REPAIRS;
   }
 
   /** The random draws that differ from those of {@link #SWARM}. */
@@ -289,6 +303,20 @@ enum Scenario {
               .part("groups", 0, 0.5)
               .part("distance", 0, 0.5)
               .no("long ways");
+      case RELEASES ->
+          withReleases(small().always(Fault.CHANGES))
+              .part("cluster", 0, 0.7)
+              .part("few", 0, 1)
+              .part("fast failover", 0, 0.5)
+              .part("masters", 0, 1)
+              .part("lease", 0.3, 0.6)
+              .part("load", 0, 0.6)
+              .part("fill", 0, 0.2)
+              .part("writes that attract a crash", 0.4, 1);
+      case ROLLOUTS ->
+          withReleases(managed())
+              .sometimes(Fault.LOST_DISKS, Fault.RETIREMENTS)
+              .part("groups", 0, 0.35);
       case FOUNDERS ->
           scripted()
               .always(Fault.CHANGES)
@@ -407,6 +435,22 @@ enum Scenario {
         .part("writes that attract a crash", 0.4, 1);
   }
 
+  private static Bias withReleases(Bias cluster) {
+    return cluster
+        .often(Fault.KILLS, Fault.POWER_CUTS, Fault.WANDERING_CUTS, Fault.LOSS)
+        .sometimes(Fault.REPETITION, Fault.LATE_REPETITION, Fault.REORDERING, Fault.FULL_QUEUES)
+        .sometimes(Fault.RESETS, Fault.CORRUPTION, Fault.STALLS)
+        .sometimes(Fault.PARTITIONS, Fault.PARTED_PAIRS)
+        .sometimes(Fault.RESTARTS, Fault.BLACKOUTS, Fault.SLOW_MACHINES)
+        .sometimes(Fault.PAUSES, Fault.SUSPENSIONS)
+        .sometimes(Fault.DISK_ERRORS, Fault.FULL_DISKS, Fault.SCARCE_SPACE, Fault.SLOW_DISKS)
+        .sometimes(Fault.ROT, Fault.MISREADS, Fault.CUT_LOGS)
+        .part("durable machines", 0, 0.8)
+        .part("distance", 0, 0.6)
+        .no("few pending bytes")
+        .no("long payloads");
+  }
+
   private static Bias severalMasters() {
     return scripted()
         .part("cluster", 0, 0.6)
@@ -461,6 +505,9 @@ enum Scenario {
       case MANAGED ->
           List.of("membership changes", "replicas dropped", "routed proposal: OK", "query: OK");
       case RETURNS -> List.of("returns within a boot", "checkpoints loaded");
+      case RELEASES, ROLLOUTS ->
+          List.of(
+              "machines that threw", "commands skipped", "versions raised", "membership changes");
     };
   }
 }

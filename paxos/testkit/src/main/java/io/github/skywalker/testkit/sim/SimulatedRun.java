@@ -82,6 +82,9 @@ public final class SimulatedRun {
   /** Null except in the scenarios of {@link CatalogRun} and {@link RepairsRun}. */
   private final ManagedScript scripted;
 
+  /** Null unless {@link Scenario#hasReleases}. */
+  private final ReleasesRun releases;
+
   private SimulatedRun(Seed seed, boolean keepsLines, Reduction reduction, Experiment experiment) {
     draws = new Draws(seed.number());
     swarm = new Swarm(draws, seed, reduction, experiment);
@@ -130,8 +133,12 @@ public final class SimulatedRun {
             figures);
     faultInjector =
         new FaultInjector(swarm, scheduler, agenda, fabric, hosts, oracle, figures, trace);
+    releases =
+        seed.scenario().hasReleases()
+            ? new ReleasesRun(script, agenda, oracle, faultInjector)
+            : null;
     managed =
-        seed.scenario().isManaged()
+        seed.scenario().isManaged() && releases == null
             ? new ManagedRun(script, agenda, oracle, faultInjector, hosted)
             : null;
   }
@@ -216,6 +223,7 @@ public final class SimulatedRun {
       case REPAIRS -> new RepairsRun(script, scripted).play();
       case LINKS -> new SlowLink(script).play();
       case MANAGED, RETURNS -> managed.play();
+      case RELEASES, ROLLOUTS -> releases.play();
       default -> playRandomly();
     }
     figures.count("seeds");
@@ -324,6 +332,9 @@ public final class SimulatedRun {
     if (managed != null) {
       return node.managed(managed.options(process, this::limit)).build();
     }
+    if (releases != null && swarm.seed.scenario().isManaged()) {
+      return node.managed(releases.options(process, this::limit)).build();
+    }
     if (scripted != null) {
       return node.managed(scripted.options(process.host(), this::limit)).build();
     }
@@ -392,6 +403,9 @@ public final class SimulatedRun {
       options.membership(Membership.founding(founders()));
     } else if (swarm.isFollower(process.host().id())) {
       options.follow(followedBy(process.host().id()));
+    }
+    if (releases != null) {
+      return releases.addMachine(process, options).build();
     }
     if (swarm.seed.scenario() == Scenario.LINKS) {
       return options.machine(new BulkyMachine(process.host().disk())).build();
