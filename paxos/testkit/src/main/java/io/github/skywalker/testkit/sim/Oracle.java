@@ -30,6 +30,7 @@ final class Oracle {
 
   private boolean isCatalogReplaced;
   private BiPredicate<ObservedReplica, String> excusesHalt = (observed, reason) -> false;
+  private BiPredicate<ObservedReplica, Long> excusesDeletion = (observed, instance) -> false;
 
   Oracle(
       Swarm swarm,
@@ -119,7 +120,17 @@ final class Oracle {
    */
   void watchDisk(Host host) {
     host.onDeletion(
-        (group, instance) -> group(group).deleting(group(group).observed(host), instance));
+        (group, instance) -> {
+          ObservedReplica observed = group(group).observed(host);
+          if (!excusesDeletion.test(observed, instance)) {
+            group(group).deleting(observed, instance);
+          }
+        });
+  }
+
+  /** Sets a test for the checkpoints that a node must delete, even if it has no other. Rule K5. */
+  void excuseDeletions(BiPredicate<ObservedReplica, Long> excuses) {
+    excusesDeletion = excuses;
   }
 
   /**

@@ -132,7 +132,11 @@ final class ReferenceExecution {
     update();
     boolean isTrue =
         switch (result.fate()) {
-          case APPLIED -> result.instance() == command.instance && !command.executors.isEmpty();
+          // The instance is unknown if a loaded checkpoint covers the command.
+          case APPLIED ->
+              !command.executors.isEmpty()
+                  && (result.instance() == command.instance
+                      || (result.instance() == 0 && result.output() == null));
           case NEVER -> command.position < 0 || command.skippedAt != 0;
           case UNKNOWN -> true;
         };
@@ -188,6 +192,13 @@ final class ReferenceExecution {
   boolean hasExecutedSkipped() {
     update();
     return skipped.stream().anyMatch(each -> !each.executors.isEmpty());
+  }
+
+  /** Whether an instance lies between a skipped command and its skip. Rule K5. */
+  boolean forbidsCheckpoint(long instance) {
+    update();
+    return skipped.stream()
+        .anyMatch(each -> each.instance <= instance && instance < each.skippedAt);
   }
 
   boolean hasSkips() {

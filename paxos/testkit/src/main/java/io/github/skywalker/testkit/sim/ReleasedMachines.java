@@ -4,8 +4,10 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.testkit.sim.ReferenceExecution.Command;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -39,12 +41,16 @@ final class ReleasedMachines {
   private final Map<Place, ReleasedMachine.Stored> files = new HashMap<>();
   private final Map<Place, Halt> halts = new HashMap<>();
 
+  /** The replicas that have deleted a checkpoint because of a skip. */
+  private final Set<Place> withoutCheckpoint = new HashSet<>();
+
   ReleasedMachines(Script script, Oracle oracle) {
     this.script = script;
     this.oracle = oracle;
     this.risesByItself = script.random.nextInt(3) != 0;
     this.firstVersion = script.random.nextInt(2);
     oracle.excuseHalts(this::excusesHalt);
+    oracle.excuseDeletions(this::excusesDeletion);
   }
 
   boolean risesByItself() {
@@ -133,10 +139,23 @@ final class ReleasedMachines {
     return halt != null && halt.process.isAlive() ? halt.reason : null;
   }
 
+  private boolean excusesDeletion(ObservedReplica observed, long instance) {
+    int group = observed.group();
+    if (group == Catalog.GROUP || !reference(group).forbidsCheckpoint(instance)) {
+      return false;
+    }
+    script.fabric.figures().count("checkpoints deleted for a skip");
+    withoutCheckpoint.add(new Place(observed.host(), group));
+    return true;
+  }
+
   /** Whether the rules demand a halt. A replica whose command fails everywhere must still vote. */
   private boolean excusesHalt(ObservedReplica observed, String reason) {
     Host host = observed.host();
     int group = observed.group();
+    if (reason.contains("no intact checkpoint covers")) { // The replica fetches another one.
+      return withoutCheckpoint.contains(new Place(host, group));
+    }
     halts.put(new Place(host, group), new Halt(observed.process(), reason));
     ReleasedMachine machine = machine(host, group);
     if (machine == null) {
