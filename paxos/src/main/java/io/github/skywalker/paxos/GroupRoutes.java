@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos;
 
+import com.google.common.util.concurrent.Runnables;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.paxos.codec.MessageCodec;
 import io.github.skywalker.paxos.codec.MessageCodec.MalformedMessageException;
@@ -20,7 +21,6 @@ import java.util.stream.Stream;
  * <p>Thread: any.
  */
 final class GroupRoutes {
-  private static final Runnable NOTHING = () -> {};
 
   /** The messages between replicas have the field numbers below this one. */
   private static final int FIRST_OF_NODES = 40;
@@ -113,7 +113,7 @@ final class GroupRoutes {
     if (group == null || group.heartbeats().isStranger(node)) {
       return false;
     }
-    step(group, node, decoded.message(), Mailbox.cost(length), NOTHING);
+    step(group, node, decoded.message(), Mailbox.cost(length), Runnables.doNothing());
     return true;
   }
 
@@ -121,7 +121,7 @@ final class GroupRoutes {
     Message read = MessageCodec.read(message);
     Runnable learning =
         message.getLearned().getSkips().isEmpty()
-            ? NOTHING
+            ? Runnables.doNothing()
             : group.machineStop().learning(message.getLearned().getSkips());
     if (read != null) {
       step(group, node, read, Mailbox.cost(message), learning);

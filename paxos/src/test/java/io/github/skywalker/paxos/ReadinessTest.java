@@ -81,7 +81,7 @@ final class ReadinessTest {
   }
 
   private Health await(int place, Predicate<Health> condition) {
-    return Await.seconds(30).until(() -> cluster.node(place).health(), condition::test);
+    return Await.seconds(30).until(() -> cluster.node(place).health(), condition);
   }
 
   private void awaitBroken(int place, int group) {
@@ -99,7 +99,7 @@ final class ReadinessTest {
       health = node.health();
       assertFalse(health.isReady(), health::toString);
       assertTrue(System.nanoTime() - end < 0, health::toString);
-      Thread.yield();
+      Thread.onSpinWait();
     } while (health.problems().size() != 1 || !health.problems().toString().contains(cause));
     return ready;
   }
