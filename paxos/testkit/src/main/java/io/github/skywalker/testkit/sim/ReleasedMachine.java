@@ -57,6 +57,7 @@ class ReleasedMachine implements QueryMachine, Checkpoint {
     }
 
     @Override
+    @SuppressWarnings("NullAway") // does not see the annotation of the elements in another module
     public @Nullable Object[] executeAll(List<Execution> executions) {
       List<Command> commands = executions.stream().map(super::run).toList();
       store(executions.get(0).instance());

@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 final class ReleasesRun {
 
   private static final int MAX_BURST = 4;
-  private static final Predicate<SimProcess> NOWHERE = process -> false;
 
   private final Script script;
   private final Swarm swarm;
@@ -134,7 +133,7 @@ final class ReleasesRun {
   private void proposeSome(SplittableRandom random, Host host, ReferenceExecution group) {
     for (int left = 1 + random.nextInt(MAX_BURST); left > 0; left--) {
       int required = random.nextInt(4) == 0 ? releases.version(host.process()) : 0;
-      var unused = propose(host, group, required, NOWHERE);
+      var unused = propose(host, group, required, process -> false);
     }
   }
 
@@ -295,7 +294,7 @@ final class ReleasesRun {
             return null;
           }
           if (before == null || before.result != null || !before.proposer.isAlive()) {
-            last[0] = propose(proposer(host, before), group, 0, NOWHERE);
+            last[0] = propose(proposer(host, before), group, 0, process -> false);
           }
           return "a proposal of host "
               + host.id()
