@@ -43,7 +43,7 @@ final class Moves {
       chosenAt.put(scheduler.now(), replica.chosenUpTo());
     }
     if (event instanceof Event.Drop && !isDeleted) {
-      checkSurplus(observed, chosen.versionAfter(replica.chosenUpTo()));
+      checkSurplus(observed, chosen.versionAfter(lastInstanceFor(replica)));
     } else if (event instanceof Event.ChangeMembership asked) {
       for (MembershipChange step : asked.value().change().steps()) {
         if (step instanceof MembershipChange.Add add) {
@@ -53,6 +53,15 @@ final class Moves {
         }
       }
     }
+  }
+
+  /**
+   * Returns the instance whose membership must lack the node. A replica that is too old learns no
+   * membership, so the newest one that a later value confirms applies to it. Rules G3, U6.
+   */
+  private long lastInstanceFor(Replica replica) {
+    String halt = replica.haltReason();
+    return halt != null && halt.contains(" is too old") ? chosen.size() - 1 : replica.chosenUpTo();
   }
 
   private void checkSurplus(ObservedReplica observed, long version) {

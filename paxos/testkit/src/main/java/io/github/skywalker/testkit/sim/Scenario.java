@@ -506,8 +506,7 @@ enum Scenario {
           List.of("membership changes", "replicas dropped", "routed proposal: OK", "query: OK");
       case RETURNS -> List.of("returns within a boot", "checkpoints loaded");
       case RELEASES, ROLLOUTS ->
-          List.of(
-              "machines that threw", "commands skipped", "versions raised", "membership changes");
+          List.of("machines that threw", "skip: OK", "versions raised", "membership changes");
     };
   }
 }
