@@ -61,8 +61,8 @@ final class SecureNodeTest {
   @Test
   void aClusterWithCertificatesWorksAndRefusesConnectionsWithoutThem() throws Exception {
     try (TestCluster cluster = cluster().startFounders()) {
-      assertEquals(Status.OK, cluster.propose(1, "before").status());
-      cluster.master();
+      // At the master, because a forwarded proposal may be repeated and take a further instance.
+      assertEquals(Status.OK, cluster.propose(cluster.master(), "before").status());
       cluster.catchUp(1);
       GroupReport before = cluster.node(1).report(0);
 
