@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.managed;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.MembershipChange;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,7 +100,8 @@ final class Mover {
     } else if (row.hasMove()
         && membership.version() == row.getVersion()
         && isReady(row, group, now)
-        && replica.leads()) {
+        && replica.leads()
+        && hasMasterEntry(row.getMove(), replica)) {
       Goal goal = goals.get(row.getId());
       if (goal != null && needsSurvey(goal, row.getMove())) {
         survey(goal, group);
@@ -106,6 +109,18 @@ final class Mover {
         change(row.getMove(), group, membership);
       }
     }
+  }
+
+  /**
+   * Whether the new members have all values of earlier masters. A goal can lack some: after a
+   * restart, no replica may know them to be chosen until the next master has recovered them.
+   */
+  private boolean hasMasterEntry(CatalogMove move, GroupView leader) {
+    long entry = leader.master().map(Master::version).orElse(0L);
+    return move.getTo() == 0
+        || IntStream.of(move.getTo(), move.getSecond())
+            .allMatch(
+                node -> node == 0 || view.replica(node, move.getGroup()).chosenUpTo() >= entry);
   }
 
   private boolean needsSurvey(Goal goal, CatalogMove move) {
