@@ -11,6 +11,7 @@ import io.github.skywalker.api.GroupType;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.TestCluster.Recorder;
 import io.github.skywalker.util.Await;
@@ -141,6 +142,29 @@ final class ReadinessTest {
     assertFalse(deployInVain(2, CANNOT_OPEN, "wrong path").isDone());
   }
 
+  /** Checks the first three nodes without a pause, until a condition holds for each of them. */
+  private void assertReadyUntil(Predicate<Health> condition) {
+    long end = System.nanoTime() + SECONDS.toNanos(30);
+    for (int holds = 0, place = 0; holds < 3; place = (place + 1) % 3) {
+      Health health = cluster.node(place).health();
+      assertTrue(health.isReady() && System.nanoTime() - end < 0, health::toString);
+      holds = condition.test(health) ? holds + 1 : 0;
+      Thread.yield();
+    }
+  }
+
+  @Test
+  void nodesStayReadyWhileAGroupIsCreatedAndFails() throws Exception {
+    found(3, FRAGILE);
+    CompletableFuture<Integer> created = cluster.catalog(0).createGroup("bad", TYPE, 3);
+    CompletableFuture<ProposeResult> first =
+        created.thenCompose(group -> cluster.node(0).propose(group, GOOD));
+    assertReadyUntil(health -> first.isDone() && health.problems().isEmpty());
+
+    cluster.node(0).propose(created.join(), BAD, result -> {});
+    assertReadyUntil(health -> !health.brokenGroups().isEmpty());
+  }
+
   @Test
   void aCorrectedMachineIsReadyBeforeItsGroupHasAMajority() throws Exception {
     found(3, FRAGILE);
@@ -150,8 +174,10 @@ final class ReadinessTest {
 
     restart(0, CORRECTED);
     for (int place = 1; place < 3; place++) {
-      Health old = await(place, health -> health.toString().contains("has executed this instance"));
-      assertFalse(old.isReady(), old::toString);
+      // The answer to a survey and the heartbeat of the corrected node arrive in any order.
+      await(
+          place,
+          health -> !health.isReady() && health.toString().contains("has executed this instance"));
     }
     await(0, health -> health.isReady() && !health.problems().isEmpty());
     cluster.node(0).ready().get(30, SECONDS);

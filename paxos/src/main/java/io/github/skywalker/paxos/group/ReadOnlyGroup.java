@@ -26,6 +26,7 @@ public final class ReadOnlyGroup implements GroupMembers {
   private final Clock clock;
   private final Lease lease;
   private final LogStore store;
+  private final long openedAt;
 
   ReadOnlyGroup(Group group, GroupContext context, Lease lease, LogStore store) {
     this.group = group;
@@ -34,6 +35,7 @@ public final class ReadOnlyGroup implements GroupMembers {
     this.clock = context.clock();
     this.lease = lease;
     this.store = store;
+    this.openedAt = clock.nanos();
   }
 
   @Override
@@ -80,6 +82,11 @@ public final class ReadOnlyGroup implements GroupMembers {
   /** The time after which a request to the group times out. */
   public long patienceNanos() {
     return options.proposeTimeout().toNanos();
+  }
+
+  /** Whether the group has been open for less than the timeout of a request. */
+  public boolean isNew() {
+    return clock.nanos() - openedAt < patienceNanos();
   }
 
   /** Whether the group was started on this node. */

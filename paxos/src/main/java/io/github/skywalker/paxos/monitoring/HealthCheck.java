@@ -199,6 +199,17 @@ public final class HealthCheck {
     return hasBeenFit && group.hasFailedAfter(clock.nanos() - REPORT_NANOS);
   }
 
+  /**
+   * Whether the problem is expected in a group that was just opened on a running node. Without this
+   * delay, each new group would make all its members unfit until its first election has ended.
+   */
+  private boolean isStarting(ReadOnlyGroup group, Finding finding) {
+    return hasBeenFit
+        && finding.kind() != Kind.HALTED
+        && finding.kind() != Kind.DISPUTED
+        && group.isNew();
+  }
+
   /** Whether all groups have halted for good, as after a failure of the log. */
   private boolean hasNodeHalted() {
     return !groups.isEmpty() && groups.stream().allMatch(ReadOnlyGroup::hasEnded);
@@ -278,7 +289,7 @@ public final class HealthCheck {
       Finding finding = find(group, now);
       if (finding != null) {
         found.computeIfAbsent(finding, each -> new TreeSet<>()).add(group.id());
-        isFit = isFit && isExcused(group, finding);
+        isFit = isFit && (isExcused(group, finding) || isStarting(group, finding));
       }
     }
     if (isFit) {
