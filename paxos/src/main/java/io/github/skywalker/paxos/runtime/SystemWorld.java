@@ -8,7 +8,6 @@ import io.github.skywalker.network.SocketLoop;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.FileDisk;
 import io.github.skywalker.storage.index.LevelDbIndex;
-import io.github.skywalker.storage.index.LevelDbLibrary;
 import io.github.skywalker.storage.index.SegmentIndex;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Crew;
@@ -23,7 +22,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.iq80.leveldb.DBFactory;
 
 /** The clock, threads, file system and network of this computer. */
 public final class SystemWorld implements World {
@@ -80,18 +78,6 @@ public final class SystemWorld implements World {
   @Override
   public SegmentIndex index(Path directory, long reserveBytes) throws IOException {
     return LevelDbIndex.open(directory, reserveBytes);
-  }
-
-  /**
-   * Loads the native library of LevelDB from a copy in a directory, for a program that uses LevelDB
-   * itself before it starts a node. Without this method, LevelDB leaves a copy in the temporary
-   * directory each time the process is killed.
-   *
-   * @param directory the directory for the copy; no other process may use it at the same time
-   * @throws LinkageError if there is no library for this computer
-   */
-  public static DBFactory levelDb(Path directory) {
-    return LevelDbLibrary.load(directory);
   }
 
   @Override

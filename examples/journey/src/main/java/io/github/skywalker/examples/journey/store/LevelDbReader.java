@@ -2,7 +2,6 @@ package io.github.skywalker.examples.journey.store;
 
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.Records;
-import io.github.skywalker.paxos.runtime.SystemWorld;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -52,7 +51,7 @@ final class LevelDbReader implements AutoCloseable {
   /** Returns the native engine if it can be loaded, otherwise the one in Java. */
   static DBFactory bestEngine(@Nullable Path library) {
     try {
-      return library == null ? JniDBFactory.factory : SystemWorld.levelDb(library);
+      return library == null ? JniDBFactory.factory : NativeLevelDb.load(library);
     } catch (LinkageError unavailable) {
       log.debug("Reading LevelDB with the engine in Java", unavailable);
       return Iq80DBFactory.factory;

@@ -1,4 +1,4 @@
-package io.github.skywalker.storage.index;
+package io.github.skywalker.examples.journey.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -15,10 +15,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the native LevelDB library in processes that end without cleaning up. */
-class LevelDbLibraryTest {
+class NativeLevelDbTest {
 
   @TempDir private Path directory;
   private Path library;
@@ -31,6 +32,7 @@ class LevelDbLibraryTest {
   }
 
   @Test
+  @EnabledOnOs(architectures = {"amd64", "x86_64"})
   void killedProcessesLeaveOneCopyInTheDataDirectoryAndNoneElsewhere() throws Exception {
     startAndKill();
     Path copy = onlyFileIn(library);
@@ -50,6 +52,7 @@ class LevelDbLibraryTest {
   }
 
   @Test
+  @EnabledOnOs(architectures = {"amd64", "x86_64"})
   void ifTheDirectoryCannotBeUsedATemporaryCopyIsLoaded() throws Exception {
     Files.writeString(directory.resolve("data"), "a file in place of the directory");
     startAndKill();
@@ -58,9 +61,9 @@ class LevelDbLibraryTest {
 
   @Test
   void onlyProcessorsWithALibraryAreSupported() {
-    assertTrue(LevelDbLibrary.isSupported("amd64"));
-    assertTrue(LevelDbLibrary.isSupported("x86_64"));
-    assertFalse(LevelDbLibrary.isSupported("aarch64"));
+    assertTrue(NativeLevelDb.isSupported("amd64"));
+    assertTrue(NativeLevelDb.isSupported("x86_64"));
+    assertFalse(NativeLevelDb.isSupported("aarch64"));
   }
 
   private static Path onlyFileIn(Path of) throws IOException {
@@ -78,7 +81,7 @@ class LevelDbLibraryTest {
 
   private void startAndKill() throws Exception {
     Process process =
-        Jvm.of(LevelDbLibraryTest.class, library)
+        Jvm.of(NativeLevelDbTest.class, library)
             .options("-Xmx64m", "-Djava.io.tmpdir=" + temporary)
             .start();
     String said = new String(process.getInputStream().readAllBytes(), UTF_8);
@@ -88,7 +91,7 @@ class LevelDbLibraryTest {
 
   public static void main(String[] arguments) {
     System.out.println(
-        "uses " + LevelDbLibrary.load(Path.of(arguments[0])).getClass().getSimpleName());
+        "uses " + NativeLevelDb.load(Path.of(arguments[0])).getClass().getSimpleName());
     Runtime.getRuntime().halt(0); // Like a killed process, without the hooks that delete files.
   }
 }
