@@ -20,6 +20,12 @@ import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.admission.AddressWarnings;
+import io.github.skywalker.paxos.admission.PeerAdmission;
+import io.github.skywalker.paxos.admission.PeerFormats;
+import io.github.skywalker.paxos.control.BackupCalls;
+import io.github.skywalker.paxos.control.LocalControl;
+import io.github.skywalker.paxos.control.RemoteControl;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.Probe;
 import io.github.skywalker.paxos.group.ProposalCheck;
@@ -31,6 +37,13 @@ import io.github.skywalker.paxos.runtime.Mailbox;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.SystemWorld;
 import io.github.skywalker.paxos.runtime.World;
+import io.github.skywalker.paxos.stages.GroupRegistry;
+import io.github.skywalker.paxos.stages.ManagedRegistry;
+import io.github.skywalker.paxos.stages.MessageRouter;
+import io.github.skywalker.paxos.stages.NodeAccess;
+import io.github.skywalker.paxos.stages.NodeGroups;
+import io.github.skywalker.paxos.stages.NodePeers;
+import io.github.skywalker.paxos.stages.NodeShutdown;
 import io.github.skywalker.proto.Envelope.MessageCase;
 import io.github.skywalker.proto.StartRecord;
 import io.github.skywalker.storage.LogStore;
@@ -96,6 +109,14 @@ public final class PaxosNode implements Node {
 
   /** Whether the lack of memory was logged. Thread: memory alarm. */
   private boolean outOfMemoryLogged;
+
+  static {
+    NodeAccess.offer(
+        (options, world, probe) -> {
+          PaxosNode node = new PaxosNode(withNodeId(options, world), world, probe);
+          return new NodeAccess.Parts(node, node.resources, node.groups, node.shutdown);
+        });
+  }
 
   /** The version of the library, for example {@code 0.2.0}. */
   public static String version() {
@@ -177,12 +198,13 @@ public final class PaxosNode implements Node {
     this.groups = nodeGroups.registry;
     BackupCalls backups = new BackupCalls(this, peers, resources.loops().threadPrefix() + "backup");
     this.managed = options.managed().isPresent() ? startManaged(backups) : null;
-    this.shutdown = new NodeShutdown(resources, peers, nodeGroups, managed);
+    LocalControl local = new LocalControl(this, resources, peers, nodeGroups, managed);
+    this.shutdown = new NodeShutdown(resources, peers, nodeGroups, managed, local::end);
     Collection<ReadOnlyGroup> readOnly = Collections2.transform(open.values(), Group::readOnly);
     this.control =
         new RemoteControl(
             this,
-            new LocalControl(this, resources, peers, nodeGroups, managed),
+            local,
             new NodeReporter(
                 options.self(),
                 readOnly,
@@ -196,7 +218,7 @@ public final class PaxosNode implements Node {
             peers,
             nodeGroups.balancer,
             resources.loops().threadPrefix() + "control");
-    peers.router.route(
+    peers.router.handle(
         (node, boot, message) -> {
           if (managed == null || !backups.received(node, message)) {
             control.received(node, message);
@@ -227,7 +249,7 @@ public final class PaxosNode implements Node {
             new ManagedRegistry(nodeGroups, peers.hosted),
             backups,
             this::predatesFormat4);
-    peers.router.route(
+    peers.router.handle(
         (node, boot, message) -> layer.receivedFromNode(node, message),
         MessageCase.REQUESTS,
         MessageCase.REPLIES,
@@ -280,11 +302,6 @@ public final class PaxosNode implements Node {
     return resources.loops().mailboxOf(group);
   }
 
-  /** Returns the approximate size of the records that wait for the log. */
-  long unwrittenBytes() {
-    return resources.writer().waitingBytes();
-  }
-
   /* Requests of users. */
 
   @Override
@@ -309,7 +326,7 @@ public final class PaxosNode implements Node {
     Objects.requireNonNull(value, "value");
     Objects.requireNonNull(how, "options");
     Objects.requireNonNull(callback, "callback");
-    if (managed != null && managed.routes(group) && !groups.isClosed()) {
+    if (managed != null && managed.isRouted(group) && !groups.isClosed()) {
       managed.propose(group, value, how, callback);
       return;
     }
@@ -375,7 +392,7 @@ public final class PaxosNode implements Node {
       int group, OptionalInt machine, byte[] question, ReadConsistency consistency) {
     Objects.requireNonNull(question, "question");
     Objects.requireNonNull(consistency, "consistency");
-    if (managed != null && managed.routes(group)) {
+    if (managed != null && managed.isRouted(group)) {
       return managed.query(group, machine, question, consistency);
     }
     Group found = groups.getUnlessClosed(group);

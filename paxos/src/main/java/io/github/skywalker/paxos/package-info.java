@@ -1,8 +1,4 @@
-/**
- * A node of Skywalker. {@link io.github.skywalker.paxos.PaxosNode} is its entry point. The node
- * hosts groups, and contains the parts that they share: heartbeats, the admission of peers, and the
- * start and the end of the process.
- */
+/** The entry point of the library: {@link io.github.skywalker.paxos.PaxosNode} starts a node. */
 @NullMarked
 package io.github.skywalker.paxos;
 

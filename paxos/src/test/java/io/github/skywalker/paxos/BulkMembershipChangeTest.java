@@ -14,6 +14,7 @@ import io.github.skywalker.api.MembershipChange.Remove;
 import io.github.skywalker.api.MembershipChange.Replace;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.control.BulkMembershipChange;
 import io.github.skywalker.paxos.group.ReconfigurableGroup;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.ThreadLoop;

@@ -12,6 +12,7 @@ import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.stages.LogWatch;
 import io.github.skywalker.util.LogLines;
 import java.io.IOException;
 import java.nio.file.Files;

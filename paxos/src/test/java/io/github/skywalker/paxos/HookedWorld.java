@@ -179,8 +179,8 @@ public final class HookedWorld implements World {
   }
 
   @Override
-  public List<TaskLoop> team(String owner, List<String> roles) {
-    return machine.team(owner, roles);
+  public List<TaskLoop> crew(String owner, List<String> roles) {
+    return machine.crew(owner, roles);
   }
 
   private RunLoop named(String name, RunLoop real) {

@@ -10,6 +10,8 @@ import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.admission.OwnExclusion;
+import io.github.skywalker.paxos.admission.PeerAdmission;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.LogLines;
 import java.nio.file.Files;

@@ -7,6 +7,8 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.runtime.Mailbox;
+import io.github.skywalker.paxos.stages.HeldHandlers;
+import io.github.skywalker.paxos.stages.MessageRouter;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Envelope.MessageCase;
 import io.github.skywalker.proto.Learn;
@@ -39,8 +41,8 @@ final class MessageRouterTest {
   void messagesBeforeTheOpeningOfTheNodeAreBounded() {
     Envelope message =
         Envelope.newBuilder().setGroup(7).setLearn(Learn.getDefaultInstance()).build();
-    HeldRoutes held = new HeldRoutes(router, observer, BOUND);
-    held.route((node, boot, each) -> events.add("passed"), MessageCase.LEARN);
+    HeldHandlers held = new HeldHandlers(router, observer, BOUND);
+    held.handle((node, boot, each) -> events.add("passed"), MessageCase.LEARN);
     int fit = (int) (BOUND / Mailbox.cost(message));
     for (int i = 0; i < 1_000; i++) {
       router.received(2, 1, message);

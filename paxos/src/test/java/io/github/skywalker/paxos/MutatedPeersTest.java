@@ -29,6 +29,7 @@ import io.github.skywalker.paxos.peers.Heartbeats;
 import io.github.skywalker.paxos.peers.Hosting;
 import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.paxos.runtime.World;
+import io.github.skywalker.paxos.simulation.SimulatedAddress;
 import io.github.skywalker.proto.CheckpointGone;
 import io.github.skywalker.proto.CheckpointName;
 import io.github.skywalker.proto.CheckpointOffer;

@@ -15,6 +15,7 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status.Fate;
+import io.github.skywalker.paxos.admission.OwnExclusion;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.group.Probe;
 import io.github.skywalker.util.FreePorts;

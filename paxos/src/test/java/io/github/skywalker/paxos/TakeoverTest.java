@@ -13,6 +13,7 @@ import io.github.skywalker.network.BoundAddress;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.group.Probe;
 import io.github.skywalker.paxos.runtime.World;
+import io.github.skywalker.paxos.simulation.SimulatedAddress;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.storage.StepLoop;
 import io.github.skywalker.storage.disk.Disk;

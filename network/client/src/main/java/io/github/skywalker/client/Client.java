@@ -5,7 +5,7 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.network.Dialer;
 import io.github.skywalker.network.SocketLoop;
-import io.github.skywalker.network.requests.ClientRoutes;
+import io.github.skywalker.network.requests.ClientDestinations;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.RequestRouter;
 import io.github.skywalker.util.Clock;
@@ -44,7 +44,7 @@ public final class Client implements AutoCloseable {
   private final Duration timeout;
   private final SocketLoop loop;
   private final ThreadLoop callbacks;
-  private final ClientRoutes routes;
+  private final ClientDestinations destinations;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private Client(Builder options) throws IOException {
@@ -58,18 +58,18 @@ public final class Client implements AutoCloseable {
       throw failed;
     }
     this.callbacks = new ThreadLoop("skywalker-client-callbacks", Clock.SYSTEM);
-    this.routes =
-        new ClientRoutes(
+    this.destinations =
+        new ClientDestinations(
             loop,
             Clock.SYSTEM,
             dialer,
             callbacks,
-            new ClientRoutes.Options(
+            new ClientDestinations.Options(
                 options.addresses,
                 options.clusterId,
                 new RequestRouter.Limits(options.maxPendingRequests, options.maxPendingBytes),
                 new SecureRandom().nextLong()));
-    loop.execute(routes::start);
+    loop.execute(destinations::start);
   }
 
   /** Calls {@link Builder#connect} with the default options. */
@@ -94,7 +94,9 @@ public final class Client implements AutoCloseable {
    */
   public RemoteGroup group(String name) {
     return new RemoteGroup(
-        GroupKey.of(Catalog.checkName("the name of a group", name)), routes.router(), timeout);
+        GroupKey.of(Catalog.checkName("the name of a group", name)),
+        destinations.router(),
+        timeout);
   }
 
   /**
@@ -102,7 +104,7 @@ public final class Client implements AutoCloseable {
    * empty until the client has met a cluster.
    */
   public String clusterId() {
-    return routes.clusterId();
+    return destinations.clusterId();
   }
 
   /**
@@ -111,7 +113,7 @@ public final class Client implements AutoCloseable {
    * snapshot.
    */
   public Map<Address, String> otherClusters() {
-    return routes.otherClusters();
+    return destinations.otherClusters();
   }
 
   /**
@@ -128,7 +130,7 @@ public final class Client implements AutoCloseable {
    * @throws IllegalArgumentException if the id is blank
    */
   public void followCluster(String clusterId) {
-    routes.follow(checkClusterId(clusterId));
+    destinations.follow(checkClusterId(clusterId));
   }
 
   private static String checkClusterId(String id) {
@@ -144,7 +146,11 @@ public final class Client implements AutoCloseable {
   @Override
   public void close() {
     if (!closed.getAndSet(true)) {
-      routes.router().close("the client was closed").thenRunAsync(routes::close, loop).join();
+      destinations
+          .router()
+          .close("the client was closed")
+          .thenRunAsync(destinations::close, loop)
+          .join();
       loop.close();
       var unused = callbacks.close(CLOSE_NANOS);
     }
@@ -248,7 +254,7 @@ public final class Client implements AutoCloseable {
     public Client connect() throws IOException {
       Client client = start();
       try {
-        client.routes.connectWithin(timeout.toNanos()).get();
+        client.destinations.connectWithin(timeout.toNanos()).get();
         return client;
       } catch (ExecutionException failed) {
         client.close();

@@ -32,7 +32,7 @@ final class Attempts<T> {
 
   /** The state that all attempts of a router share. */
   static final class Shared<T> {
-    final Routes<T> routes;
+    final Destinations<T> destinations;
     final SplittableRandom random;
 
     /** The best known node of each group that has answered. */
@@ -41,8 +41,8 @@ final class Attempts<T> {
     /** The moving average of the waits for replies. */
     long waitNanos;
 
-    Shared(Routes<T> routes, long seed) {
-      this.routes = routes;
+    Shared(Destinations<T> destinations, long seed) {
+      this.destinations = destinations;
       this.random = new SplittableRandom(seed);
     }
   }
@@ -89,7 +89,7 @@ final class Attempts<T> {
   /** Begins an attempt, unless one is in progress. Returns false if none can begin now. */
   boolean begin(long now) {
     if (node == null && now - pausedUntil >= 0) {
-      node = shared.routes.pick(group, shared.preferred.get(group), failed);
+      node = shared.destinations.pick(group, shared.preferred.get(group), failed);
       id = shared.random.nextLong();
       progressed(now);
       waitingSince = failures == 0 ? now : waitingSince;
@@ -116,7 +116,7 @@ final class Attempts<T> {
   }
 
   void send(GroupRequest.Builder request) {
-    shared.routes.send(Objects.requireNonNull(node), request.build());
+    shared.destinations.send(Objects.requireNonNull(node), request.build());
   }
 
   /** Notes a reply with a result. Returns whether it names a better node than the present one. */
@@ -152,7 +152,7 @@ final class Attempts<T> {
   }
 
   private @Nullable T better(GroupReply reply) {
-    return reply.hasBetter() ? shared.routes.find(reply.getBetter()) : null;
+    return reply.hasBetter() ? shared.destinations.find(reply.getBetter()) : null;
   }
 
   /** Ends the attempt, and makes the next one avoid its node. */
@@ -248,7 +248,8 @@ final class Attempts<T> {
 
   /** Adds the reason of the last failure to the detail of a result. */
   String explain(String detail) {
-    String trouble = shared.routes.trouble().isEmpty() ? lastTrouble : shared.routes.trouble();
+    String trouble =
+        shared.destinations.trouble().isEmpty() ? lastTrouble : shared.destinations.trouble();
     return trouble.isEmpty() ? detail : detail + "; the last attempt failed: " + trouble;
   }
 }

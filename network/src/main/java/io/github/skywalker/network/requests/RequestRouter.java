@@ -92,11 +92,16 @@ public final class RequestRouter<T> {
    * @param seed must differ between all routers, also between the starts of a process
    */
   public RequestRouter(
-      RunLoop loop, Clock clock, Routes<T> routes, Executor callbacks, Limits limits, long seed) {
+      RunLoop loop,
+      Clock clock,
+      Destinations<T> destinations,
+      Executor callbacks,
+      Limits limits,
+      long seed) {
     this.loop = loop;
     this.clock = clock;
     this.places = new Places(limits);
-    this.shared = new Attempts.Shared<>(routes, seed);
+    this.shared = new Attempts.Shared<>(destinations, seed);
     this.submitted = new Batcher<>(loop, this::begin);
     this.callbacks = callbacks;
     this.results =

@@ -27,11 +27,12 @@ final class RequestRouterTest {
   private static final String NODE = "node";
 
   private final ManualLoop loop = new ManualLoop();
-  private final OneNode routes = new OneNode();
+  private final OneNode destinations = new OneNode();
   private final RequestRouter<String> router =
-      new RequestRouter<>(loop, loop, routes, loop, new RequestRouter.Limits(1 << 16, 1 << 30), 1);
+      new RequestRouter<>(
+          loop, loop, destinations, loop, new RequestRouter.Limits(1 << 16, 1 << 30), 1);
 
-  private final class OneNode implements Routes<String> {
+  private final class OneNode implements Destinations<String> {
     final List<GroupRequest> sent = new ArrayList<>();
     String lastPreferred;
 
@@ -66,7 +67,7 @@ final class RequestRouterTest {
 
   /** Answers the requests that were sent, and returns their number. */
   private int answer(byte[] output) {
-    List<GroupRequest> requests = routes.takeSent();
+    List<GroupRequest> requests = destinations.takeSent();
     List<RequestRouter.Reply> replies = new ArrayList<>();
     for (GroupRequest request : requests) {
       boolean opens = request.getKind() == GroupRequest.Kind.OPEN;
@@ -116,7 +117,7 @@ final class RequestRouterTest {
   void aQueryToAChosenMachineTellsWhyAnOldNodeRefusesIt() {
     CompletableFuture<byte[]> answer =
         router.query(GROUP, OptionalInt.of(1002), new byte[0], ReadConsistency.LOCAL, TIMEOUT);
-    GroupRequest sent = routes.takeSent().get(0);
+    GroupRequest sent = destinations.takeSent().get(0);
     assertEquals(GroupRequest.Kind.QUERY_MACHINE, sent.getKind());
 
     GroupReply refusal =
@@ -146,7 +147,7 @@ final class RequestRouterTest {
   @Test
   void afterALostConnectionOneQueryIsRepeatedFirst() {
     List<CompletableFuture<byte[]>> answers = ask(10, new byte[0]);
-    routes.takeSent();
+    destinations.takeSent();
     router.unreachable(NODE, "closed");
     assertEquals(1, answer(new byte[0]));
     answerAll(new byte[0]);
@@ -156,7 +157,7 @@ final class RequestRouterTest {
   @Test
   void queriesThatWaitForAMajorityDelayNoOthersAndEndInTime() {
     List<CompletableFuture<byte[]>> waiting = ask(1_000, new byte[0]);
-    routes.takeSent();
+    destinations.takeSent();
     var unused =
         router.query(GROUP, OptionalInt.empty(), new byte[0], ReadConsistency.LOCAL, TIMEOUT);
     unused =
@@ -192,10 +193,10 @@ final class RequestRouterTest {
 
     propose(proposedTo, result -> {});
     loop.run();
-    assertNull(routes.lastPreferred);
+    assertNull(destinations.lastPreferred);
     ask(1, new byte[0]);
     loop.run();
-    assertNull(routes.lastPreferred);
+    assertNull(destinations.lastPreferred);
   }
 
   @Test

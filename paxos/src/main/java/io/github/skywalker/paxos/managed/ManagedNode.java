@@ -86,7 +86,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   private final CatalogMachine machine;
   private final ClusterView view;
   private final RequestServer server;
-  private final NodeRoutes routes;
+  private final NodeDestinations destinations;
   private final CatalogCalls calls;
   private final Surveys surveys;
   private final GroupEndings endings;
@@ -149,9 +149,9 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
         new CatalogMachine(resources.nodeId(), resources.world().disk(), this::checkSoon);
     this.view = new ClusterView(resources, machine::state, groups, peers, grants);
     this.server = new RequestServer(options, view);
-    this.routes = new NodeRoutes(resources, network, view, server);
+    this.destinations = new NodeDestinations(resources, network, view, server);
     this.loading = new CatalogLoading(resources);
-    CatalogAccess access = new CatalogAccess(view, routes.catalogRouter(), loading);
+    CatalogAccess access = new CatalogAccess(view, destinations.catalogRouter(), loading);
     this.tasks = new Tasks(loop, clock, options.lease().dividedBy(2), this::checkSoon);
     this.outages = new Outages(view, managed);
     this.typeVersions = new TypeVersions(view, peers);
@@ -204,12 +204,13 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   /** Ends the requests of this node that wait. */
   public CompletableFuture<Void> endRequests() {
     String why = "the node was closed";
-    return CompletableFuture.allOf(routes.router().close(why), routes.catalogRouter().close(why));
+    return CompletableFuture.allOf(
+        destinations.router().close(why), destinations.catalogRouter().close(why));
   }
 
   /** Calls the callbacks behind one that blocks, on another thread. */
   public void answerRest() {
-    routes.router().answerRest();
+    destinations.router().answerRest();
   }
 
   /* The checks. Thread: management loop. */
@@ -228,7 +229,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
             (MembershipListener & LibraryCallback)
                 (id, membership) -> {
                   if (!membership.contains(view.self())) {
-                    routes.left(id);
+                    destinations.left(id);
                   }
                   checkSoon();
                 });
@@ -350,13 +351,13 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   /* Requests. */
 
   /** Whether the requests to a group are routed. The catalog takes none of users. */
-  public boolean routes(int group) {
+  public boolean isRouted(int group) {
     return group != Catalog.GROUP && view.catalog().isManaged(group);
   }
 
   /** See {@link io.github.skywalker.api.Node#propose}. */
   public void propose(int group, byte[] value, ProposeOptions how, ProposeCallback callback) {
-    routes
+    destinations
         .router()
         .propose(GroupKey.of(group), value, how, timeoutOf(group), limitsOf(group), callback);
   }
@@ -382,7 +383,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   /** See {@link io.github.skywalker.api.Node#query}. */
   public CompletableFuture<byte[]> query(
       int group, OptionalInt machine, byte[] question, ReadConsistency consistency) {
-    return routes
+    return destinations
         .router()
         .query(GroupKey.of(group), machine, question, consistency, timeoutOf(group));
   }
@@ -427,12 +428,12 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
     if (message.hasSurvey() || message.hasSurveyAnswer()) {
       loop.execute(() -> surveys.received(node, message));
     } else {
-      routes.received(node, message);
+      destinations.received(node, message);
     }
   }
 
   public void disconnected(int node) {
-    routes.disconnected(node);
+    destinations.disconnected(node);
   }
 
   @Override

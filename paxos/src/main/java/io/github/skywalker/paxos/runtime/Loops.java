@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A proposal is delayed each time it passes to another thread. So if there is only one group
  * loop, it also serves the network. If there are several, the network has a loop of its own, so
  * that no group waits for the connections of others. The loops for machines and callbacks form a
- * team: the thread that has run a machine also runs the callbacks, unless the next value already
+ * crew: the thread that has run a machine also runs the callbacks, unless the next value already
  * waits for the machine.
  *
- * <p>Under light load, the network thread runs the log, the groups and the team itself: see {@link
+ * <p>Under light load, the network thread runs the log, the groups and the crew itself: see {@link
  * io.github.skywalker.util.InlineRunner}.
  *
  * <p>The loops that call machines, snapshots, digests and types are shared through {@link Lanes},
@@ -71,7 +71,7 @@ public final class Loops implements AutoCloseable {
   private final List<RunLoop> groups = new ArrayList<>();
   private final List<Mailbox> mailboxes = new ArrayList<>();
   private final List<LogHandoff> logHandoffs = new ArrayList<>();
-  private final List<? extends TaskLoop> team;
+  private final List<? extends TaskLoop> crew;
   private final List<Lanes> apply = new ArrayList<>();
 
   /** For each group loop, one executor for each apply loop. */
@@ -131,15 +131,15 @@ public final class Loops implements AutoCloseable {
       roles.add("apply-" + i);
     }
     roles.add("callbacks");
-    this.team = world.team(name, roles);
-    List<? extends TaskLoop> homes = team.subList(0, options.applyLoops());
+    this.crew = world.crew(name, roles);
+    List<? extends TaskLoop> homes = crew.subList(0, options.applyLoops());
     for (int i = 0; i < homes.size(); i++) {
       apply.add(new Lanes(name + "-machines", homes.get(i), MACHINE_LIMITS, node));
     }
     for (RunLoop from : groups) {
       machines.add(homes.stream().map(to -> new BatchingExecutor(from, to)).toList());
     }
-    this.callbackLoop = team.get(options.applyLoops());
+    this.callbackLoop = crew.get(options.applyLoops());
     this.callbacks = options.callbackExecutor().map(this::withFallback).orElse(callbackLoop);
   }
 
@@ -384,7 +384,7 @@ public final class Loops implements AutoCloseable {
    * @param nanos the time after which a thread is replaced
    */
   public void replaceStuckThreads(long nanos) {
-    for (TaskLoop loop : team) {
+    for (TaskLoop loop : crew) {
       CountDownLatch passed = new CountDownLatch(1);
       loop.execute(passed::countDown);
       boolean isStuck = !Uninterruptibles.awaitUninterruptibly(passed, nanos, TimeUnit.NANOSECONDS);

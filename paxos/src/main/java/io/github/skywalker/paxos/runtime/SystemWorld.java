@@ -55,10 +55,10 @@ public final class SystemWorld implements World {
   }
 
   @Override
-  public List<TaskLoop> team(String owner, List<String> roles) {
-    List<TaskLoop> team = Crew.start(owner + "-machines", roles.size());
-    guests.addAll(team);
-    return team;
+  public List<TaskLoop> crew(String owner, List<String> roles) {
+    List<TaskLoop> crew = Crew.start(owner + "-machines", roles.size());
+    guests.addAll(crew);
+    return crew;
   }
 
   @Override

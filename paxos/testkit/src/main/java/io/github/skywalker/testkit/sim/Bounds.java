@@ -1,9 +1,9 @@
 package io.github.skywalker.testkit.sim;
 
-import io.github.skywalker.paxos.SimulatedNode;
 import io.github.skywalker.paxos.core.HeldInstances;
 import io.github.skywalker.paxos.core.Ready;
 import io.github.skywalker.paxos.core.Replica;
+import io.github.skywalker.paxos.simulation.SimulatedNode;
 import io.github.skywalker.proto.Envelope;
 
 /**

@@ -4,7 +4,7 @@ import io.github.skywalker.api.Address;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
-import io.github.skywalker.network.requests.ClientRoutes;
+import io.github.skywalker.network.requests.ClientDestinations;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.RequestRouter;
 import io.github.skywalker.util.RunLoop;
@@ -23,7 +23,7 @@ final class ClientProcess {
 
   private final Fabric fabric;
   private final SimClientTransport transport;
-  private final ClientRoutes routes;
+  private final ClientDestinations destinations;
 
   /** Starts a client that knows the address of one host. */
   ClientProcess(Script script, Host first, RequestRouter.Limits limits) {
@@ -31,19 +31,19 @@ final class ClientProcess {
     Loop loop = new Loop();
     this.transport = new SimClientTransport(fabric, loop);
     Address address = new Address(first.member().host(), first.member().port());
-    this.routes =
-        new ClientRoutes(
+    this.destinations =
+        new ClientDestinations(
             loop,
             fabric.scheduler()::now,
             transport,
             loop,
-            new ClientRoutes.Options(List.of(address), "", limits, script.random.nextLong()));
-    routes.start();
-    script.call("a connected client", () -> routes.connectWithin(TIMEOUT.toNanos()));
+            new ClientDestinations.Options(List.of(address), "", limits, script.random.nextLong()));
+    destinations.start();
+    script.call("a connected client", () -> destinations.connectWithin(TIMEOUT.toNanos()));
   }
 
-  ClientRoutes routes() {
-    return routes;
+  ClientDestinations destinations() {
+    return destinations;
   }
 
   SimClientTransport transport() {
@@ -52,14 +52,14 @@ final class ClientProcess {
 
   CompletableFuture<ProposeResult> propose(String group, byte[] value) {
     CompletableFuture<ProposeResult> result = new CompletableFuture<>();
-    routes
+    destinations
         .router()
         .propose(GroupKey.of(group), value, ProposeOptions.DEFAULT, TIMEOUT, result::complete);
     return result;
   }
 
   CompletableFuture<byte[]> query(String group) {
-    return routes
+    return destinations
         .router()
         .query(
             GroupKey.of(group),

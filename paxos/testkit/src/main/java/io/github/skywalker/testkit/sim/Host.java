@@ -2,8 +2,8 @@ package io.github.skywalker.testkit.sim;
 
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeOptions;
-import io.github.skywalker.paxos.SimulatedNode;
 import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.simulation.SimulatedNode;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.testkit.disk.CrashDisk;

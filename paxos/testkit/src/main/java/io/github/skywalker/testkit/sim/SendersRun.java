@@ -312,14 +312,14 @@ final class SendersRun {
     CompletableFuture<byte[]> answer = client.query(MAIN);
     script.await(
         "a client that reports the second cluster",
-        () -> callsInSecondCluster > 0 || !client.routes().otherClusters().isEmpty());
+        () -> callsInSecondCluster > 0 || !client.destinations().otherClusters().isEmpty());
     script.fabric.conditions().healAll();
     expectAnswer("a query in the first cluster", answer);
     if (callsInSecondCluster > 0) {
       judge.fail("a client stays with its cluster", "the second one has served it");
     }
 
-    client.routes().follow(ManagedHosts.clusterOf(stranger));
+    client.destinations().follow(ManagedHosts.clusterOf(stranger));
     expectOk("a client that follows the second cluster", client.propose(MAIN, SMALL));
     if (callsInSecondCluster != 1) {
       judge.fail("a client follows on request", "%d calls there", callsInSecondCluster);

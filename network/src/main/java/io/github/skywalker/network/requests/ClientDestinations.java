@@ -1,0 +1,366 @@
+package io.github.skywalker.network.requests;
+
+import io.github.skywalker.api.Address;
+import io.github.skywalker.proto.GroupReply;
+import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.proto.Hello;
+import io.github.skywalker.proto.Member;
+import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.RunLoop;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connections of a client. It connects to a node when a request is first sent there. It also
+ * keeps one connection while it is idle, to learn of new nodes. Rules J5, J6.
+ *
+ * <p>Thread: the client's loop, unless a method says otherwise.
+ */
+public final class ClientDestinations implements Destinations<Address> {
+  /** The period in which the client asks for the running nodes. */
+  private static final long REFRESH_NANOS = 1_000_000_000;
+
+  /** The periods between two visits to a node that names the nodes only in its handshake. */
+  private static final int PERIODS_PER_VISIT = 10;
+
+  /**
+   * The options of a client.
+   *
+   * @param addresses some nodes of the cluster
+   * @param clusterId empty for the first cluster that the client meets
+   * @param seed must differ between all clients
+   */
+  public record Options(
+      List<Address> addresses, String clusterId, RequestRouter.Limits limits, long seed) {}
+
+  private final RunLoop loop;
+  private final Clock clock;
+  private final ClientTransport transport;
+  private final KnownNodes nodes;
+  private final ClusterChoice cluster;
+  private final long maxQueuedBytes;
+  private final RequestRouter<Address> router;
+  private final Map<Address, Connection> connections = new LinkedHashMap<>();
+  private final CompletableFuture<Void> accepted = new CompletableFuture<>();
+
+  private int turn;
+  private int refreshes;
+  private int searches;
+  private boolean isClosed;
+
+  /**
+   * Creates the destinations, which do nothing before the first request or {@link #start}.
+   *
+   * @param callbacks runs the callbacks and completes the futures, one task at a time
+   */
+  public ClientDestinations(
+      RunLoop loop, Clock clock, ClientTransport transport, Executor callbacks, Options options) {
+    this.loop = loop;
+    this.clock = clock;
+    this.transport = transport;
+    this.nodes = new KnownNodes(clock, options.addresses());
+    this.cluster = new ClusterChoice(options.clusterId());
+    this.maxQueuedBytes = options.limits().bytes();
+    this.turn = Long.hashCode(options.seed());
+    this.searches = turn;
+    this.router =
+        new RequestRouter<>(loop, clock, this, callbacks, options.limits(), options.seed());
+  }
+
+  /** Begins to watch the nodes of the cluster. */
+  public void start() {
+    loop.at(clock.nanos() + REFRESH_NANOS, this::refresh);
+  }
+
+  /** Thread: any. */
+  public RequestRouter<Address> router() {
+    return router;
+  }
+
+  /** Returns the id of the client's cluster; empty if it has met none. Thread: any. */
+  public String clusterId() {
+    return cluster.id();
+  }
+
+  /** Returns the cluster of each node that has last answered for another one. Thread: any. */
+  public Map<Address, String> otherClusters() {
+    return cluster.others();
+  }
+
+  /**
+   * Ends the waiting requests and the sessions, and uses only another cluster from now on. Thread:
+   * any.
+   */
+  public void follow(String clusterId) {
+    router.betweenRequests(() -> change(clusterId));
+  }
+
+  private void change(String clusterId) {
+    if (!clusterId.equals(cluster.id())) {
+      cluster.follow(clusterId);
+      String why = "the client has changed to the cluster " + clusterId;
+      router.reset(why);
+      List.copyOf(connections.values()).forEach(connection -> connection.line.close(why));
+    }
+  }
+
+  /** Tries the configured nodes until one accepts the client. Thread: any. */
+  public CompletableFuture<Void> connectWithin(long nanos) {
+    long deadline = clock.nanos() + nanos;
+    loop.execute(() -> connectUntil(deadline));
+    return accepted;
+  }
+
+  private void connectUntil(long deadline) {
+    long now = clock.nanos();
+    if (now - deadline >= 0) {
+      accepted.completeExceptionally(
+          new IOException("No node has accepted the client: " + reasons()));
+    }
+    if (!accepted.isDone()) {
+      nodes.configured().forEach(this::connectionTo);
+      loop.at(now + Math.min(KnownNodes.PAUSE_NANOS, deadline - now), () -> connectUntil(deadline));
+    }
+  }
+
+  /** Closes all connections. */
+  public void close() {
+    isClosed = true;
+    transport.close();
+  }
+
+  /* Learning of nodes. */
+
+  /** Asks one node for the running nodes, and connects to another one if no node answers. */
+  private void refresh() {
+    if (isClosed) {
+      return;
+    }
+    loop.at(clock.nanos() + REFRESH_NANOS, this::refresh);
+    cluster.forget(node -> !nodes.contains(node));
+    refreshes++;
+    List<Connection> answering =
+        connections.values().stream().filter(each -> each.isOpen() && !each.owesNodes).toList();
+    if (answering.isEmpty()) {
+      search();
+    } else {
+      answering.get(Math.floorMod(refreshes, answering.size())).askForNodes();
+    }
+  }
+
+  /** Connects to the next known node that has no connection. */
+  private void search() {
+    // The order of the learned nodes changes with each answer, so they are sorted for the turns.
+    List<Address> all = nodes.all().sorted(Comparator.comparing(Address::toString)).toList();
+    for (int left = all.size(); left > 0 && !isClosed; left--) {
+      Address next = all.get(Math.floorMod(searches++, all.size()));
+      if (!connections.containsKey(next) && nodes.mayTry(next)) {
+        var unused = connectionTo(next);
+        return;
+      }
+    }
+  }
+
+  /** A second connection to a node of version 0.3.0, which ends after the handshake. */
+  private final class Visit implements ClientTransport.Listener {
+    private final Connection first;
+    private final ClientTransport.Line line;
+
+    Visit(Connection first) {
+      this.first = first;
+      this.line = transport.connect(first.node, this);
+    }
+
+    @Override
+    public void opened(Hello answer) {
+      if (answer.getCard().getClusterId().equals(cluster.id())) {
+        first.named(answer.getCard().getNodesList());
+      }
+      line.close("the visit is over");
+    }
+
+    @Override
+    public void received(List<GroupReply> replies) {}
+
+    @Override
+    public void closed(String reason) {
+      first.isVisited = false;
+    }
+  }
+
+  /* Destinations. */
+
+  @Override
+  public @Nullable Address pick(
+      GroupKey group, @Nullable Address preferred, @Nullable Address failed) {
+    if (preferred != null && nodes.mayTry(preferred)) {
+      return preferred;
+    }
+    List<Address> others =
+        nodes.all().filter(node -> nodes.mayTry(node) && !node.equals(failed)).toList();
+    if (others.isEmpty()) {
+      return failed != null && nodes.mayTry(failed) ? failed : null;
+    }
+    // After a failure, all nodes take turns, since the connected ones may be cut off from the
+    // group.
+    List<Address> open = others.stream().filter(this::isOpen).toList();
+    List<Address> choice = open.isEmpty() || failed != null ? others : open;
+    return choice.get(Math.floorMod(turn++, choice.size()));
+  }
+
+  private boolean isOpen(Address node) {
+    Connection connection = connections.get(node);
+    return connection != null && connection.isOpen();
+  }
+
+  @Override
+  public @Nullable Address find(Member node) {
+    Address address = KnownNodes.addressOf(node);
+    if (address == null || !nodes.hasFailed(address)) {
+      return address;
+    }
+    if (nodes.mayTry(address)) { // Requests go there only when a connection works again.
+      var unused = connectionTo(address);
+    }
+    return null;
+  }
+
+  @Override
+  public void send(Address node, GroupRequest request) {
+    connectionTo(node).requests.add(request);
+  }
+
+  private Connection connectionTo(Address node) {
+    return connections.computeIfAbsent(node, Connection::new);
+  }
+
+  @Override
+  public String trouble() {
+    return connections.values().stream().anyMatch(Connection::isOpen)
+        ? ""
+        : "no node is connected: " + reasons();
+  }
+
+  private String reasons() {
+    return nodes.reasons(cluster.others().keySet());
+  }
+
+  private final class Connection implements ClientTransport.Listener {
+    private final Address node;
+    private final ClientTransport.Line line;
+    private final Batcher<GroupRequest> requests = new Batcher<>(loop, this::write);
+    private final List<GroupRequest> early = new ArrayList<>();
+
+    /** The limit of the node; 0 unless the connection is open, and the node is in the cluster. */
+    private int maxValueBytes;
+
+    /** Whether the node knows the request for the running nodes. */
+    private boolean namesNodes;
+
+    /** Whether the node was asked for the running nodes, and has not named them since. */
+    private boolean owesNodes;
+
+    private boolean isVisited;
+
+    /** The value of {@link #refreshes} when the node has last named the running nodes. */
+    private int namedAt;
+
+    Connection(Address node) {
+      this.node = node;
+      this.line = transport.connect(node, this);
+      if (!nodes.contains(node)) {
+        nodes.learn(node);
+      }
+    }
+
+    boolean isOpen() {
+      return maxValueBytes > 0;
+    }
+
+    @Override
+    public void opened(Hello answer) {
+      String flaw = cluster.met(node, answer.getCard().getClusterId());
+      if (flaw == null || cluster.id().isEmpty()) { // A cluster that is being founded counts, too.
+        accepted.complete(null);
+      }
+      if (flaw != null) {
+        line.close(flaw);
+        return;
+      }
+      maxValueBytes = Math.max(1, answer.getMaxValueBytes());
+      namesNodes = answer.getNamesNodes();
+      nodes.succeeded(node);
+      named(answer.getCard().getNodesList());
+      write(List.copyOf(early));
+      early.clear();
+    }
+
+    void askForNodes() {
+      if (namesNodes) {
+        owesNodes = true;
+        requests.add(GroupRequest.newBuilder().setKind(GroupRequest.Kind.NODES).build());
+      } else if (refreshes - namedAt >= PERIODS_PER_VISIT && !isVisited) {
+        isVisited = true;
+        namedAt = refreshes;
+        var unused = new Visit(this);
+      }
+    }
+
+    void named(List<Member> running) {
+      owesNodes = false;
+      namedAt = refreshes;
+      nodes.learn(running);
+    }
+
+    private void write(List<GroupRequest> all) {
+      if (!isOpen()) {
+        early.addAll(all);
+        return;
+      }
+      List<GroupRequest> sent = new ArrayList<>(all.size());
+      List<GroupReply> refusals = new ArrayList<>();
+      for (GroupRequest request : all) {
+        GroupReply refusal = Replies.tooLarge(request, maxValueBytes, ClientTransport.VALUE_OPTION);
+        var unused = refusal == null ? sent.add(request) : refusals.add(refusal);
+      }
+      if (line.hasRoom(maxQueuedBytes)) {
+        line.send(sent);
+      } else {
+        owesNodes = false; // The requests are dropped, and their senders repeat them.
+      }
+      received(refusals);
+    }
+
+    @Override
+    public void received(List<GroupReply> replies) {
+      List<RequestRouter.Reply> ofGroups = new ArrayList<>(replies.size());
+      for (GroupReply reply : replies) {
+        if (reply.getKind() == GroupReply.Kind.RUNNING_NODES) {
+          named(reply.getNodesList());
+        } else {
+          ofGroups.add(RequestRouter.Reply.of(reply));
+        }
+      }
+      router.received(node, ofGroups);
+    }
+
+    @Override
+    public void closed(String reason) {
+      boolean wasOpen = isOpen();
+      maxValueBytes = 0;
+      connections.remove(node);
+      nodes.failed(node, reason);
+      router.unreachable(node, node + ": " + reason);
+      if (wasOpen && connections.isEmpty()) {
+        search();
+      }
+    }
+  }
+}

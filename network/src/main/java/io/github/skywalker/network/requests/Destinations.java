@@ -1,0 +1,29 @@
+package io.github.skywalker.network.requests;
+
+import io.github.skywalker.proto.GroupRequest;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ways from a {@link RequestRouter} to the nodes. Thread: the loop of the router.
+ *
+ * @param <T> identifies a node
+ */
+public interface Destinations<T> {
+  /**
+   * Chooses the node for the next attempt.
+   *
+   * @param preferred the node that has served the group last, or that a reply has named
+   * @param failed the node of the last attempt, if that has failed there
+   * @return null if no node can be tried at present
+   */
+  @Nullable T pick(GroupKey group, @Nullable T preferred, @Nullable T failed);
+
+  /** Returns the node that a reply names; null if it cannot be reached. */
+  @Nullable T find(io.github.skywalker.proto.Member node);
+
+  /** Sends a request, which may be lost. Must not call the router before it returns. */
+  void send(T node, GroupRequest request);
+
+  /** Returns why nodes cannot be reached, for the results of requests; empty if that is unknown. */
+  String trouble();
+}

@@ -1,0 +1,394 @@
+package io.github.skywalker.paxos.control;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.ClusterControl;
+import io.github.skywalker.api.ClusterControl.GroupSelection;
+import io.github.skywalker.api.ControlResult;
+import io.github.skywalker.api.FailedCommand;
+import io.github.skywalker.api.Formats;
+import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.MachineVersion;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.MembershipChange;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.api.NodeControl;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.NodeReport;
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.api.StopCheck;
+import io.github.skywalker.paxos.masters.MasterBalancer;
+import io.github.skywalker.paxos.monitoring.NodeReporter;
+import io.github.skywalker.paxos.monitoring.ReplicaCheck;
+import io.github.skywalker.paxos.monitoring.ReportCodec;
+import io.github.skywalker.paxos.operations.Operations;
+import io.github.skywalker.paxos.operations.Request;
+import io.github.skywalker.paxos.stages.NodePeers;
+import io.github.skywalker.proto.CheckStop;
+import io.github.skywalker.proto.ControlAnswer;
+import io.github.skywalker.proto.ControlRequest;
+import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.proto.RunOperation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+
+/**
+ * The control of a node. It passes the calls of an operator to this node or to others, and carries
+ * out the requests of other nodes. Reports and requests run on the thread of the {@link
+ * ControlChannel}, so an operator gets answers even if a callback or the disk blocks.
+ *
+ * <p>Thread: any.
+ */
+@SuppressWarnings("InlineMeSuggester")
+public // Callers see only the interface.
+final class RemoteControl implements ClusterControl {
+
+  /** The most requests of other nodes that may wait. Further ones are dropped. */
+  private static final int MAX_WAITING = 100;
+
+  /** The most nodes that are asked for the master of a group. */
+  private static final int MAX_HOPS = 3;
+
+  private final Node node;
+  private final LocalControl local;
+  private final int self;
+  private final NodeReporter reporter;
+  private final ReplicaCheck replicas;
+  private final Supplier<SortedSet<Member>> known;
+  private final MasterBalancer balancer;
+  private final ControlChannel channel;
+  private final Executor thread;
+  private final AtomicInteger waiting = new AtomicInteger();
+
+  /**
+   * Creates the control of a node.
+   *
+   * @param local carries out the orders for this node
+   * @param known returns the members and followers of all groups that are open on this node
+   */
+  public RemoteControl(
+      Node node,
+      LocalControl local,
+      NodeReporter reporter,
+      ReplicaCheck replicas,
+      Supplier<SortedSet<Member>> known,
+      NodePeers peers,
+      MasterBalancer balancer,
+      String threadName) {
+    this.node = node;
+    this.local = local;
+    this.self = node.self().nodeId();
+    this.reporter = reporter;
+    this.replicas = replicas;
+    this.known = known;
+    this.balancer = balancer;
+    this.channel = new ControlChannel(peers, threadName);
+    this.thread = channel.thread();
+  }
+
+  /* Calls that this node carries out. */
+
+  @Override
+  public Catalog catalog() {
+    Catalog catalog = local.catalog();
+    return catalog == null ? ClusterControl.super.catalog() : catalog;
+  }
+
+  @Override
+  public NodeControl on(int nodeId) {
+    return nodeId == 0 || nodeId == self ? local : new PeerControl(channel, nodeId);
+  }
+
+  @Override
+  public CompletableFuture<ControlResult> changeMembership(
+      int group, long expectedVersion, List<MembershipChange> changes, boolean force) {
+    return local.changeMembership(group, expectedVersion, changes, force);
+  }
+
+  @Override
+  public CompletableFuture<SortedMap<Integer, ControlResult>> changeEverywhere(
+      MembershipChange change) {
+    return local.changeEverywhere(change, this);
+  }
+
+  @Override
+  public CompletableFuture<Void> createGroup(GroupOptions options) {
+    return local.createGroup(options);
+  }
+
+  @Override
+  public CompletableFuture<byte[]> readCheckpoint(
+      int group, long instance, int file, long offset, int length) {
+    return local.readCheckpoint(group, instance, file, offset, length);
+  }
+
+  @Override
+  public CompletableFuture<Formats> finalizeUpgrade() {
+    return local.finalizeUpgrade();
+  }
+
+  @Override
+  public CompletableFuture<ControlResult> resetTime(int group) {
+    return local.resetTime(group);
+  }
+
+  @Override
+  public List<MachineVersion> versions(int group) {
+    return local.versions(group);
+  }
+
+  @Override
+  public CompletableFuture<ControlResult> raiseVersions(int group) {
+    int host = local.hostOf(group);
+    return host == self
+        ? local.raiseVersions(group)
+        : new PeerControl(channel, host).raiseVersions(group);
+  }
+
+  @Override
+  public CompletableFuture<FailedCommand> failedCommand(int group) {
+    return local.failedCommand(group);
+  }
+
+  @Override
+  public CompletableFuture<ControlResult> skipCommand(
+      int group, long instance, int command, Set<Integer> down) {
+    return local.skipCommand(group, instance, command, down);
+  }
+
+  /* Requests of this node. */
+
+  @Override
+  public SortedSet<Member> nodes() {
+    SortedSet<Member> nodes = known.get();
+    Catalog catalog = local.catalog();
+    if (catalog != null) {
+      for (Layout.Host host : catalog.layout().nodes()) {
+        nodes.removeIf(member -> member.nodeId() == host.member().nodeId());
+        // A node may be stopped for good when it is drained.
+        if (host.isUp() || host.state() == Layout.State.ACTIVE || host.replicas() > 0) {
+          nodes.add(host.member());
+        }
+      }
+    }
+    nodes.add(node.self());
+    return nodes;
+  }
+
+  @Override
+  public CompletableFuture<NodeReport> report(int nodeId, GroupSelection shown) {
+    if (nodeId == self) {
+      return CompletableFuture.supplyAsync(() -> reporter.report(shown), thread);
+    }
+    ControlRequest.Builder request =
+        ControlRequest.newBuilder().setStatus(ReportCodec.write(shown));
+    return channel
+        .ask(nodeId, request, ControlChannel.ANSWER_SECONDS)
+        .thenApply(
+            answer -> {
+              if (!answer.hasNode()) {
+                throw new NodeException(Status.UNAVAILABLE, answer.getDetail());
+              }
+              try {
+                return ReportCodec.read(answer.getNode());
+              } catch (IllegalArgumentException malformed) {
+                throw new NodeException(
+                    Status.UNAVAILABLE,
+                    "node " + nodeId + " has sent a malformed report: " + malformed.getMessage());
+              }
+            });
+  }
+
+  @Override
+  public CompletableFuture<StopCheck> checkStop(int nodeId) {
+    if (nodeId == self) {
+      return CompletableFuture.supplyAsync(replicas::checkStop, thread);
+    }
+    ControlRequest.Builder request =
+        ControlRequest.newBuilder().setCheckStop(CheckStop.getDefaultInstance());
+    return channel
+        .ask(nodeId, request, ControlChannel.ANSWER_SECONDS)
+        .thenApply(
+            answer -> {
+              if (!ControlCodec.read(answer).isOk()) {
+                throw new NodeException(Status.UNAVAILABLE, answer.getDetail());
+              }
+              return new StopCheck(
+                  answer.getObstaclesList().stream().map(ReportCodec::read).toList());
+            });
+  }
+
+  @Override
+  public SortedMap<Integer, SortedSet<Integer>> otherGroups() {
+    return replicas.otherGroups();
+  }
+
+  @Override
+  public CompletableFuture<ControlResult> moveMaster(int group, int nodeId) {
+    return transferAt(node.groups().contains(group) ? self : nodeId, group, nodeId, MAX_HOPS);
+  }
+
+  /**
+   * Asks a node to hand a group over. If that node is not master, asks the master named in its
+   * answer.
+   */
+  private CompletableFuture<ControlResult> transferAt(int at, int group, int to, int hops) {
+    return on(at)
+        .transferMaster(group, to)
+        .thenComposeAsync(
+            result -> {
+              int master = result.master().map(Member::nodeId).orElse(at);
+              return result.status() == Status.NOT_MASTER && master != at && hops > 1
+                  ? transferAt(master, group, to, hops - 1)
+                  : completedFuture(result);
+            },
+            thread);
+  }
+
+  @Override
+  public CompletableFuture<ControlResult> shareMasters() {
+    balancer.balanceNow();
+    List<CompletableFuture<ControlResult>> answers = new ArrayList<>();
+    for (Member other : nodes()) {
+      if (other.nodeId() != self && channel.whyNotAsked(other.nodeId()).isEmpty()) {
+        answers.add(new PeerControl(channel, other.nodeId()).balance());
+      }
+    }
+    return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+        .thenApplyAsync(
+            done -> {
+              List<String> details =
+                  answers.stream()
+                      .map(CompletableFuture::join)
+                      .filter(result -> !result.isOk())
+                      .map(ControlResult::detail)
+                      .toList();
+              return ControlResult.of(
+                  details.isEmpty() ? Status.OK : Status.UNAVAILABLE, String.join("; ", details));
+            },
+            thread);
+  }
+
+  @Deprecated
+  @Override
+  public CompletableFuture<ProposeResult> transferMaster(int group, int nodeId) {
+    return moveMaster(group, nodeId).thenApply(ControlResult::toProposeResult);
+  }
+
+  @Deprecated
+  @Override
+  public CompletableFuture<ProposeResult> balanceMasters() {
+    return shareMasters().thenApply(ControlResult::toProposeResult);
+  }
+
+  @Deprecated
+  @Override
+  public CompletableFuture<ProposeResult> checkpoint(int nodeId, int group) {
+    CompletableFuture<ProposeResult> result =
+        on(nodeId)
+            .checkpoint(group)
+            .handleAsync(
+                (instance, failure) ->
+                    failure == null
+                        ? new ProposeResult(Status.OK, instance, null, Optional.empty(), "")
+                        : ProposeResult.of(
+                            nodeId == self
+                                ? Status.UNAVAILABLE
+                                : ControlResult.ofFailure(failure).status(),
+                            Request.reason(failure)),
+                thread);
+    ProposeResult late =
+        ProposeResult.of(Status.TIMEOUT, "node " + nodeId + " has not answered within 60 seconds");
+    return nodeId == self ? result : result.completeOnTimeout(late, 60, TimeUnit.SECONDS);
+  }
+
+  /* Messages of other nodes. */
+
+  /** Receives a request or an answer of another node. */
+  public void received(int from, Envelope message) {
+    if (message.hasControlAnswer()) {
+      channel.received(message.getControlAnswer());
+    } else if (waiting.incrementAndGet() > MAX_WAITING) {
+      waiting.decrementAndGet();
+    } else {
+      thread.execute(
+          () -> {
+            waiting.decrementAndGet();
+            ControlRequest request = message.getControlRequest();
+            var unused =
+                completedFuture(request)
+                    .thenCompose(this::carryOut)
+                    .exceptionally(failure -> refusal(Request.reason(failure)))
+                    .thenAccept(answer -> channel.answer(from, answer.setId(request.getId())));
+          });
+    }
+  }
+
+  private CompletableFuture<ControlAnswer.Builder> carryOut(ControlRequest request) {
+    ControlAnswer.Builder done = ControlCodec.write(ControlResult.of(Status.OK, ""));
+    return switch (request.getRequestCase()) {
+      case STATUS ->
+          completedFuture(
+              done.setNode(
+                  ReportCodec.write(reporter.report(ReportCodec.read(request.getStatus())))));
+      case TRANSFER ->
+          local
+              .transferMaster(request.getTransfer().getGroup(), request.getTransfer().getToNode())
+              .thenApply(ControlCodec::write);
+      case CHECKPOINT ->
+          local.checkpoint(request.getCheckpoint().getGroup()).thenApply(done::setInstance);
+      case BALANCE -> {
+        balancer.balanceNow();
+        yield completedFuture(done);
+      }
+      case CHECK_STOP -> {
+        replicas
+            .checkStop()
+            .obstacles()
+            .forEach(each -> done.addObstacles(ReportCodec.write(each)));
+        yield completedFuture(done);
+      }
+      case RUN -> run(request.getRun(), done);
+      case REQUEST_NOT_SET -> completedFuture(earlierVersion());
+    };
+  }
+
+  private CompletableFuture<ControlAnswer.Builder> run(
+      RunOperation request, ControlAnswer.Builder answer) {
+    if (Operations.find(request.getName()).isEmpty()) {
+      return completedFuture(earlierVersion());
+    }
+    return local
+        .run(request.getName(), request.getArgumentsList())
+        .thenApply(
+            rows -> {
+              rows.forEach(row -> answer.addRows(ControlCodec.write(row)));
+              return answer.build().getSerializedSize() <= local.maxAnswerBytes()
+                  ? answer
+                  : refusal(
+                      "the result of node "
+                          + self
+                          + " is too large for a message. Use the admin port of that node");
+            });
+  }
+
+  private ControlAnswer.Builder earlierVersion() {
+    return refusal("node " + self + " runs an earlier version, which does not know the request");
+  }
+
+  private static ControlAnswer.Builder refusal(String reason) {
+    return ControlCodec.write(ControlResult.of(Status.UNAVAILABLE, reason));
+  }
+}

@@ -1,0 +1,176 @@
+package io.github.skywalker.paxos.simulation;
+
+import com.google.common.reflect.Reflection;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.machine.Value;
+import io.github.skywalker.network.Admission;
+import io.github.skywalker.network.BoundAddress;
+import io.github.skywalker.network.FlowControl;
+import io.github.skywalker.network.Network;
+import io.github.skywalker.paxos.PaxosNode;
+import io.github.skywalker.paxos.codec.LogRecordCodec;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.group.Proposals;
+import io.github.skywalker.paxos.runtime.World;
+import io.github.skywalker.paxos.stages.NodeAccess;
+import io.github.skywalker.storage.LogRecord;
+import io.github.skywalker.storage.disk.Disk;
+import io.github.skywalker.storage.index.MemoryIndex;
+import io.github.skywalker.storage.index.SegmentIndex;
+import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.RunLoop;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node in simulated surroundings. All code of the node is the same as in production. The
+ * simulator of the test kit uses this class; programs start nodes with {@code PaxosNode.start}.
+ */
+public final class SimulatedNode {
+
+  /** The simulated surroundings; see {@link World}. */
+  public interface Surroundings {
+    Clock clock();
+
+    RunLoop loop(String name);
+
+    Disk disk();
+
+    /**
+     * The size of a log segment. It is smaller than users may choose, so that many segments are
+     * used.
+     */
+    int segmentBytes();
+
+    Network network(
+        Member self, byte[] dataId, int boot, Admission admission, Network.Receiver receiver)
+        throws IOException;
+
+    byte[] freshDataId();
+
+    long seed();
+  }
+
+  /**
+   * The sizes of the queues of one group.
+   *
+   * @param heldBytes the approximate memory of the decided values that are not applied
+   * @param unappliedBytes the size of all decided values that are not applied, in memory or not
+   */
+  public record Waiting(
+      int proposals, long proposalBytes, int reads, long heldBytes, long unappliedBytes) {}
+
+  private final NodeAccess.Parts node;
+
+  private SimulatedNode(NodeAccess.Parts node) {
+    this.node = node;
+  }
+
+  /** Starts the node. Its recovery ends before the call returns. */
+  public static SimulatedNode start(NodeOptions options, Surroundings under, Probe probe)
+      throws IOException {
+    Reflection.initialize(PaxosNode.class);
+    return new SimulatedNode(NodeAccess.starter().start(options, world(under), probe));
+  }
+
+  /** Returns the interface for users. */
+  public Node api() {
+    return node.api();
+  }
+
+  /** Returns the sizes of the queues of a group; null if the group is not open. */
+  public @Nullable Waiting waiting(int group) {
+    Group open = node.groups().get(group);
+    if (open == null) {
+      return null;
+    }
+    Proposals proposals = open.proposals();
+    return new Waiting(
+        proposals.pending(),
+        proposals.pendingBytes(),
+        open.reads().pending(),
+        open.applier().heldBytes(),
+        open.applier().unappliedBytes());
+  }
+
+  /** Returns the value in the log at an instance; null if there is none. */
+  public @Nullable Value logged(int group, long instance) throws IOException {
+    LogRecord record = node.resources().storage().log().read(group, instance);
+    return record == null ? null : LogRecordCodec.readHeld(record).value();
+  }
+
+  /** Returns the size of the records that wait for the log. */
+  public long unwrittenBytes() {
+    return node.resources().writer().waitingBytes();
+  }
+
+  /** Begins to close the node, and does not wait. */
+  public CompletableFuture<Void> close() {
+    return node.shutdown().begin();
+  }
+
+  private static World world(Surroundings under) {
+    return new World() {
+      @Override
+      public Clock clock() {
+        return under.clock();
+      }
+
+      @Override
+      public RunLoop loop(String name) {
+        return under.loop(name);
+      }
+
+      @Override
+      public RunLoop networkLoop(String name, Duration polling) {
+        return under.loop(name);
+      }
+
+      @Override
+      public Disk disk() {
+        return under.disk();
+      }
+
+      @Override
+      public int segmentBytes(NodeOptions options) {
+        return under.segmentBytes();
+      }
+
+      /** Returns a fixed budget that is small enough for simulated nodes to use it up. */
+      @Override
+      public long lagBytes() {
+        return 1_000;
+      }
+
+      @Override
+      public SegmentIndex index(Path directory, long reserveBytes) {
+        return new MemoryIndex();
+      }
+
+      @Override
+      public BoundAddress bind(RunLoop loop, NodeOptions options) {
+        SimulatedAddress address =
+            new SimulatedAddress(
+                (dataId, boot, admission, receiver) ->
+                    under.network(options.self(), dataId, boot, admission, receiver));
+        return FlowControl.over(address, loop, clock(), options);
+      }
+
+      @Override
+      public byte[] freshDataId() {
+        return under.freshDataId();
+      }
+
+      @Override
+      public long seed() {
+        return under.seed();
+      }
+    };
+  }
+}

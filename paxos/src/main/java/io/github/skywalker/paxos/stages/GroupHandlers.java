@@ -1,0 +1,188 @@
+package io.github.skywalker.paxos.stages;
+
+import com.google.common.util.concurrent.Runnables;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.paxos.codec.MessageCodec;
+import io.github.skywalker.paxos.codec.MessageCodec.MalformedMessageException;
+import io.github.skywalker.paxos.codec.Phase2Codec;
+import io.github.skywalker.paxos.core.Event;
+import io.github.skywalker.paxos.core.Message;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.runtime.Mailbox;
+import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.proto.Envelope.MessageCase;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The table of the messages that concern groups. They are passed on after {@link #open}.
+ *
+ * <p>Thread: any.
+ */
+final class GroupHandlers {
+
+  /** The messages between replicas have the field numbers below this one. */
+  private static final int FIRST_OF_NODES = 40;
+
+  private interface GroupHandler {
+    void received(Group group, int node, Envelope message) throws MalformedMessageException;
+  }
+
+  private final NodeResources resources;
+  private final NodePeers peers;
+  private final Map<Integer, Group> groups;
+  private final HeartbeatLoop heartbeats;
+  private final HeldHandlers held;
+  private final long maxBytes;
+
+  GroupHandlers(
+      NodeResources resources,
+      NodePeers peers,
+      Map<Integer, Group> groups,
+      HeartbeatLoop heartbeats) {
+    this.resources = resources;
+    this.peers = peers;
+    this.groups = groups;
+    this.heartbeats = heartbeats;
+    this.maxBytes = resources.options().maxIncomingBytes();
+    this.held = new HeldHandlers(peers.router, resources.observer(), maxBytes);
+    CheckpointTransfers transfers =
+        new CheckpointTransfers(resources.loops().slowTasks(), peers.transferRate, groups.values());
+
+    held.handle(heartbeats::receivedHeartbeat, MessageCase.HEARTBEAT);
+    held.handle(heartbeats::receivedGrant, MessageCase.GRANT);
+    handle(this::toReplica, ofReplicas());
+    handle(
+        transfers::received,
+        MessageCase.CHECKPOINT_OFFER,
+        MessageCase.PIECE_WANTED,
+        MessageCase.PIECE,
+        MessageCase.CHECKPOINT_GONE);
+    handle(this::toDirectory, MessageCase.CLUSTER_WANTED, MessageCase.CLUSTER_NEWS);
+    handle(this::toComparison, MessageCase.STATE_DIGESTS);
+    handle(this::toMachineStop, MessageCase.MACHINES_ASKED, MessageCase.MACHINES_TOLD);
+  }
+
+  private static MessageCase[] ofReplicas() {
+    return Stream.of(MessageCase.values())
+        .filter(kind -> kind.getNumber() > 0 && kind.getNumber() < FIRST_OF_NODES)
+        .toArray(MessageCase[]::new);
+  }
+
+  private void handle(GroupHandler handler, MessageCase... kinds) {
+    held.handle(
+        (node, boot, message) -> {
+          Group group = groups.get(message.getGroup());
+          if (group == null) {
+            refuse(node, "group " + message.getGroup() + " is not open on this node");
+          } else if (group.heartbeats().isStranger(node)) { // Rule M8.
+            refuse(node, "its group " + group.id() + " has other founding members");
+          } else {
+            handler.received(group, node, message);
+          }
+        },
+        kinds);
+  }
+
+  /** Passes on the connections and messages so far, and all later ones. */
+  void open() {
+    peers.router.listen(this::connected, this::disconnected);
+    held.release();
+    peers.router.handleEncoded(this::receivedEncoded);
+  }
+
+  private void connected(Member peer) {
+    int node = peer.nodeId();
+    peers.directory.connected(peer);
+    heartbeats.connected(node);
+    groups.values().forEach(group -> group.groupLoop().post(new Event.Connected(node)));
+  }
+
+  private void disconnected(int node) {
+    peers.directory.disconnected(node);
+    heartbeats.disconnected(node);
+  }
+
+  private boolean receivedEncoded(int node, byte[] bytes, int offset, int length) {
+    Phase2Codec.Decoded decoded = Phase2Codec.read(bytes, offset, length);
+    if (decoded == null) {
+      return false;
+    }
+    Group group = groups.get(decoded.group());
+    if (group == null || group.heartbeats().isStranger(node)) {
+      return false;
+    }
+    step(group, node, decoded.message(), Mailbox.cost(length), Runnables.doNothing());
+    return true;
+  }
+
+  private void toReplica(Group group, int node, Envelope message) throws MalformedMessageException {
+    Message read = MessageCodec.read(message);
+    Runnable learning =
+        message.getLearned().getSkips().isEmpty()
+            ? Runnables.doNothing()
+            : group.machineStop().learning(message.getLearned().getSkips());
+    if (read != null) {
+      step(group, node, read, Mailbox.cost(message), learning);
+    }
+  }
+
+  private void toMachineStop(Group group, int node, Envelope message)
+      throws MalformedMessageException {
+    // An answer may cause a write: it can contain skips, or lead to a proposal.
+    if (message.hasMachinesTold() && dropsForLog(node)) {
+      return;
+    }
+    Mailbox mailbox = resources.loops().mailboxOf(group.id());
+    group
+        .machineStop()
+        .received(node, message, task -> mailbox.offer(node, Mailbox.cost(message), task));
+  }
+
+  /**
+   * Passes a message to the replica.
+   *
+   * @param first runs on the group loop just before the step, unless the message is dropped
+   */
+  private void step(Group group, int node, Message message, long cost, Runnable first) {
+    if (dropsForLog(node)) {
+      return;
+    }
+    Event event = new Event.Received(node, message);
+    Mailbox mailbox = resources.loops().mailboxOf(group.id());
+    Runnable step =
+        () -> {
+          first.run();
+          group.groupLoop().step(event);
+        };
+    if (message instanceof Message.Urgent) {
+      mailbox.offerFirst(node, cost, step);
+    } else {
+      mailbox.offer(node, cost, step);
+    }
+  }
+
+  /** Refuses a message that may cause a write if too many bytes wait for the log. Rule Q3. */
+  private boolean dropsForLog(int node) {
+    boolean isFull = resources.writer().waitingBytes() > maxBytes;
+    if (isFull) {
+      refuse(node, "more than " + maxBytes + " bytes wait for the log");
+    }
+    return isFull;
+  }
+
+  private void toDirectory(Group group, int node, Envelope message)
+      throws MalformedMessageException {
+    peers.directory.received(group.readOnly(), node, message);
+  }
+
+  private void toComparison(Group group, int node, Envelope message) {
+    peers.comparison.received(
+        group.id(), node, message.getStateDigests(), group.view().membership().members());
+  }
+
+  private void refuse(int node, String why) {
+    resources.observer().refused("node " + node, why);
+  }
+}
