@@ -65,8 +65,8 @@ public interface ClusterControl {
   CompletableFuture<NodeReport> report(int nodeId, GroupSelection shown);
 
   /**
-   * Transfers the mastership of a group, like {@link NodeControl#transferMaster}. The call works on
-   * every node: it is passed on to the master.
+   * Moves the mastership of a group, like {@link NodeControl#moveMaster}. The call works on every
+   * node: it is passed on to the master.
    *
    * @param group the id of the group
    * @param nodeId the id of the member that becomes master

@@ -347,11 +347,11 @@ public interface Node extends AutoCloseable {
   }
 
   /**
-   * @deprecated Use {@link NodeControl#transferMaster}.
+   * @deprecated Use {@link NodeControl#moveMaster}.
    */
   @Deprecated
   default CompletableFuture<ProposeResult> transferMaster(int group, int nodeId) {
-    return OldResults.of(control().local().transferMaster(group, nodeId));
+    return OldResults.of(control().local().moveMaster(group, nodeId));
   }
 
   /**

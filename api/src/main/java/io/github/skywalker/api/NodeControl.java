@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>A call for another node can also end with {@link Status#UNAVAILABLE} if that node is not
  * connected, or runs an earlier version that lacks the call, and with {@link Status#TIMEOUT}. The
  * status is in the result if the call has one for a single group; otherwise the future fails with
- * {@link NodeException}. Version 0.2.0 has only {@link #transferMaster} and {@link #checkpoint}.
+ * {@link NodeException}. Version 0.2.0 has only {@link #moveMaster} and {@link #checkpoint}.
  *
  * <p>Programs do not implement this interface; later versions add methods.
  */
@@ -31,9 +31,9 @@ public interface NodeControl {
   CompletableFuture<ControlResult> retireMaster(int group);
 
   /**
-   * Transfers the mastership of a group to the given member, like {@link #retireMaster}. The node
-   * must be the master; {@link ClusterControl#moveMaster} finds it. If masters are balanced, the
-   * group may move again later: see {@link GroupOptions#balanceMaster}.
+   * Moves the mastership of a group to the given member, like {@link #retireMaster}. The node must
+   * be the master; {@link ClusterControl#moveMaster} finds it. If masters are balanced, the group
+   * may move again later: see {@link GroupOptions#balanceMaster}.
    *
    * @param group the id of the group
    * @param nodeId the id of the member that becomes master
@@ -43,6 +43,16 @@ public interface NodeControl {
    *     or does not vote; {@link Status#NOT_CAUGHT_UP} if it lags; {@link Status#CONFLICT} while
    *     another transfer is in progress. The detail states the reason.
    */
+  default CompletableFuture<ControlResult> moveMaster(int group, int nodeId) {
+    return transferMaster(group, nodeId);
+  }
+
+  /**
+   * The former name of {@link #moveMaster}.
+   *
+   * @deprecated Use {@link #moveMaster}.
+   */
+  @Deprecated
   CompletableFuture<ControlResult> transferMaster(int group, int nodeId);
 
   /**

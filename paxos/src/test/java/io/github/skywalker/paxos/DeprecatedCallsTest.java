@@ -57,6 +57,8 @@ class DeprecatedCallsTest {
       assertEquals(Status.NOT_MASTER, refused.status());
       assertEquals(Optional.of(cluster.member(2)), refused.master());
       assertEquals(Status.NOT_MASTER, get(cluster.node(1).transferMaster(0, 1)).status());
+      assertEquals(
+          Status.NOT_MASTER, get(cluster.node(1).control().local().transferMaster(0, 1)).status());
       await(() -> cluster.node(2).transferMaster(0, 1).join().status() == Status.OK);
       await(() -> cluster.node(1).isMaster(0));
       assertEquals(Status.OK, get(cluster.node(1).control().balanceMasters()).status());

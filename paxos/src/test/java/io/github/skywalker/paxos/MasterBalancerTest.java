@@ -236,7 +236,7 @@ final class MasterBalancerTest {
                   .node(master)
                   .control()
                   .local()
-                  .transferMaster(group, 1)
+                  .moveMaster(group, 1)
                   .get(20, TimeUnit.SECONDS)
                   .status());
         }

@@ -155,22 +155,22 @@ final class MasterTest {
                 .node(master)
                 .control()
                 .local()
-                .transferMaster(0, successor)
+                .moveMaster(0, successor)
                 .get(20, TimeUnit.SECONDS);
         assertEquals(Status.OK, result.status(), result::detail);
         await(() -> cluster.node(successor).isMaster(0));
       }
       await(() -> cluster.node(1).master(0).orElseThrow().member().nodeId() == 2);
       ControlResult refused =
-          cluster.node(1).control().local().transferMaster(0, 3).get(20, TimeUnit.SECONDS);
+          cluster.node(1).control().local().moveMaster(0, 3).get(20, TimeUnit.SECONDS);
       assertEquals(Status.NOT_MASTER, refused.status());
       assertEquals(cluster.member(2), refused.master().orElseThrow());
       ControlResult stranger =
-          cluster.node(2).control().local().transferMaster(0, 4).get(20, TimeUnit.SECONDS);
+          cluster.node(2).control().local().moveMaster(0, 4).get(20, TimeUnit.SECONDS);
       assertEquals(Status.INVALID_NODE, stranger.status());
       assertEquals("node 4 is not a member of the group", stranger.detail());
       ControlResult impossible =
-          cluster.node(2).control().local().transferMaster(0, 0).get(20, TimeUnit.SECONDS);
+          cluster.node(2).control().local().moveMaster(0, 0).get(20, TimeUnit.SECONDS);
       assertEquals(Status.INVALID_NODE, impossible.status());
     }
   }

@@ -153,8 +153,14 @@ public final class LocalControl implements NodeControl {
     return inGroup(group, found -> found.transferMaster(0).thenApply(ControlResult::of));
   }
 
+  @Deprecated
   @Override
   public CompletableFuture<ControlResult> transferMaster(int group, int nodeId) {
+    return moveMaster(group, nodeId);
+  }
+
+  @Override
+  public CompletableFuture<ControlResult> moveMaster(int group, int nodeId) {
     if (nodeId < 1) {
       return completedFuture(
           ControlResult.of(Status.INVALID_NODE, "the id of a node is at least 1; got " + nodeId));

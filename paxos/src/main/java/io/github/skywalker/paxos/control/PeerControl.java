@@ -43,7 +43,9 @@ record PeerControl(ControlChannel channel, int node) implements NodeControl {
           .thenApply(done -> List.of(done.fields()));
     }
     RunOperation.Builder run =
-        RunOperation.newBuilder().setName(request.operation().name()).addAllArguments(arguments);
+        RunOperation.newBuilder()
+            .setName(request.operation().wireName())
+            .addAllArguments(arguments);
     // A report may itself wait for the answers of other nodes.
     long seconds =
         request.operation().isReadOnly() ? 2 * ControlChannel.ANSWER_SECONDS : CHANGE_SECONDS;
@@ -51,8 +53,14 @@ record PeerControl(ControlChannel channel, int node) implements NodeControl {
         .thenApply(answer -> answer.getRowsList().stream().map(ControlCodec::read).toList());
   }
 
+  @Deprecated
   @Override
   public CompletableFuture<ControlResult> transferMaster(int group, int nodeId) {
+    return moveMaster(group, nodeId);
+  }
+
+  @Override
+  public CompletableFuture<ControlResult> moveMaster(int group, int nodeId) {
     return order(
         ControlRequest.newBuilder()
             .setTransfer(TransferMaster.newBuilder().setGroup(group).setToNode(nodeId)));

@@ -246,7 +246,7 @@ final class RemoteControl implements ClusterControl {
    */
   private CompletableFuture<ControlResult> transferAt(int at, int group, int to, int hops) {
     return on(at)
-        .transferMaster(group, to)
+        .moveMaster(group, to)
         .thenComposeAsync(
             result -> {
               int master = result.master().map(Member::nodeId).orElse(at);
@@ -345,7 +345,7 @@ final class RemoteControl implements ClusterControl {
                   ReportCodec.write(reporter.report(ReportCodec.read(request.getStatus())))));
       case TRANSFER ->
           local
-              .transferMaster(request.getTransfer().getGroup(), request.getTransfer().getToNode())
+              .moveMaster(request.getTransfer().getGroup(), request.getTransfer().getToNode())
               .thenApply(ControlCodec::write);
       case CHECKPOINT ->
           local.checkpoint(request.getCheckpoint().getGroup()).thenApply(done::setInstance);

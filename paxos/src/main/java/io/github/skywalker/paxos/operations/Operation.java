@@ -30,6 +30,7 @@ public final class Operation {
   private final boolean isReadOnly;
   private final String help;
   private final BiFunction<Node, Request, CompletableFuture<List<Row>>> effect;
+  private String wireName;
   private List<String> aliases = List.of();
   private List<Parameter> parameters = List.of();
   private Scope scope = Scope.ANY_NODE;
@@ -53,6 +54,7 @@ public final class Operation {
       String help,
       BiFunction<Node, Request, CompletableFuture<List<Row>>> effect) {
     this.name = name;
+    this.wireName = name;
     this.isReadOnly = isReadOnly;
     this.help = help;
     this.effect = effect;
@@ -65,6 +67,12 @@ public final class Operation {
   Operation alias(String other) {
     aliases = List.of(other);
     return this;
+  }
+
+  /** Sets the name that the operation had in a release. It stays an alias, and the wire name. */
+  Operation formerly(String released) {
+    wireName = released;
+    return alias(released);
   }
 
   Operation takes(Parameter... all) {
@@ -132,6 +140,11 @@ public final class Operation {
   /** The name of the command, and the last part of its address on the admin port. */
   public String name() {
     return name;
+  }
+
+  /** The name to send to a node: the first released one, which nodes of all versions know. */
+  public String wireName() {
+    return wireName;
   }
 
   /** Further names of the command. */

@@ -106,10 +106,11 @@ public final class Operations {
             .runsOn(EACH_NODE)
             .shows("node", "format", "newest", "finalized"),
         new Operation(
-                "can-stop",
+                "check-stop",
                 true,
                 "Fails if a group would lose its majority without this node.",
                 (node, request) -> Effects.canStop(node, request.number(ID)))
+            .formerly("can-stop")
             .takes(ID)
             .shows(Views::stopCheck)
             .succeedsIf(report -> report.all(row -> row.is("safe", true))));
@@ -160,12 +161,13 @@ public final class Operations {
             .alias("master")
             .shows((request, rows) -> Views.masters(rows)),
         changes(
-                "transfer-master",
+                "move-master",
                 "Makes a member the master of a group.",
                 (node, request) ->
                     Effects.inGroups(
                         List.of(request.number(GROUP)),
                         group -> node.control().moveMaster(group, request.number(ID))))
+            .formerly("transfer-master")
             .takes(GROUP, ID)
             .shows(
                 (request, rows) ->
@@ -187,12 +189,13 @@ public final class Operations {
             .takes(GROUP)
             .runsOn(NAMED_NODE),
         changes(
-                "balance",
+                "share-masters",
                 "Makes the nodes share the masters evenly during the next seconds.",
                 (node, request) ->
                     node.control()
                         .shareMasters()
                         .thenApply(result -> List.of(Effects.add(new Row(), result))))
+            .formerly("balance")
             .shows(
                 (request, rows) ->
                     Views.ifOk(rows, "The nodes share the masters evenly during the next seconds."))

@@ -317,8 +317,8 @@ final class Main {
       description = {
         "Runs commands on a cluster: the given command, or commands from the terminal or standard"
             + " input.",
-        "Commands: put KEY VALUE, get KEY, delete KEY..., master, transfer-master GROUP ID,"
-            + " members, report, health, can-stop ID, checkpoint, formats, finalize-upgrade,"
+        "Commands: put KEY VALUE, get KEY, delete KEY..., master, move-master GROUP ID,"
+            + " members, report, health, check-stop ID, checkpoint, formats, finalize-upgrade,"
             + " add-follower NODE, add-member NODE, remove-member ID, replace-member ID NODE,"
             + " update-addresses, reset-time, help, exit, and the commands of Redis."
       })

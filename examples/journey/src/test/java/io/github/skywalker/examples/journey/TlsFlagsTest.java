@@ -65,7 +65,7 @@ class TlsFlagsTest {
     List<String> words = new ArrayList<>(List.of("shell"));
     words.addAll(ENCRYPTED);
     words.add("help");
-    assertTrue(outputWithPassword("secret", words).contains("transfer-master"));
+    assertTrue(outputWithPassword("secret", words).contains("move-master"));
     assertTrue(outputWithPassword("other", words).contains("is wrong"));
   }
 

@@ -28,6 +28,7 @@ record OperationRoutes(Node node) {
   private static Map<String, Object> json(Operation operation) {
     return Map.of(
         "name", operation.name(),
+        "aliases", operation.aliases(),
         "help", operation.help(),
         "method", operation.isReadOnly() ? "GET" : "POST",
         "scope", operation.scope(),

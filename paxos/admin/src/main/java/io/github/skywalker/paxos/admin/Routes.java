@@ -230,8 +230,8 @@ final class Routes {
     return switch (path) {
       case "/actions/check" -> done(Response.text(OK, "The token is right."));
       case "/actions/transfer" ->
-          operations.action("transfer-master", 0, given.text("group"), given.text("node"));
-      case "/actions/balance" -> operations.action("balance", 0);
+          operations.action("move-master", 0, given.text("group"), given.text("node"));
+      case "/actions/balance" -> operations.action("share-masters", 0);
       case "/actions/reset-time" -> operations.action("reset-time", 0);
       case "/actions/checkpoint" ->
           operations.action("checkpoint", given.node(), given.text("group"));

@@ -259,7 +259,7 @@ function createMember(group, member, mayAct) {
   button.type = "button";
   button.title = `Make node ${nodeName(member)} master of group ${group.group}`;
   button.setAttribute("aria-label", button.title);
-  button.addEventListener("click", () => act("transfer-master", { group: group.group, id: member }));
+  button.addEventListener("click", () => act("move-master", { group: group.group, id: member }));
   return button;
 }
 
@@ -326,7 +326,7 @@ $("lock").addEventListener("click", async () => {
   await refresh();
   $("token").focus();
 });
-$("balance").addEventListener("click", () => act("balance"));
+$("balance").addEventListener("click", () => act("share-masters"));
 
 /* The form for all operations. The server describes them. */
 

@@ -212,7 +212,7 @@ final class AdminPageTest {
     awaitHealthy();
     browser.await("$('operation').options.length === " + Operations.ALL.size());
     assertEquals("false", browser.run("return document.body.textContent.includes('journey')"));
-    submit("can-stop", "id", "2");
+    submit("check-stop", "id", "2");
     browser.await(textOf("result") + " === 'Node 2 can be stopped.'");
 
     browser.run("window.confirm = text => { window.asked = text; return window.agrees; }");

@@ -172,7 +172,9 @@ final class AdminServerTest {
     assertTrue(status.get("ok").getAsBoolean(), status.toString());
     JsonObject row = status.getAsJsonArray("rows").get(0).getAsJsonObject();
     assertEquals(String.valueOf(NodeProcess.GROUPS), row.get("groups").toString());
+    assertStatus(409, get("/operations/check-stop?id=1"));
     assertStatus(409, get("/operations/can-stop?id=1"));
+    assertTrue(get("/operations").contains("\"aliases\":[\"can-stop\"]"));
 
     for (Operation operation : Operations.ALL) {
       assertTrue(get("/operations").contains("\"name\":\"" + operation.name() + '"'));
@@ -190,7 +192,7 @@ final class AdminServerTest {
   @Test
   void wrongOperationsAndParametersAreRefusedWithTheReason() throws Exception {
     assertError(404, "/operations/nothing", "no such operation");
-    assertError(400, "/operations/transfer-master?id=1", "Usage: transfer-master GROUP ID");
+    assertError(400, "/operations/transfer-master?id=1", "Usage: move-master GROUP ID");
     assertError(400, "/operations/checkpoint?grup=1", "\"grup\" is no parameter of checkpoint");
     assertStatus(
         400,

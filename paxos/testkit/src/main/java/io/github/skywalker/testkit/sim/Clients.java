@@ -301,7 +301,7 @@ final class Clients {
     var unused =
         (successor == 0
                 ? node.control().local().retireMaster(group)
-                : node.control().local().transferMaster(group, successor))
+                : node.control().local().moveMaster(group, successor))
             .thenAccept(result -> results.retirement(operation, result.toProposeResult()));
   }
 }

@@ -78,7 +78,7 @@ final class AdminClient implements Transport {
     HttpResponse<byte[]> answer =
         send(
             !reads,
-            "/operations/" + request.operation().name(),
+            "/operations/" + request.operation().wireName(),
             query,
             reads ? READ_TIME : CHANGE_TIME);
     JsonObject json = json(answer, "rows");

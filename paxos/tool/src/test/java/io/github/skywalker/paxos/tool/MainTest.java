@@ -146,7 +146,9 @@ class MainTest {
     assertTrue(status.get("ok").getAsBoolean());
     assertEquals(
         "3", status.getAsJsonArray("rows").get(2).getAsJsonObject().get("node").toString());
-    awaitSuccess("can-stop 3");
+    awaitSuccess("check-stop 3");
+    awaitSuccess("check-stop 3 --node 2");
+    awaitSuccess("move-master 0 3");
     awaitSuccess("transfer-master 0 2");
     Await.slowly(30, "the new master").untilAsserted(() -> expect(0, "masters", "node 2"));
     expect(0, "groups", "1 2 3");

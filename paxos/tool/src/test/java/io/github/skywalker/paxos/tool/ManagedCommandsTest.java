@@ -259,7 +259,7 @@ class ManagedCommandsTest {
     await(0, "status", "READY");
     assertEquals(5, rows("status").size());
     assertEquals(5, rows("formats").size());
-    await(0, "transfer-master " + far.id() + " " + other, "takes over");
+    await(0, "move-master " + far.id() + " " + other, "takes over");
     cluster.awaitLayout(0, layout -> layout.group(far.name()).orElseThrow().master() == other);
     await(0, "checkpoint " + far.id(), "");
     assertEquals(
@@ -267,7 +267,7 @@ class ManagedCommandsTest {
         column("pause-log-cleaner " + far.id(), "node"));
     await(0, "reset-time --yes " + far.id(), "OK");
     await(0, "report", "master");
-    await(0, "balance", "");
+    await(0, "share-masters", "");
     await(0, "update-addresses", "");
     for (String partial : List.of("groups", "members", "masters")) {
       expect(0, partial, "These are only the groups of node " + cluster.id(0));

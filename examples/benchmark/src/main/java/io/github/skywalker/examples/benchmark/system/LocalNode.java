@@ -125,7 +125,7 @@ public final class LocalNode implements Endpoint, Target {
   @Override
   public void handOverToFirst() {
     // The caller checks the effect.
-    var unused = node.control().local().transferMaster(0, 1).join();
+    var unused = node.control().local().moveMaster(0, 1).join();
   }
 
   /** See {@link RemoteNode#groupsWithoutSuccessor}. */

@@ -9,7 +9,7 @@ import java.util.Optional;
 /** The words that follow JOURNEY for the operations of the library. */
 public final class OperationWords {
 
-  /** The words that are not the name of their operation in capitals. */
+  /** The words that are not the wire name of their operation in capitals. */
   private static final Map<String, String> SHORT =
       Map.of(
           "masters",
@@ -27,9 +27,9 @@ public final class OperationWords {
 
   private OperationWords() {}
 
-  /** Returns the word of an operation. */
+  /** Returns the word of an operation, which servers of all versions know. */
   public static String of(Operation operation) {
-    return SHORT.getOrDefault(operation.name(), operation.name().toUpperCase(Locale.ROOT));
+    return SHORT.getOrDefault(operation.wireName(), operation.wireName().toUpperCase(Locale.ROOT));
   }
 
   /** Returns the operation of a word in capitals. */

@@ -194,7 +194,7 @@ class ShellTest {
   void transferMasterPassesAnOldServerThatIsNotMasterAndPrintsTheReasonOfARefusal() {
     fake.next(lines("group=0 status=NOT_MASTER detail=\"\""));
     fake.next(lines("group=0 status=OK detail=\"\""));
-    assertEquals(0, shell.execute(List.of("transfer-master", "0", "3")));
+    assertEquals(0, shell.execute(List.of("move-master", "0", "3")));
     assertOutput("node 3 takes over group 0\n");
 
     fake.next(lines("group=0 status=INVALID_NODE detail=\"node 9 is not a member of the group\""));
