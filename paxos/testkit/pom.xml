@@ -74,7 +74,7 @@
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
           <!-- The simulator itself is no public interface. -->
-          <excludePackageNames>io.github.skywalker.testkit.sim:io.github.skywalker.testkit.disk</excludePackageNames>
+          <excludePackageNames>io.github.skywalker.testkit.sim.*:io.github.skywalker.testkit.disk</excludePackageNames>
         </configuration>
       </plugin>
       <plugin>

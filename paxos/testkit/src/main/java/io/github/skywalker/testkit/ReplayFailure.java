@@ -3,7 +3,7 @@ package io.github.skywalker.testkit;
 import io.github.skywalker.api.FailedCommand;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.MachineFailure;
-import io.github.skywalker.testkit.sim.CommandText;
+import io.github.skywalker.testkit.sim.checks.CommandText;
 import java.util.List;
 
 /** Thrown if a machine fails in a {@link Replay}. The cause is the exception of the machine. */

@@ -1,7 +1,8 @@
 package io.github.skywalker.testkit;
 
 import io.github.skywalker.api.StateMachine;
-import io.github.skywalker.testkit.sim.ExperimentRunner;
+import io.github.skywalker.testkit.sim.scenarios.ExperimentRunner;
+import io.github.skywalker.testkit.sim.world.Experiment;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -53,13 +54,13 @@ public final class Simulation {
     }
     return new SimulationReport(
         seed,
-        result.figures().getOrDefault(ExperimentRunner.EXECUTIONS, 0L),
+        result.figures().getOrDefault(Experiment.EXECUTIONS, 0L),
         result.figures().getOrDefault("checkpoints loaded", 0L),
         options.unchecked(),
         result.events(),
-        result.figures().getOrDefault(ExperimentRunner.QUERIES, 0L),
-        result.figures().getOrDefault(ExperimentRunner.MOVES, 0L),
-        result.figures().getOrDefault(ExperimentRunner.ROLLBACKS, 0L),
-        result.figures().getOrDefault(ExperimentRunner.NEW_COMMANDS, 0L));
+        result.figures().getOrDefault(Experiment.QUERIES, 0L),
+        result.figures().getOrDefault(Experiment.MOVES, 0L),
+        result.figures().getOrDefault(Experiment.ROLLBACKS, 0L),
+        result.figures().getOrDefault(Experiment.NEW_COMMANDS, 0L));
   }
 }

@@ -3,6 +3,8 @@ package io.github.skywalker.testkit.sim;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.github.skywalker.testkit.sim.scenarios.ClockJumpsRun;
+import io.github.skywalker.testkit.sim.scenarios.SimulatedRun;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs {@link ClockJumps}, with the options {@code -Dseeds} and {@code -DfirstSeed}, and its broken
+ * Runs {@code ClockJumps}, with the options {@code -Dseeds} and {@code -DfirstSeed}, and its broken
  * variants.
  */
 @ExtendWith(SilencedLogs.class)

@@ -2,6 +2,9 @@ package io.github.skywalker.testkit.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.github.skywalker.testkit.sim.scenarios.SimulatedRun;
+import io.github.skywalker.testkit.sim.world.Scenario;
+import io.github.skywalker.testkit.sim.world.Seed;
 import io.github.skywalker.util.Jvm;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

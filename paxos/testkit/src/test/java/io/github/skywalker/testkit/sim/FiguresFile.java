@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim;
 
+import io.github.skywalker.testkit.sim.world.Figures;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.Reader;

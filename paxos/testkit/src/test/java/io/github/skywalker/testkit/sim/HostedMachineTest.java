@@ -3,6 +3,7 @@ package io.github.skywalker.testkit.sim;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.testkit.sim.checks.HostedMachine;
 import java.lang.reflect.Method;
 import org.junit.jupiter.api.Test;
 

@@ -11,6 +11,25 @@ import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.testkit.sim.checks.Evenness;
+import io.github.skywalker.testkit.sim.world.CheckpointForger;
+import io.github.skywalker.testkit.sim.world.Draws;
+import io.github.skywalker.testkit.sim.world.Experiment;
+import io.github.skywalker.testkit.sim.world.Fabric;
+import io.github.skywalker.testkit.sim.world.Figures;
+import io.github.skywalker.testkit.sim.world.Host;
+import io.github.skywalker.testkit.sim.world.IdleGroups;
+import io.github.skywalker.testkit.sim.world.Judge;
+import io.github.skywalker.testkit.sim.world.ManagedHosts;
+import io.github.skywalker.testkit.sim.world.NetworkConditions;
+import io.github.skywalker.testkit.sim.world.Reduction;
+import io.github.skywalker.testkit.sim.world.Scenario;
+import io.github.skywalker.testkit.sim.world.Scheduler;
+import io.github.skywalker.testkit.sim.world.Script;
+import io.github.skywalker.testkit.sim.world.Seed;
+import io.github.skywalker.testkit.sim.world.SimProcess;
+import io.github.skywalker.testkit.sim.world.Swarm;
+import io.github.skywalker.testkit.sim.world.Trace;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -135,7 +154,7 @@ class ManagedScaleTest {
             .join("node1:7001", "node2:7002", "node3:7003")
             .replaceAfter(Duration.ofSeconds(REPLACE_SECONDS))
             .maxMovesPerNode(MOVES_PER_NODE)
-            .groupType(CatalogOperator.TYPE, group -> group.machine(execution -> null))
+            .groupType(ManagedHosts.TYPE, group -> group.machine(execution -> null))
             .build();
     return NodeOptions.builder()
         .managed(managed)
@@ -166,7 +185,7 @@ class ManagedScaleTest {
       CompletableFuture<Void> all =
           CompletableFuture.allOf(
               some.stream()
-                  .map(number -> catalog.createGroup("group-" + number, CatalogOperator.TYPE, 3))
+                  .map(number -> catalog.createGroup("group-" + number, ManagedHosts.TYPE, 3))
                   .toArray(CompletableFuture<?>[]::new));
       await(() -> all.isDone() ? null : "new groups");
       all.join();

@@ -1,5 +1,7 @@
 package io.github.skywalker.testkit.sim;
 
+import io.github.skywalker.testkit.sim.world.Scenario;
+import io.github.skywalker.testkit.sim.world.Seed;
 import java.util.List;
 
 /**

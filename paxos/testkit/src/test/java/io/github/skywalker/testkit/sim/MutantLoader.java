@@ -1,5 +1,8 @@
 package io.github.skywalker.testkit.sim;
 
+import io.github.skywalker.testkit.sim.scenarios.ClockJumpsRun;
+import io.github.skywalker.testkit.sim.scenarios.SimulatedRun;
+import io.github.skywalker.testkit.sim.world.Seed;
 import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;

@@ -1,5 +1,8 @@
 package io.github.skywalker.testkit.sim;
 
+import io.github.skywalker.testkit.sim.scenarios.Shrinker;
+import io.github.skywalker.testkit.sim.scenarios.SimulatedRun;
+import io.github.skywalker.testkit.sim.world.Seed;
 import java.util.Locale;
 
 /**

@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim;
 
+import io.github.skywalker.testkit.sim.world.Seed;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -1,5 +1,9 @@
 package io.github.skywalker.testkit.sim;
 
+import io.github.skywalker.testkit.sim.scenarios.SimulatedRun;
+import io.github.skywalker.testkit.sim.world.Figures;
+import io.github.skywalker.testkit.sim.world.Scenario;
+import io.github.skywalker.testkit.sim.world.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.testkit.sim.scenarios.Shrinker;
+import io.github.skywalker.testkit.sim.world.Scenario;
+import io.github.skywalker.testkit.sim.world.Seed;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -4,6 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.testkit.sim.scenarios.SimulatedRun;
+import io.github.skywalker.testkit.sim.world.Figures;
+import io.github.skywalker.testkit.sim.world.Reduction;
+import io.github.skywalker.testkit.sim.world.Scenario;
+import io.github.skywalker.testkit.sim.world.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;

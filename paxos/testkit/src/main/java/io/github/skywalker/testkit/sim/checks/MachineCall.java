@@ -1,0 +1,77 @@
+package io.github.skywalker.testkit.sim.checks;
+
+import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.testkit.sim.world.Payload;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call of a user's machine. All nodes make the same calls in the same order.
+ *
+ * @param time the time of the group
+ * @param isWakeUp whether the method is {@link StateMachine#wakeUp}; otherwise, it is {@link
+ *     StateMachine#executeAll}
+ * @param commands the commands of the instance for this machine
+ * @param version the {@link Execution#version} of the commands; 0 if there are none
+ */
+@NullMarked
+record MachineCall(
+    int group, long instance, Instant time, boolean isWakeUp, List<Command> commands, int version) {
+
+  /** A user's command, and the node that has proposed it. */
+  record Command(int origin, byte[] bytes) {}
+
+  /** The call for executions whose values carry a user's commands. */
+  static MachineCall of(List<Execution> executions) {
+    List<Command> commands = new ArrayList<>();
+    for (Execution each : executions) {
+      commands.add(new Command(each.origin(), Payload.command(each.value())));
+    }
+    Execution first = executions.get(0);
+    return new MachineCall(
+        first.group(), first.instance(), first.time(), false, commands, first.version());
+  }
+
+  /** The position among all calls of the machine. */
+  long order() {
+    return 2 * instance + (isWakeUp ? 0 : 1);
+  }
+
+  /**
+   * Makes the call, and returns the outputs. Afterwards the bytes of the commands are overwritten,
+   * because a machine must not use them any more.
+   *
+   * @param filler the value that replaces each byte
+   */
+  List<@Nullable Object> make(StateMachine machine, byte filler) throws Exception {
+    if (isWakeUp) {
+      machine.wakeUp(time);
+      return List.of();
+    }
+    List<byte[]> values = new ArrayList<>();
+    List<Execution> executions = new ArrayList<>();
+    for (Command command : commands) {
+      byte[] value = command.bytes().clone();
+      values.add(value);
+      ByteBuffer view = ByteBuffer.wrap(value).asReadOnlyBuffer();
+      executions.add(new Execution(group, instance, command.origin(), view, time, version));
+    }
+    @Nullable Object[] outputs = machine.executeAll(executions);
+    values.forEach(value -> Arrays.fill(value, filler));
+    if (outputs.length != commands.size()) {
+      throw new IllegalStateException(
+          "executeAll returned " + outputs.length + " outputs for " + commands.size() + " values");
+    }
+    List<@Nullable Object> list = new ArrayList<>();
+    for (@Nullable Object output : outputs) {
+      list.add(output);
+    }
+    return list;
+  }
+}

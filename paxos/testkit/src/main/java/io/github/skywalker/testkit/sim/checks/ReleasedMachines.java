@@ -1,0 +1,185 @@
+package io.github.skywalker.testkit.sim.checks;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.testkit.sim.checks.ReferenceExecution.Command;
+import io.github.skywalker.testkit.sim.world.Figures;
+import io.github.skywalker.testkit.sim.world.Host;
+import io.github.skywalker.testkit.sim.world.Script;
+import io.github.skywalker.testkit.sim.world.SimProcess;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The release on each host, the machines that its processes have created, and their halts. */
+@NullMarked
+public final class ReleasedMachines {
+
+  /** A replica. A managed host gets a new node id with an empty disk. */
+  private record Place(int node, int group) {
+    Place(Host host, int group) {
+      this(host.nodeId(), group);
+    }
+  }
+
+  private record Halt(SimProcess process, String reason) {}
+
+  private final Script script;
+  private final Oracle oracle;
+  private final boolean risesByItself;
+  private final int firstVersion;
+
+  /** The version for the next process of each host. */
+  private final Map<Host, Integer> installed = new HashMap<>();
+
+  private final Map<SimProcess, Integer> running = new HashMap<>();
+  private final Map<SimProcess, Long> startedAt = new HashMap<>();
+  private final Map<Integer, Integer> highestByNode = new HashMap<>();
+  private final Map<Integer, ReferenceExecution> references = new TreeMap<>();
+  private final Map<Place, ReleasedMachine> machines = new HashMap<>();
+  private final Map<Place, ReleasedMachine.Stored> files = new HashMap<>();
+  private final Map<Place, Halt> halts = new HashMap<>();
+
+  /** The replicas that have deleted a checkpoint because of a skip. */
+  private final Set<Place> withoutCheckpoint = new HashSet<>();
+
+  public ReleasedMachines(Script script, Oracle oracle) {
+    this.script = script;
+    this.oracle = oracle;
+    this.risesByItself = script.random.nextInt(3) != 0;
+    this.firstVersion = script.random.nextInt(2);
+    oracle.excuseHalts(this::excusesHalt);
+    oracle.excuseDeletions(this::excusesDeletion);
+  }
+
+  public boolean risesByItself() {
+    return risesByItself;
+  }
+
+  public int firstVersion() {
+    return firstVersion;
+  }
+
+  /** Sets the version for the next process of a host. */
+  public void install(Host host, int version) {
+    installed.put(host, version);
+  }
+
+  /** Notes that a process starts, with the installed version. */
+  public void starts(SimProcess process) {
+    running.putIfAbsent(process, installed.getOrDefault(process.host(), firstVersion));
+    startedAt.putIfAbsent(process, script.fabric.scheduler().now());
+  }
+
+  public int version(SimProcess process) {
+    return running.getOrDefault(process, 0);
+  }
+
+  public long startedAt(SimProcess process) {
+    return startedAt.getOrDefault(process, 0L);
+  }
+
+  /** Returns the references of the groups that some node has opened, and that are not deleted. */
+  public List<ReferenceExecution> groups() {
+    return oracle.groups().stream()
+        .filter(group -> group.isActive() && group.group() != Catalog.GROUP)
+        .map(group -> reference(group.group()))
+        .toList();
+  }
+
+  private ReferenceExecution reference(int group) {
+    return references.computeIfAbsent(
+        group,
+        id ->
+            new ReferenceExecution(oracle.group(id), script.fabric, highestByNode, risesByItself));
+  }
+
+  /** Adds a new machine to the options of a group. */
+  public GroupOptions.Builder addMachine(SimProcess process, GroupOptions.Builder options) {
+    starts(process);
+    Host host = process.host();
+    int group = options.id();
+    int version = version(process);
+    Place place = new Place(host, group);
+    Figures figures = script.fabric.figures();
+    ReleasedMachine machine =
+        script.swarm.durableMachines
+            ? new ReleasedMachine.Durable(
+                process,
+                version,
+                () -> reference(group),
+                figures,
+                files.computeIfAbsent(place, none -> new ReleasedMachine.Stored()))
+            : new ReleasedMachine(process, version, () -> reference(group), figures);
+    script.fabric.trace().line(host.id(), "[%d] creates a machine of version %d", group, version);
+    machines.put(place, machine);
+    halts.remove(place);
+    highestByNode.merge(host.nodeId(), version, Math::max);
+    if (oracle.group(group) != null) {
+      oracle.group(group).observed(host).renewed();
+    }
+    return options.autoRaiseVersions(risesByItself).machine(machine);
+  }
+
+  /** Returns the newest machine of a group in the running process of a host, or null. */
+  public @Nullable ReleasedMachine machine(Host host, int group) {
+    ReleasedMachine machine = machines.get(new Place(host, group));
+    return machine != null && machine.process.isAlive() ? machine : null;
+  }
+
+  /** Deletes the files of the machine of a group. */
+  public void deleteFiles(Host host, int group) {
+    files.remove(new Place(host, group));
+  }
+
+  /** Returns why a replica in the running process of a host has stopped voting, or null. */
+  public @Nullable String haltReason(Host host, int group) {
+    Halt halt = halts.get(new Place(host, group));
+    return halt != null && halt.process.isAlive() ? halt.reason : null;
+  }
+
+  private boolean excusesDeletion(ObservedReplica observed, long instance) {
+    int group = observed.group();
+    if (group == Catalog.GROUP || !reference(group).forbidsCheckpoint(instance)) {
+      return false;
+    }
+    script.fabric.figures().count("checkpoints deleted for a skip");
+    withoutCheckpoint.add(new Place(observed.host(), group));
+    return true;
+  }
+
+  /** Whether the rules demand a halt. A replica whose command fails everywhere must still vote. */
+  private boolean excusesHalt(ObservedReplica observed, String reason) {
+    Host host = observed.host();
+    int group = observed.group();
+    if (reason.contains("no intact checkpoint covers")) { // The replica fetches another one.
+      return withoutCheckpoint.contains(new Place(host, group));
+    }
+    halts.put(new Place(host, group), new Halt(observed.process(), reason));
+    ReleasedMachine machine = machine(host, group);
+    if (machine == null) {
+      return false;
+    }
+    ReferenceExecution reference = reference(group);
+    Command thrownAt = machine.thrownAt();
+    Figures figures = script.fabric.figures();
+    if (reason.contains(" is too old")) { // Rule U4.
+      figures.count("replicas halted as too old");
+      return machine.version() < reference.version();
+    } else if (reason.contains("the fault is one of this replica")) { // Rule K2.
+      figures.count("replicas halted for their own fault");
+      return thrownAt != null && !thrownAt.executors.isEmpty();
+    } else if (reason.contains("no checkpoint without the command")) { // Rule K5.
+      figures.count("replicas halted without a usable checkpoint");
+      return reference.hasExecutedSkipped();
+    }
+    return reason.contains("Delete the files of the machines")
+        && group < Catalog.GROUP
+        && reference.hasSkips();
+  }
+}

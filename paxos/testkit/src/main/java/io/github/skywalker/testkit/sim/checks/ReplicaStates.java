@@ -1,0 +1,262 @@
+package io.github.skywalker.testkit.sim.checks;
+
+import io.github.skywalker.api.StateDigest;
+import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.testkit.sim.world.Judge;
+import java.lang.reflect.Method;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The states and outputs of one user's machine after each call, in one group. The first replica
+ * that makes a call sets the expected result, and all others are compared with it.
+ */
+@NullMarked
+public final class ReplicaStates {
+
+  public static final String EQUAL_STATES = "equal states";
+  public static final String EQUAL_OUTPUTS = "equal outputs";
+  public static final String EQUAL_ANSWERS = "equal answers";
+
+  /** The largest number of commands in a message. */
+  static final int MAX_COMMANDS = 100;
+
+  /**
+   * The result of a call.
+   *
+   * @param replica the replica that has made the call first
+   * @param digest the digest of the state after the call; null if the machine has none
+   */
+  record Result(
+      MachineCall call,
+      ReplicaName replica,
+      List<@Nullable Object> outputs,
+      byte @Nullable [] digest) {}
+
+  private final int group;
+  private final Judge judge;
+  private final CommandText text;
+  private final Releases releases;
+  private final TreeMap<Long, Result> results = new TreeMap<>();
+
+  /** The answers of the nodes, by the {@link MachineCall#order} of the last call before them. */
+  private final Map<Long, List<Answer>> answers = new HashMap<>();
+
+  /** The replica that was created first, and the digest of its state. */
+  private @Nullable Result initial;
+
+  ReplicaStates(int group, Judge judge, CommandText text, Releases releases) {
+    this.releases = releases;
+    this.group = group;
+    this.judge = judge;
+    this.text = text;
+  }
+
+  /** Returns new states of the same machine, for calls that no node has made. */
+  ReplicaStates branch() {
+    return new ReplicaStates(group, judge, text, releases);
+  }
+
+  /** The state of a new machine, as the result of a call without commands at instance 0. */
+  Result initial() {
+    return Objects.requireNonNull(initial);
+  }
+
+  Releases releases() {
+    return releases;
+  }
+
+  /** All calls so far, in order. */
+  List<Result> results() {
+    return new ArrayList<>(results.values());
+  }
+
+  /** The instance of the last call on any replica; 0 if there was none. */
+  public long lastInstance() {
+    return results.isEmpty() ? 0 : results.lastEntry().getValue().call().instance();
+  }
+
+  /** Returns the digest of a machine; null if it has none. */
+  public static byte @Nullable [] digestOf(StateMachine machine) throws Exception {
+    Optional<StateDigest> state = machine.stateDigest();
+    if (state.isEmpty()) {
+      return null;
+    }
+    try (StateDigest captured = state.get()) {
+      return captured.compute().clone();
+    }
+  }
+
+  /** Checks the state of a new machine. */
+  void created(ReplicaName replica, byte @Nullable [] digest) {
+    if (initial == null) {
+      initial =
+          new Result(
+              new MachineCall(group, 0, Instant.EPOCH, false, List.of(), 0),
+              replica,
+              List.of(),
+              digest);
+    }
+    compareStates(initial, replica, digest, "before the first command", "");
+  }
+
+  /** Checks the result of a call. */
+  void called(
+      ReplicaName replica,
+      MachineCall call,
+      List<@Nullable Object> outputs,
+      byte @Nullable [] digest) {
+    Result expected = results.get(call.order());
+    if (expected == null) {
+      results.put(call.order(), new Result(call, replica, outputs, digest));
+      return;
+    }
+    for (int i = 0; i < outputs.size(); i++) {
+      if (!areEqual(expected.outputs().get(i), outputs.get(i))) {
+        judge.fail(
+            EQUAL_OUTPUTS,
+            "%s%s",
+            difference(
+                replica + " returns another output than " + expected.replica() + after(call),
+                text.of(call.commands().get(i).bytes()),
+                expected.replica(),
+                text.ofOutput(expected.outputs().get(i)),
+                replica,
+                text.ofOutput(outputs.get(i))),
+            releases.explainDifference(call, expected.replica(), replica));
+        return;
+      }
+    }
+    compareStates(
+        expected,
+        replica,
+        digest,
+        after(call).strip(),
+        releases.explainDifference(call, expected.replica(), replica));
+  }
+
+  /**
+   * Checks the state of a machine that contains all calls up to an instance.
+   *
+   * @param when the end of the first line of the message, if the state is wrong
+   * @param advice further lines of that message
+   */
+  void loaded(
+      ReplicaName replica, long instance, byte @Nullable [] digest, String when, String advice) {
+    Map.Entry<Long, Result> last = results.floorEntry(2 * instance + 1);
+    Result expected = last == null ? initial : last.getValue();
+    if (expected != null) {
+      compareStates(expected, replica, digest, when, advice);
+    }
+  }
+
+  /** Notes the answer of a node, for the {@link SecondRun}. */
+  void answered(Answer answer) {
+    Long last = results.floorKey(2 * answer.instance() + 1);
+    answers.computeIfAbsent(last == null ? 0 : last, order -> new ArrayList<>()).add(answer);
+  }
+
+  /** Returns the answers that nodes have given after a call, or before the first one for 0. */
+  List<Answer> answersAfter(long order) {
+    return answers.getOrDefault(order, List.of());
+  }
+
+  /** Compares the answer of a node with that of another machine in the same state. */
+  void compareAnswers(Answer first, Answer again) {
+    String question = "\n  question: " + text.ofOutput(first.question());
+    if (!Arrays.equals(first.bytes(), first.original())) {
+      judge.fail(
+          EQUAL_ANSWERS,
+          "%s has changed the array of an answer after query has returned%s",
+          first.replica(),
+          question);
+    } else if (!first.agreesWith(again)) {
+      judge.fail(
+          EQUAL_ANSWERS,
+          "%s gives another answer than %s%s%s\n  %s: %s\n  %s: %s",
+          first.replica(),
+          again.replica(),
+          at(first.instance()),
+          question,
+          first.replica(),
+          first.text(text),
+          again.replica(),
+          again.text(text));
+    }
+  }
+
+  private String after(MachineCall call) {
+    return at(call.instance());
+  }
+
+  private String at(long instance) {
+    return " at instance " + instance + (group == 0 ? "" : " of group " + group);
+  }
+
+  private void compareStates(
+      Result expected, ReplicaName replica, byte @Nullable [] digest, String when, String advice) {
+    if (!Arrays.equals(expected.digest(), digest)) {
+      judge.fail(
+          EQUAL_STATES,
+          "%s%s",
+          difference(
+              replica + " has another state than " + expected.replica() + " " + when,
+              text.of(expected.call(), MAX_COMMANDS),
+              expected.replica(),
+              text.ofDigest(expected.digest()),
+              replica,
+              text.ofDigest(digest)),
+          advice);
+    }
+  }
+
+  private static String difference(
+      String sentence,
+      String command,
+      ReplicaName one,
+      String ofOne,
+      ReplicaName other,
+      String ofOther) {
+    return sentence
+        + ("\n  command: " + command)
+        + ("\n  " + one + ": " + ofOne)
+        + ("\n  " + other + ": " + ofOther);
+  }
+
+  /**
+   * Compares outputs with {@code equals}, and the elements of arrays and lists one by one. Objects
+   * of a class without this method are equal if their classes are.
+   */
+  private static boolean areEqual(@Nullable Object one, @Nullable Object other) {
+    if (Objects.deepEquals(one, other)) {
+      return true;
+    }
+    if (one == null || other == null) {
+      return false;
+    }
+    if (one instanceof List<?> ones && other instanceof List<?> others) {
+      return ones.size() == others.size()
+          && IntStream.range(0, ones.size()).allMatch(i -> areEqual(ones.get(i), others.get(i)));
+    }
+    return one.getClass() == other.getClass() && !one.getClass().isArray() && !hasEquals(one);
+  }
+
+  private static boolean hasEquals(Object object) {
+    try {
+      Method equals = object.getClass().getMethod("equals", Object.class);
+      return equals.getDeclaringClass() != Object.class;
+    } catch (NoSuchMethodException impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+}

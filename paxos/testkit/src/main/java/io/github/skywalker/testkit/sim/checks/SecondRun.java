@@ -1,0 +1,287 @@
+package io.github.skywalker.testkit.sim.checks;
+
+import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.testkit.sim.world.Judge;
+import io.github.skywalker.testkit.sim.world.Release;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Repeats all calls of a run on machines that belong to no node, after the nodes have agreed. So
+ * each run finds some errors that need a rare fault otherwise: a machine that depends on the time,
+ * and a checkpoint that misses a part of the state or does not replace all of it. The machines are
+ * also asked the questions that the nodes have answered in the same states.
+ *
+ * <p>If a machine has two releases, each repeats all calls in its versions, and loads a checkpoint
+ * of the other one. Both also execute the new commands that do not require the new version.
+ */
+@NullMarked
+public final class SecondRun {
+
+  /** The number of calls between the capture of a checkpoint and the writing of its files. */
+  private static final int CALLS_BEFORE_WRITING = 3;
+
+  /**
+   * A checkpoint.
+   *
+   * @param calls the number of calls that it contains
+   */
+  private record Saved(long instance, Path files, Release writer, int calls) {}
+
+  private final HostedMachines hosted;
+  private final Judge judge;
+  private final SplittableRandom random;
+  private final List<StateMachine> open = new ArrayList<>();
+
+  /** The answers that the first repetition has checked. */
+  private final Set<Answer> asked = Collections.newSetFromMap(new IdentityHashMap<>());
+
+  private boolean isFirstRepetition;
+
+  public SecondRun(HostedMachines hosted, Judge judge, SplittableRandom random) {
+    this.hosted = hosted;
+    this.judge = judge;
+    this.random = random;
+  }
+
+  public void run() {
+    hosted.states().forEach((key, states) -> run(key.machine(), states));
+  }
+
+  private void run(int id, ReplicaStates states) {
+    List<Release> releases = hosted.releasesOf(id);
+    for (Release release : releases) {
+      int calls = callsOf(release, states).size();
+      if (calls > 0) {
+        // An early checkpoint differs much from the state of a used machine, and a late one
+        // contains more.
+        isFirstRepetition = true;
+        repeatAndClose(id, states, release, release, random.nextInt(calls / 4 + 1));
+        isFirstRepetition = false;
+        repeatAndClose(id, states, release, release, random.nextInt(calls));
+      }
+    }
+    if (releases.size() > 1) {
+      exchangeCheckpoints(id, states);
+      tryUnguardedCommands(id, states);
+    }
+  }
+
+  /** Both releases must treat a new command alike if a group can execute it in the old version. */
+  private void tryUnguardedCommands(int id, ReplicaStates states) {
+    List<ReplicaStates.Result> shared = callsOf(Release.OLD, states);
+    ReplicaStates.Result last = shared.isEmpty() ? states.initial() : shared.get(shared.size() - 1);
+    List<MachineCall> calls = states.releases().unguardedCalls(last.call());
+    ReplicaStates branch = states.branch();
+    for (Release release : hosted.releasesOf(id)) {
+      if (!calls.isEmpty() && !judge.hasFailed()) {
+        ReplicaName replica = new ReplicaName("a trial of the new commands", release);
+        guard(
+            replica,
+            "",
+            () -> {
+              StateMachine machine = create(replica, id);
+              call(replica, machine, states, shared);
+              calls.forEach(call -> make(replica, machine, branch, call));
+            });
+        closeAll();
+      }
+    }
+  }
+
+  private void closeAll() {
+    hosted.closeAll(open);
+    open.clear();
+  }
+
+  private void exchangeCheckpoints(int id, ReplicaStates states) {
+    int shared = callsOf(Release.OLD, states).size();
+    if (shared > 0) {
+      int late = shared / 2 + random.nextInt(shared - shared / 2);
+      repeatAndClose(id, states, Release.OLD, Release.NEW, late);
+      repeatAndClose(id, states, Release.NEW, Release.OLD, late);
+    }
+  }
+
+  /** Returns the calls up to the first one in a version that a release lacks. */
+  private static List<ReplicaStates.Result> callsOf(Release release, ReplicaStates states) {
+    return states.results().stream()
+        .takeWhile(each -> release != Release.OLD || states.releases().isShared(each.call()))
+        .toList();
+  }
+
+  private void repeatAndClose(
+      int id, ReplicaStates states, Release writer, Release reader, int position) {
+    if (!judge.hasFailed()) {
+      ReplicaName replica = new ReplicaName("a second run of the same commands", writer);
+      guard(replica, "", () -> repeat(id, states, replica, reader, position));
+      closeAll();
+    }
+  }
+
+  /**
+   * Repeats all calls with a new machine, and then the last ones with the state of a checkpoint.
+   *
+   * @param reader the release that loads the checkpoint
+   * @param position the position of the call before the checkpoint
+   */
+  private void repeat(
+      int id, ReplicaStates states, ReplicaName replica, Release reader, int position) {
+    List<ReplicaStates.Result> calls = callsOf(replica.release(), states);
+    int next = endOfInstance(calls, position);
+    StateMachine machine = create(replica, id);
+    ask(replica, machine, states, 0);
+    call(replica, machine, states, calls.subList(0, next));
+    Path files = save(replica, machine, states, calls.subList(next, calls.size()));
+    if (files == null) {
+      return;
+    }
+    long instance = calls.get(position).call().instance();
+    Saved saved = new Saved(instance, files, replica.release(), next);
+    String suffix = " machine with the checkpoint of instance " + instance;
+    if (reader == replica.release()) {
+      load(new ReplicaName("a used" + suffix, reader), machine, saved, states);
+    }
+    ReplicaName fresh = new ReplicaName("a new" + suffix, reader);
+    load(fresh, create(fresh, id), saved, states);
+  }
+
+  /** Returns the position of the first call of the next instance. */
+  private static int endOfInstance(List<ReplicaStates.Result> calls, int position) {
+    int next = position + 1;
+    while (next < calls.size()
+        && calls.get(next).call().instance() == calls.get(position).call().instance()) {
+      next++;
+    }
+    return next;
+  }
+
+  private StateMachine create(ReplicaName replica, int id) {
+    StateMachine machine = hosted.createSpare(replica, id);
+    open.add(machine);
+    return machine;
+  }
+
+  private void call(
+      ReplicaName replica,
+      StateMachine machine,
+      ReplicaStates states,
+      List<ReplicaStates.Result> calls) {
+    for (ReplicaStates.Result each : calls) {
+      if (judge.hasFailed()) {
+        return;
+      }
+      make(replica, machine, states, each.call());
+      ask(replica, machine, states, each.call().order());
+    }
+  }
+
+  private void make(
+      ReplicaName replica, StateMachine machine, ReplicaStates states, MachineCall call) {
+    if (judge.hasFailed()) {
+      return;
+    }
+    try {
+      List<@Nullable Object> outputs = call.make(machine, (byte) -1);
+      states.called(replica, call, outputs, ReplicaStates.digestOf(machine));
+    } catch (Exception | Error thrown) {
+      String during =
+          "a call of the machine (" + hosted.text.of(call, ReplicaStates.MAX_COMMANDS) + ")";
+      HostedMachine.failed(
+          judge, replica, during, thrown, states.releases().explainException(call));
+    }
+  }
+
+  /**
+   * Repeats a part of the questions after a call. A machine that wrongly caches answers has then
+   * cached others than on the nodes. Queries have no version, so the releases may differ in them.
+   */
+  private void ask(ReplicaName replica, StateMachine machine, ReplicaStates states, long order) {
+    for (Answer first : states.answersAfter(order)) {
+      if (first.replica().release() == replica.release() && isAsked(first)) {
+        guard(
+            replica,
+            "",
+            () ->
+                states.compareAnswers(
+                    first, Answer.of(replica, first.instance(), machine, first.question())));
+      }
+    }
+  }
+
+  /** Picks an answer at random in the first repetition, and all others in the second one. */
+  private boolean isAsked(Answer answer) {
+    return isFirstRepetition ? random.nextBoolean() && asked.add(answer) : !asked.contains(answer);
+  }
+
+  /**
+   * Makes the remaining calls, and saves the state from before them.
+   *
+   * @return the files of the checkpoint; null if the machine has none, or if the run has failed
+   */
+  private @Nullable Path save(
+      ReplicaName replica,
+      StateMachine machine,
+      ReplicaStates states,
+      List<ReplicaStates.Result> rest) {
+    Checkpoint checkpoint = machine.checkpoint().orElse(null);
+    if (checkpoint == null || judge.hasFailed()) {
+      call(replica, machine, states, rest);
+      return null;
+    }
+    Path files = hosted.scratch().fresh();
+    int before = Math.min(CALLS_BEFORE_WRITING, rest.size());
+    guard(
+        replica,
+        "",
+        () -> {
+          try (Checkpoint.Snapshot captured = checkpoint.capture()) {
+            call(replica, machine, states, rest.subList(0, before));
+            captured.writeTo(files);
+          }
+        });
+    call(replica, machine, states, rest.subList(before, rest.size()));
+    return judge.hasFailed() ? null : files;
+  }
+
+  private void load(ReplicaName replica, StateMachine machine, Saved saved, ReplicaStates states) {
+    if (judge.hasFailed()) {
+      return;
+    }
+    Checkpoint checkpoint = machine.checkpoint().orElseThrow();
+    long instance = saved.instance();
+    String advice = Releases.explainCheckpoint(saved.writer(), replica.release());
+    guard(
+        replica,
+        advice,
+        () -> {
+          checkpoint.restore(instance, saved.files());
+          byte[] digest = ReplicaStates.digestOf(machine);
+          states.loaded(replica, instance, digest, "at instance " + instance, advice);
+        });
+    List<ReplicaStates.Result> calls = callsOf(replica.release(), states);
+    call(replica, machine, states, calls.subList(saved.calls(), calls.size()));
+  }
+
+  /** A part that calls the user's machine. */
+  private interface Part {
+    void run() throws Exception;
+  }
+
+  /** Runs a part, and fails the run if it throws. The advice ends the message. */
+  private void guard(ReplicaName replica, String advice, Part part) {
+    try {
+      part.run();
+    } catch (Exception | Error thrown) {
+      HostedMachine.failed(judge, replica, "a call of the machine", thrown, advice);
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package io.github.skywalker.testkit.sim.loads;
+
+import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.storage.disk.Disk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** A machine whose checkpoint has as many bytes as all values that it has executed. */
+@NullMarked
+public final class BulkyMachine implements StateMachine, Checkpoint {
+  private static final String FILE = "bytes";
+
+  private final Disk disk;
+  private long bytes;
+
+  public BulkyMachine(Disk disk) {
+    this.disk = disk;
+  }
+
+  @Override
+  public @Nullable Object execute(Execution execution) {
+    bytes += execution.value().remaining();
+    return null;
+  }
+
+  @Override
+  public Optional<Checkpoint> checkpoint() {
+    return Optional.of(this);
+  }
+
+  @Override
+  public Snapshot capture() {
+    int size = Math.toIntExact(bytes);
+    return new Snapshot() {
+      @Override
+      public void writeTo(Path directory) throws IOException {
+        try (Disk.DiskFile file = disk.open(directory.resolve(FILE))) {
+          file.write(ByteBuffer.allocate(size), 0);
+        }
+      }
+
+      @Override
+      public void close() {}
+    };
+  }
+
+  @Override
+  public void restore(long instance, Path directory) throws IOException {
+    try (Disk.DiskFile file = disk.open(directory.resolve(FILE))) {
+      bytes = file.size();
+    }
+  }
+}

@@ -1,0 +1,257 @@
+package io.github.skywalker.testkit.sim.loads;
+
+import io.github.skywalker.api.ProposeCallback;
+import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.testkit.sim.checks.GroupHistory;
+import io.github.skywalker.testkit.sim.checks.HostedMachines;
+import io.github.skywalker.testkit.sim.checks.Releases;
+import io.github.skywalker.testkit.sim.world.Agenda;
+import io.github.skywalker.testkit.sim.world.Figures;
+import io.github.skywalker.testkit.sim.world.Host;
+import io.github.skywalker.testkit.sim.world.Judge;
+import io.github.skywalker.testkit.sim.world.Payload;
+import io.github.skywalker.testkit.sim.world.Script;
+import io.github.skywalker.testkit.sim.world.SimProcess;
+import io.github.skywalker.testkit.sim.world.Swarm;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntConsumer;
+
+/** Proposes to managed groups and queries them, on any nodes. */
+public final class RoutedClients {
+
+  private static final int MAX_BURST = 6;
+  private static final List<ReadConsistency> CONSISTENCIES = List.of(ReadConsistency.values());
+
+  private final Script script;
+  private final Agenda agenda;
+  private final Judge judge;
+  private final Figures figures;
+  private final Map<HostedMachines.Key, GroupHistory> histories = new TreeMap<>();
+
+  /** The machines of a user; null in the tests of the protocol. */
+  private final HostedMachines hosted;
+
+  /** Draws the commands of a user for the proposals that no action of the agenda makes. */
+  private final SplittableRandom lastCommands;
+
+  /** The process of each query that waits. */
+  private final List<SimProcess> asking = new ArrayList<>();
+
+  /** The history that new groups continue; null if each has its own. */
+  private GroupHistory recovered;
+
+  public RoutedClients(Script script, Agenda agenda, HostedMachines hosted) {
+    this.hosted = hosted;
+    this.lastCommands = agenda.draws().of("last commands");
+    this.script = script;
+    this.agenda = agenda;
+    this.judge = script.fabric.judge();
+    this.figures = script.fabric.figures();
+  }
+
+  /** Returns the history of the first machine of a group. */
+  GroupHistory history(int group) {
+    return history(group, script.swarm.machineId(0));
+  }
+
+  public GroupHistory history(int group, int machine) {
+    return histories.computeIfAbsent(
+        new HostedMachines.Key(group, machine),
+        key -> recovered != null ? recovered : new GroupHistory(group, judge));
+  }
+
+  /** Lets all later groups continue the history of a group, as its recoveries without a loss do. */
+  public void continueHistory(int group) {
+    recovered = history(group);
+  }
+
+  /** Begins to send requests to the groups that an operator has created. */
+  public void begin(CatalogOperator operator) {
+    recur(
+        "propose",
+        hosted == null
+            ? script.swarm.proposeEveryNanos
+            : (long) (script.swarm.proposeEveryNanos / Swarm.MEAN_BURST) + 1,
+        operator,
+        (random, host, group) -> {
+          if (hosted != null) {
+            proposeCommand(random, host, group.id, result -> checkExists(group, host, result));
+            return;
+          }
+          for (int left = 1 + random.nextInt(MAX_BURST); left > 0; left--) {
+            propose(
+                host,
+                group.id,
+                random.nextInt(script.swarm.maxPayloadBytes),
+                result -> checkExists(group, host, result));
+          }
+        });
+    recur(
+        "query",
+        2 * script.swarm.proposeEveryNanos,
+        operator,
+        (random, host, group) ->
+            query(
+                host,
+                group.id,
+                CONSISTENCIES.get(random.nextInt(CONSISTENCIES.size())),
+                count -> {}));
+  }
+
+  private interface Request {
+    void send(SplittableRandom random, Host host, CatalogOperator.Created group);
+  }
+
+  private void recur(String name, long meanNanos, CatalogOperator operator, Request request) {
+    agenda.recur(
+        name,
+        meanNanos,
+        random -> {
+          Host host = script.hosts.get(random.nextInt(script.hosts.size()));
+          CatalogOperator.Created group = operator.anyGroup(random);
+          if (group != null) {
+            agenda.note("host %d, group %d", host.id(), group.id);
+            host.call(() -> request.send(random, host, group));
+          }
+        });
+  }
+
+  private void checkExists(CatalogOperator.Created group, Host host, ProposeResult result) {
+    if (result.status() == Status.INVALID_NODE && !group.isDeleted && host.isOpen()) {
+      judge.fail(
+          "correct results",
+          "group %d exists, and host %d answers %s",
+          group.id,
+          host.id(),
+          result);
+    }
+  }
+
+  public void propose(Host host, int group, int bytes, ProposeCallback callback) {
+    if (hosted != null) {
+      proposeCommand(lastCommands, host, group, callback);
+      return;
+    }
+    int number = history(group).proposed(host.process());
+    propose(host, group, ProposeOptions.DEFAULT, number, Payload.of(number, bytes), callback);
+  }
+
+  /** Proposes a command of a user to any of the machines. */
+  private void proposeCommand(
+      SplittableRandom random, Host host, int group, ProposeCallback callback) {
+    int machine = script.swarm.machineId(random.nextInt(script.swarm.machines));
+    Releases.Drawn drawn = hosted.draw(host.process(), machine, agenda.hasStopped(), random);
+    int number = history(group, machine).proposed(host.process());
+    propose(
+        host,
+        group,
+        drawn.addTo(ProposeOptions.DEFAULT.withMachine(machine)),
+        number,
+        Payload.carrying(number, drawn.command()),
+        result -> {
+          if (result.status() == Status.OK) {
+            hosted.checkOutput(new HostedMachines.Key(group, machine), number);
+          }
+          callback.done(result);
+        });
+  }
+
+  private void propose(
+      Host host,
+      int group,
+      ProposeOptions options,
+      int number,
+      byte[] payload,
+      ProposeCallback callback) {
+    GroupHistory history = history(group, options.machineId().orElse(script.swarm.machineId(0)));
+    AtomicBoolean hasReturned = new AtomicBoolean();
+    Script.node(host)
+        .propose(
+            group,
+            payload,
+            options,
+            result -> {
+              figures.count("routed proposal: " + result.status());
+              history.answered(number, result, !hasReturned.get());
+              callback.done(result);
+            });
+    hasReturned.set(true);
+  }
+
+  /** Lets values be executed one after the other, and checks that a query sees all executions. */
+  public void write(Host host, int group, int count) {
+    for (int i = 0; i < count; i++) {
+      script.call(
+          "a proposal of host " + host.id() + " in group " + group,
+          () -> {
+            CompletableFuture<Void> done = new CompletableFuture<>();
+            propose(
+                host,
+                group,
+                0,
+                result -> {
+                  var unused =
+                      result.status() == Status.OK
+                          ? done.complete(null)
+                          : done.completeExceptionally(
+                              new IllegalStateException(result.toString()));
+                });
+            return done;
+          });
+    }
+    query(host, group, ReadConsistency.LINEARIZABLE, seen -> {});
+    script.await(this::unanswered);
+  }
+
+  /** Asks for the number of executions. The consumer gets -1 if the query fails. */
+  public void query(Host host, int group, ReadConsistency consistency, IntConsumer answered) {
+    GroupHistory history = history(group);
+    int least = consistency == ReadConsistency.LOCAL ? 0 : history.executions();
+    SimProcess process = host.process();
+    asking.add(process);
+    var unused =
+        process
+            .api()
+            .query(group, new byte[0], consistency)
+            .whenComplete(
+                (answer, failure) -> {
+                  asking.remove(process);
+                  figures.count(failure == null ? "query: OK" : "query: failed");
+                  int count = failure == null ? ByteBuffer.wrap(answer).getInt() : -1;
+                  if (failure == null && (count < least || count > history.executions())) {
+                    judge.fail(
+                        "no read misses a value",
+                        "group %d, host %d: a query with %s sees %d executions, and began after %d",
+                        group,
+                        host.id(),
+                        consistency,
+                        count,
+                        least);
+                  }
+                  answered.accept(count);
+                });
+  }
+
+  /** Describes a request of a running process that has no result; null if there is none. */
+  public String unanswered() {
+    if (asking.stream().anyMatch(SimProcess::isAlive)) {
+      return "the answer to a query";
+    }
+    return histories.values().stream()
+        .map(GroupHistory::unanswered)
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
+  }
+}

@@ -1,0 +1,247 @@
+package io.github.skywalker.testkit.sim.scenarios;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.testkit.sim.checks.ChosenLog;
+import io.github.skywalker.testkit.sim.checks.Evenness;
+import io.github.skywalker.testkit.sim.checks.GroupOracle;
+import io.github.skywalker.testkit.sim.checks.Oracle;
+import io.github.skywalker.testkit.sim.loads.CatalogOperator;
+import io.github.skywalker.testkit.sim.loads.RoutedClients;
+import io.github.skywalker.testkit.sim.world.Host;
+import io.github.skywalker.testkit.sim.world.ManagedHosts;
+import io.github.skywalker.testkit.sim.world.Script;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Waits until a managed cluster without faults has reached the state that its catalog intends. */
+final class Convergence {
+
+  private final Script script;
+  private final Oracle oracle;
+  private final ManagedHosts managed;
+  private final CatalogOperator operator;
+  private final RoutedClients clients;
+
+  Convergence(
+      Script script,
+      Oracle oracle,
+      ManagedHosts managed,
+      CatalogOperator operator,
+      RoutedClients clients) {
+    this.script = script;
+    this.oracle = oracle;
+    this.managed = managed;
+    this.operator = operator;
+    this.clients = clients;
+  }
+
+  private List<Host> running() {
+    return script.hosts.stream().filter(Host::isOpen).toList();
+  }
+
+  /**
+   * Waits until the groups are placed on the running nodes, and checks that all of them serve.
+   *
+   * @param drained the id of the node that must stay drained; 0 for none
+   * @return false if the run has failed, or a group has lost its majority with the disks
+   */
+  boolean await(int drained) {
+    script.await(() -> hasLostMajority() ? null : missing(drained));
+    if (hasLostMajority()) {
+      script.fabric.figures().count("runs that no majority survived");
+      return false;
+    }
+    operator.groups().stream()
+        .filter(group -> !group.isDeleted && !script.hasFailed())
+        .forEach(this::checkServes);
+    return !script.hasFailed();
+  }
+
+  /** The members before a change are needed until a later value is chosen. */
+  private boolean hasLostMajority() {
+    Set<Integer> survivors = managed.survivors();
+    return oracle.groups().stream()
+        .filter(GroupOracle::isActive)
+        .map(GroupOracle::chosen)
+        .flatMap(
+            log ->
+                Stream.of(log.version(), log.versionAfter(Math.max(0, log.size() - 1)))
+                    .map(log::members))
+        .anyMatch(
+            members -> 2 * members.stream().filter(survivors::contains).count() <= members.size());
+  }
+
+  private String missing(int drained) {
+    String unanswered =
+        operator.isCalling() ? "the result of a call of the operator" : clients.unanswered();
+    if (unanswered != null) {
+      return unanswered;
+    }
+    for (Host host : running()) {
+      Layout layout = ManagedHosts.layout(host);
+      String missing = missingNodes(layout);
+      missing = missing != null ? missing : correct(host, layout, drained);
+      missing = missing != null ? missing : Evenness.flaw(layout);
+      missing = missing != null ? missing : missingReplicas(host, layout);
+      if (missing != null) {
+        return "on host " + host.id() + ", " + missing;
+      }
+    }
+    return null;
+  }
+
+  private String missingNodes(Layout layout) {
+    Set<Integer> expected =
+        running().stream().map(Host::nodeId).collect(Collectors.toCollection(TreeSet::new));
+    boolean areUp =
+        layout.nodes().stream()
+            .filter(Layout.Host::isUp)
+            .map(node -> node.member().nodeId())
+            .collect(Collectors.toSet())
+            .equals(expected);
+    return areUp ? null : "the nodes " + expected + " in " + layout.nodes();
+  }
+
+  /**
+   * Repeats a call of the operator that has failed. Returns its description, or null if none is
+   * needed.
+   */
+  private String correct(Host host, Layout layout, int drained) {
+    if (layout.isPaused()) {
+      operator.call(host, "resume", node -> node.control().catalog().resumeMoves());
+      return "the end of the pause";
+    }
+    for (Layout.Host each : layout.nodes()) {
+      int id = each.member().nodeId();
+      if (each.isUp() && (id == drained) != (each.state() == Layout.State.DRAINING)) {
+        operator.call(
+            host,
+            "drain",
+            node ->
+                id == drained
+                    ? node.control().catalog().drain(id)
+                    : node.control().catalog().undrain(id));
+        return "another state of " + each;
+      }
+    }
+    Layout.Group catalog = layout.group("").orElseThrow();
+    for (Layout.Host each : layout.nodes()) {
+      int id = each.member().nodeId();
+      // Rule G13: without another node for its place, only an operator removes it from the catalog.
+      if (!each.isUp()
+          && each.state() == Layout.State.ACTIVE
+          && running().size() < catalog.wantedReplicas()
+          && each.replicas() == 1
+          && Evenness.members(catalog).contains(id)) {
+        operator.call(host, "drain", node -> node.control().catalog().drain(id));
+        return "the drain of " + each;
+      }
+    }
+    for (CatalogOperator.Created group : operator.groups()) {
+      if (group.id == 0) {
+        operator.create(host, group);
+        return "the creation of " + group.name;
+      } else if (group.isDeleted && layout.group(group.name).isPresent()) {
+        operator.delete(
+            host,
+            group,
+            layout.group(group.name).get().id()); // A late repetition may have created it again.
+        return "the deletion of " + group.name;
+      } else if (!group.isDeleted && layout.group(group.name).isEmpty()) {
+        return group.name;
+      }
+    }
+    return layout.nodes().stream()
+        .filter(node -> !node.isUp())
+        .findFirst()
+        .map(node -> "the removal of " + node + " from " + layout)
+        .orElse(null);
+  }
+
+  /**
+   * Compares the groups and files of a node, and the memberships in the logs, with the catalog.
+   * Rules G1, G3.
+   */
+  private String missingReplicas(Host host, Layout layout) {
+    Set<Integer> expected = new TreeSet<>(Set.of(Catalog.GROUP));
+    for (Layout.Group group : layout.groups()) {
+      ChosenLog log = oracle.group(group.id()).chosen();
+      if (!log.members(log.version()).equals(Set.copyOf(Evenness.members(group)))) {
+        return "the members " + log.members(log.version()) + " in " + group;
+      }
+      if (Evenness.members(group).contains(host.nodeId())) {
+        expected.add(group.id());
+      }
+    }
+    Node node = Script.node(host);
+    if (!expected.equals(Set.copyOf(node.groups()))) {
+      return "exactly the groups " + expected + "; it has " + node.groups();
+    }
+    for (GroupOracle group : oracle.groups()) {
+      if (!expected.contains(group.group())
+          && !host.storage().checkpoints(group.group()).isEmpty()) {
+        return "the deletion of the checkpoints of group " + group.group();
+      }
+      if (expected.contains(group.group())
+          && group.observed(host).appliedUpTo() < group.chosen().size()) {
+        return "values of group " + group.group() + ": " + node.report(group.group());
+      }
+    }
+    return node.health().problems().isEmpty() ? null : "readiness";
+  }
+
+  /**
+   * Checks that each node serves a group, and that it never had fewer members than were requested.
+   */
+  private void checkServes(CatalogOperator.Created group) {
+    oracle
+        .group(group.id)
+        .chosen()
+        .memberships()
+        .forEach(
+            (version, members) -> {
+              if (members.size() < group.leastReplicas) {
+                script
+                    .fabric
+                    .judge()
+                    .fail(
+                        "a move keeps the number of replicas",
+                        "group %d had only %s in version %d",
+                        group.id,
+                        members,
+                        version);
+              }
+            });
+    for (Host host : running()) {
+      ProposeResult[] last = new ProposeResult[1];
+      script.await(
+          () -> {
+            // A jump of the group's time can end the session of the first attempt.
+            if (!isOk(last[0]) && clients.unanswered() == null) {
+              clients.propose(host, group.id, 0, result -> last[0] = result);
+              clients.query(host, group.id, ReadConsistency.LINEARIZABLE, count -> {});
+            }
+            return isOk(last[0]) && clients.unanswered() == null
+                ? null
+                : "a proposal of host "
+                    + host.id()
+                    + " in group "
+                    + group.id
+                    + "; it got "
+                    + last[0];
+          });
+    }
+  }
+
+  private static boolean isOk(ProposeResult result) {
+    return result != null && result.status() == Status.OK;
+  }
+}

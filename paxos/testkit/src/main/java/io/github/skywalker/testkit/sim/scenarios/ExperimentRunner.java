@@ -1,0 +1,110 @@
+package io.github.skywalker.testkit.sim.scenarios;
+
+import io.github.skywalker.api.QueryMachine;
+import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.testkit.sim.checks.HostedMachine;
+import io.github.skywalker.testkit.sim.checks.HostedMachines;
+import io.github.skywalker.testkit.sim.checks.ReplicaStates;
+import io.github.skywalker.testkit.sim.world.Experiment;
+import io.github.skywalker.testkit.sim.world.Reduction;
+import io.github.skywalker.testkit.sim.world.Scenario;
+import io.github.skywalker.testkit.sim.world.ScratchDirectory;
+import io.github.skywalker.testkit.sim.world.Seed;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the machines of a user, and reduces a failed run to the parts that the failure needs. */
+@NullMarked
+public final class ExperimentRunner {
+
+  /** Limits for the search for a smaller run, which takes some seconds at most. */
+  private static final long MAX_EVENTS = 2_000_000;
+
+  private static final int MAX_RUNS = 100;
+
+  /** The invariants that only a user's machine can break. */
+  private static final Set<String> OF_MACHINES =
+      Set.of(
+          ReplicaStates.EQUAL_STATES,
+          ReplicaStates.EQUAL_OUTPUTS,
+          ReplicaStates.EQUAL_ANSWERS,
+          HostedMachine.NO_EXCEPTION,
+          HostedMachines.CHECKED_OUTPUTS);
+
+  /**
+   * The result of a run.
+   *
+   * @param failure the error; null if there was none
+   * @param events the events of all nodes in order; after a failure, only those of the smallest run
+   *     that still fails
+   * @param figures the number of events, by kind
+   */
+  public record Result(
+      @Nullable String failure, List<String> events, SortedMap<String, Long> figures) {}
+
+  /** The parts of a machine that the simulator can use. */
+  public record Traits(
+      String name,
+      int machineId,
+      int version,
+      boolean hasCheckpoint,
+      boolean hasDigest,
+      boolean hasQueries) {}
+
+  private ExperimentRunner() {}
+
+  /** Creates a machine, and finds out what it supports. */
+  public static Traits inspect(Experiment.Factory factory) {
+    try (ScratchDirectory scratch = new ScratchDirectory()) {
+      StateMachine machine = factory.create(scratch.fresh());
+      try {
+        return new Traits(
+            machine.getClass().getName(),
+            machine.machineId(),
+            machine.version(),
+            machine.checkpoint().isPresent(),
+            ReplicaStates.digestOf(machine) != null,
+            machine instanceof QueryMachine);
+      } finally {
+        HostedMachines.closeMachine(machine);
+      }
+    } catch (RuntimeException refused) {
+      throw refused;
+    } catch (Exception failure) {
+      throw new IllegalArgumentException("A machine cannot be created", failure);
+    }
+  }
+
+  /** Runs a seed. */
+  public static Result run(long number, Experiment experiment) {
+    Seed seed = new Seed(experiment.isManaged() ? Scenario.RETURNS : Scenario.MACHINES, number);
+    SimulatedRun run = SimulatedRun.run(seed, experiment, Reduction.NOTHING);
+    if (run.result().failure() != null) {
+      Shrinker shrinker =
+          new Shrinker(
+              run,
+              reduction -> SimulatedRun.run(seed, experiment, reduction),
+              MAX_EVENTS,
+              MAX_RUNS);
+      var unused = shrinker.shrink();
+      run = shrinker.smallest();
+    }
+    SimulatedRun.Result result = run.result();
+    return new Result(describe(result.failure()), List.copyOf(run.events()), result.figures());
+  }
+
+  private static @Nullable String describe(@Nullable String failure) {
+    if (failure == null) {
+      return null;
+    }
+    int end = failure.indexOf(": ");
+    return OF_MACHINES.contains(failure.substring(0, end))
+        ? failure.substring(end + 2)
+        : "an invariant of the protocol is broken. This is an error of the library, unless a"
+            + " machine reports a wrong executedUpTo(). "
+            + failure;
+  }
+}

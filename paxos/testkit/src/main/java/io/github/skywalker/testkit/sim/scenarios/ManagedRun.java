@@ -1,0 +1,333 @@
+package io.github.skywalker.testkit.sim.scenarios;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.GroupType;
+import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.ManagedOptions;
+import io.github.skywalker.testkit.sim.checks.ChosenLog;
+import io.github.skywalker.testkit.sim.checks.CountingMachine;
+import io.github.skywalker.testkit.sim.checks.Evenness;
+import io.github.skywalker.testkit.sim.checks.HostedMachines;
+import io.github.skywalker.testkit.sim.checks.Oracle;
+import io.github.skywalker.testkit.sim.faults.FaultInjector;
+import io.github.skywalker.testkit.sim.loads.CatalogOperator;
+import io.github.skywalker.testkit.sim.loads.Deployment;
+import io.github.skywalker.testkit.sim.loads.RoutedClients;
+import io.github.skywalker.testkit.sim.world.Agenda;
+import io.github.skywalker.testkit.sim.world.Fabric;
+import io.github.skywalker.testkit.sim.world.Host;
+import io.github.skywalker.testkit.sim.world.IdleGroups;
+import io.github.skywalker.testkit.sim.world.ManagedHosts;
+import io.github.skywalker.testkit.sim.world.Script;
+import io.github.skywalker.testkit.sim.world.SimProcess;
+import io.github.skywalker.testkit.sim.world.Swarm;
+import java.util.IntSummaryStatistics;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.UnaryOperator;
+
+/**
+ * The run of a managed cluster. Nodes join, and groups are created, moved and deleted, while
+ * clients send requests and faults occur. Then the faults end, and the cluster must converge.
+ * Finally it gets one more task, for a rule that holds only in a working network.
+ */
+final class ManagedRun {
+
+  /** The longest time that most runs give the founders before the faults begin, in leases. */
+  private static final int FOUNDING_LEASES = 6;
+
+  private final Script script;
+  private final Swarm swarm;
+  private final Fabric fabric;
+  private final List<Host> hosts;
+  private final SplittableRandom random;
+  private final Agenda agenda;
+  private final FaultInjector faults;
+  private final ManagedHosts managed;
+  private final RoutedClients clients;
+  private final CatalogOperator operator;
+  private final Convergence convergence;
+  private final Oracle oracle;
+
+  /** The machines of a user; null in the tests of the protocol. */
+  private final HostedMachines hosted;
+
+  /** Whether the next host that opens a group becomes {@link #broken}. */
+  private boolean breaksNextTarget;
+
+  /** The host that cannot open groups; null if there is none. */
+  private Host broken;
+
+  ManagedRun(
+      Script script, Agenda agenda, Oracle oracle, FaultInjector faults, HostedMachines hosted) {
+    this.hosted = hosted;
+    this.script = script;
+    this.swarm = script.swarm;
+    this.fabric = script.fabric;
+    this.hosts = script.hosts;
+    this.random = script.random;
+    this.agenda = agenda;
+    this.faults = faults;
+    this.oracle = oracle;
+    this.managed = new ManagedHosts(script);
+    this.clients = new RoutedClients(script, agenda, hosted);
+    this.operator = new CatalogOperator(script, agenda, oracle, faults.crashes(), managed);
+    this.convergence = new Convergence(script, oracle, managed, operator, clients);
+  }
+
+  /** Returns the options of a process, whose groups get some limits. */
+  ManagedOptions options(SimProcess process, UnaryOperator<GroupOptions.Builder> limits) {
+    return managed.options(
+        process.host(),
+        new GroupType() {
+          @Override
+          public void configure(GroupOptions.Builder group) {
+            addMachines(process, limits.apply(unlessBroken(process.host(), group)));
+          }
+
+          @Override
+          public void removed(int group) {
+            if (hosted != null) {
+              hosted.removed(process, group);
+            }
+          }
+        });
+  }
+
+  private void addMachines(SimProcess process, GroupOptions.Builder group) {
+    HostedMachines.Recorders counters =
+        (id, durableUpTo) ->
+            new CountingMachine(
+                id, process.host(), clients.history(group.id(), id), durableUpTo, fabric.judge());
+    if (hosted == null) {
+      group.machine(counters.create(swarm.machineId(0), 0));
+    } else {
+      fabric.trace().event(process.host().id(), "opens group %d", group.id());
+      hosted.addTo(group, process, counters);
+    }
+  }
+
+  private GroupOptions.Builder unlessBroken(Host host, GroupOptions.Builder group) {
+    if (breaksNextTarget) {
+      breaksNextTarget = false;
+      broken = host;
+    }
+    if (host == broken) {
+      throw new IllegalStateException("The machines cannot be created");
+    }
+    return group;
+  }
+
+  void play() {
+    if (hosted != null) {
+      playExperiment();
+      return;
+    }
+    for (Host host : hosts) {
+      boolean isLate = host.id() > 3 && random.nextBoolean();
+      fabric
+          .scheduler()
+          .after(random.nextLong(isLate ? swarm.runNanos / 2 : swarm.leaseNanos), host::start);
+    }
+    if (agenda.draws().of("founder cut off").nextInt(6) == 0) {
+      cutOffAtFirst(hosts.get(0));
+    }
+    managed.watch();
+    if (random.nextInt(4) != 0) {
+      for (int left = FOUNDING_LEASES; left > 0 && !managed.hasJoined(hosts.get(0)); left--) {
+        script.pass(swarm.leaseNanos);
+      }
+    }
+    operator.begin();
+    clients.begin(operator);
+    faults.begin();
+    script.pass(swarm.runNanos);
+    agenda.stop();
+    faults.end();
+    if (endFaults() && convergence.await(0)) {
+      fabric.figures().count("managed clusters converged");
+      awaitSilence();
+      playLastTask();
+    }
+  }
+
+  /** The groups exist before the faults begin, and a last drain moves at least one of them. */
+  private void playExperiment() {
+    hosts.forEach(Host::start);
+    managed.watch();
+    operator.nameGroups();
+    if (!convergence.await(0)) {
+      return;
+    }
+    Deployment deployment = new Deployment(script, agenda.draws(), faults.crashes(), hosted);
+    deployment.begin();
+    operator.beginMoves();
+    clients.begin(operator);
+    faults.begin();
+    script.pass(swarm.runNanos);
+    agenda.stop();
+    if (!endFaults()) {
+      return;
+    }
+    script.await(deployment::missing);
+    if (convergence.await(0)) {
+      ChosenLog log = oracle.group(operator.groups().get(0).id).chosen();
+      convergence.await(log.members(log.version()).first());
+    }
+  }
+
+  /**
+   * Restarts only the nodes that need it. Returns false if the disks of the join addresses are
+   * lost.
+   */
+  private boolean endFaults() {
+    fabric.conditions().calm();
+    fabric.conditions().healAll();
+    fabric.trace().event(0, "has no more faults");
+    for (Host host : hosts) {
+      host.resume();
+      host.storage().calm();
+      if (host.isUp() && (!host.process().isOpen() || host.mayHalt())) {
+        host.kill();
+      }
+    }
+    for (Host host : hosts) {
+      if (!host.isSound() && !managed.mayLoseDisk(host)) {
+        fabric.figures().count("runs that no majority survived");
+        return false;
+      } else if (!host.isSound()) {
+        managed.emptyDisk(host);
+      }
+      host.start();
+    }
+    script.await("running nodes", () -> hosts.stream().allMatch(Host::isOpen));
+    return true;
+  }
+
+  /** Keeps a founder from all other nodes for longer than the founding delay. Rule J3. */
+  private void cutOffAtFirst(Host founder) {
+    for (Host other : hosts) {
+      fabric.conditions().cut(founder.id(), other.id());
+      fabric.conditions().cut(other.id(), founder.id());
+    }
+    fabric.scheduler().after(FOUNDING_LEASES * swarm.leaseNanos, fabric.conditions()::healAll);
+  }
+
+  private void awaitSilence() {
+    IdleGroups idle = fabric.idleGroups();
+    idle.watch((node, group) -> true);
+    script.await(
+        () ->
+            idle.silentNanos() > 2 * swarm.leaseNanos
+                ? null
+                : "silence, after " + idle.lastActivity());
+    idle.watch((node, group) -> false);
+  }
+
+  /* The last tasks. */
+
+  private void playLastTask() {
+    Host host = hosts.get(random.nextInt(hosts.size()));
+    Host last = hosts.get(hosts.size() - 1);
+    IntSummaryStatistics sizes =
+        ManagedHosts.layout(host).groups().stream()
+            .filter(group -> group.id() != Catalog.GROUP)
+            .mapToInt(Layout.Group::wantedReplicas)
+            .summaryStatistics();
+    boolean hasRoom = sizes.getMax() < hosts.size() && hosts.size() > 3;
+    boolean keepsMajorities = sizes.getMin() >= 3;
+    int task = random.nextInt(3);
+    int rareTask = agenda.draws().of("rare last task").nextInt(6);
+    if (hasRoom
+        && keepsMajorities
+        && managed.replacesSoon()
+        && managed.areTwoMany()
+        && hosts.size() >= 5) {
+      stopTwo(hosts.get(random.nextInt(hosts.size() - 1)), last);
+    } else if (rareTask == 5 && task == 2) {
+      new CatalogLoss(script, oracle, managed, clients).play();
+    } else if (rareTask == 0) {
+      new GroupRecovery(script, oracle, clients).play();
+    } else if (task == 1 && sizes.getMax() + 2 <= hosts.size() && rareTask < 3) {
+      drainPastBrokenTarget(host);
+    } else if (task == 0 && keepsMajorities && managed.mayLoseDisk(host)) {
+      replaceAtAddress(host);
+    } else if (task == 1 && hasRoom) {
+      fabric.figures().count("last task: drain");
+      convergence.await(host.nodeId());
+    } else if (managed.joinHosts().contains(last)) {
+      fabric.figures().count("last task: none");
+    } else if (random.nextBoolean()) {
+      new EmptyJoinHosts(script, managed).play();
+    } else {
+      addStranger(last);
+    }
+  }
+
+  /**
+   * Two nodes that are down keep their replicas. When one returns, the other is replaced. Rule G5.
+   */
+  private void stopTwo(Host returning, Host lost) {
+    fabric.figures().count("last task: two nodes down");
+    Host witness =
+        hosts.stream().filter(host -> host != returning && host != lost).findFirst().orElseThrow();
+    List<List<Integer>> before = members(witness);
+    returning.kill();
+    lost.kill();
+    script.pass(2 * managed.replaceNanos());
+    if (!before.equals(members(witness))) {
+      fabric
+          .judge()
+          .fail("no moves while many nodes are down", "%s became %s", before, members(witness));
+    }
+    returning.start();
+    convergence.await(0);
+  }
+
+  private static List<List<Integer>> members(Host witness) {
+    return ManagedHosts.layout(witness).groups().stream().map(Evenness::members).toList();
+  }
+
+  /** The first target of a move cannot open any group, and the drain must end anyway. Rule G8. */
+  private void drainPastBrokenTarget(Host drained) {
+    fabric.figures().count("last task: drain past a broken node");
+    breaksNextTarget = true;
+    script.call(
+        "the drain", () -> Script.node(drained).control().catalog().drain(drained.nodeId()));
+    script.await(
+        "the end of the drain",
+        () ->
+            ManagedHosts.layout(drained).groups().stream()
+                .filter(group -> group.id() != Catalog.GROUP)
+                .noneMatch(group -> Evenness.members(group).contains(drained.nodeId())));
+    breaksNextTarget = false;
+    broken = null;
+  }
+
+  /** An empty node takes the place of the node that had its address. Rule J4. */
+  private void replaceAtAddress(Host host) {
+    fabric.figures().count("last task: empty disk");
+    managed.emptyDisk(host);
+    host.start();
+    convergence.await(0);
+  }
+
+  /** A node of another cluster gets the join addresses of this one, and stays outside. Rule J2. */
+  private void addStranger(Host host) {
+    fabric.figures().count("last task: node of another cluster");
+    host.loseDisk(); // The oracle ignores the host from now on.
+    managed.setStranger(host, true);
+    host.start();
+    script.await("a second cluster", () -> Script.node(host).health().problems().isEmpty());
+    host.kill();
+    managed.setStranger(host, false);
+    host.start();
+    script.pass(3 * swarm.leaseNanos);
+    if (host.process().network().isConnectedWithAny()) {
+      fabric
+          .judge()
+          .fail("one cluster", "host %d is connected with a node of another cluster", host.id());
+    }
+  }
+}

@@ -1,0 +1,378 @@
+package io.github.skywalker.testkit.sim.scenarios;
+
+import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.GroupType;
+import io.github.skywalker.api.ManagedOptions;
+import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.testkit.sim.checks.ChosenLog;
+import io.github.skywalker.testkit.sim.checks.GroupOracle;
+import io.github.skywalker.testkit.sim.checks.Oracle;
+import io.github.skywalker.testkit.sim.checks.ReferenceExecution;
+import io.github.skywalker.testkit.sim.checks.ReferenceExecution.Command;
+import io.github.skywalker.testkit.sim.checks.ReleasedMachine;
+import io.github.skywalker.testkit.sim.checks.ReleasedMachines;
+import io.github.skywalker.testkit.sim.faults.FaultInjector;
+import io.github.skywalker.testkit.sim.loads.CatalogOperator;
+import io.github.skywalker.testkit.sim.loads.ReleaseOperator;
+import io.github.skywalker.testkit.sim.world.Agenda;
+import io.github.skywalker.testkit.sim.world.Fabric;
+import io.github.skywalker.testkit.sim.world.Host;
+import io.github.skywalker.testkit.sim.world.ManagedHosts;
+import io.github.skywalker.testkit.sim.world.Payload;
+import io.github.skywalker.testkit.sim.world.Script;
+import io.github.skywalker.testkit.sim.world.SimProcess;
+import io.github.skywalker.testkit.sim.world.Swarm;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The run of a static or managed cluster in which commands throw and nodes change their releases,
+ * while faults occur. Then the faults end, and the {@link ReleaseOperator} must get all groups to
+ * serve in the newest version, with the state of the {@link ReferenceExecution}.
+ */
+@NullMarked
+final class ReleasesRun {
+
+  private static final int MAX_BURST = 4;
+
+  private final Script script;
+  private final Swarm swarm;
+  private final Fabric fabric;
+  private final List<Host> hosts;
+  private final Agenda agenda;
+  private final Oracle oracle;
+  private final FaultInjector faults;
+  private final ReleasedMachines releases;
+  private final ReleaseOperator operator;
+  private final ManagedHosts managed;
+  private final boolean isManaged;
+
+  /** The process of each query that waits. */
+  private final List<SimProcess> asking = new ArrayList<>();
+
+  ReleasesRun(Script script, Agenda agenda, Oracle oracle, FaultInjector faults) {
+    this.script = script;
+    this.swarm = script.swarm;
+    this.fabric = script.fabric;
+    this.hosts = script.hosts;
+    this.agenda = agenda;
+    this.oracle = oracle;
+    this.faults = faults;
+    this.releases = new ReleasedMachines(script, oracle);
+    this.operator = new ReleaseOperator(script, agenda, faults.crashes(), releases);
+    this.managed = new ManagedHosts(script);
+    this.isManaged = swarm.seed.scenario().isManaged();
+  }
+
+  /** Adds the machine to the options of a static group. */
+  GroupOptions.Builder addMachine(SimProcess process, GroupOptions.Builder group) {
+    return releases.addMachine(process, group);
+  }
+
+  /** Returns the options of a managed process, whose groups get some limits. */
+  ManagedOptions options(SimProcess process, UnaryOperator<GroupOptions.Builder> limits) {
+    releases.starts(process);
+    return managed.options(
+        process.host(),
+        new GroupType() {
+          @Override
+          public void configure(GroupOptions.Builder group) {
+            releases.addMachine(process, limits.apply(group));
+          }
+
+          @Override
+          public void removed(int group) {
+            releases.deleteFiles(process.host(), group);
+          }
+        });
+  }
+
+  void play() {
+    hosts.forEach(Host::start);
+    script.await(
+        "the newest format",
+        () -> hosts.stream().allMatch(host -> Script.node(host).formats().isFinalized()));
+    if (isManaged) {
+      managed.watch();
+      script.awaitReady(hosts);
+      new CatalogOperator(script, agenda, oracle, faults.crashes(), managed).begin();
+    }
+    operator.begin();
+    recur("propose", swarm.proposeEveryNanos, this::proposeSome);
+    recur("propose a bad command", swarm.runNanos / 10, this::proposeBad);
+    recur("query", 2 * swarm.proposeEveryNanos, (random, host, group) -> query(host, group));
+    faults.begin();
+    script.pass(swarm.runNanos);
+    agenda.stop();
+    faults.end();
+    endFaults();
+    if (hasLostMajority()) {
+      fabric.figures().count("runs that no majority survived");
+    } else {
+      awaitRecovery();
+    }
+  }
+
+  /* Clients. */
+
+  private interface Request {
+    void send(SplittableRandom random, Host host, ReferenceExecution group);
+  }
+
+  private void recur(String name, long meanNanos, Request request) {
+    agenda.recur(
+        name,
+        meanNanos,
+        random -> {
+          Host host = hosts.get(random.nextInt(hosts.size()));
+          List<ReferenceExecution> groups = releases.groups();
+          if (!groups.isEmpty()) {
+            ReferenceExecution group = groups.get(random.nextInt(groups.size()));
+            agenda.note("host %d, group %d", host.id(), group.group().group());
+            host.call(() -> request.send(random, host, group));
+          }
+        });
+  }
+
+  /** Some proposals require the version of their node, as a new command of its release does. */
+  private void proposeSome(SplittableRandom random, Host host, ReferenceExecution group) {
+    for (int left = 1 + random.nextInt(MAX_BURST); left > 0; left--) {
+      int required = random.nextInt(4) == 0 ? releases.version(host.process()) : 0;
+      var unused = propose(host, group, required, process -> false);
+    }
+  }
+
+  /** Proposes one or two bad commands between others, so that they often share an instance. */
+  private void proposeBad(SplittableRandom random, Host host, ReferenceExecution group) {
+    for (int left = random.nextInt(6) == 0 ? 2 : 1; left > 0; left--) {
+      proposeSome(random, host, group);
+      var unused = propose(host, group, 0, drawBug(random, group));
+    }
+    proposeSome(random, host, group);
+  }
+
+  /**
+   * Draws the processes in which a command throws: all of them, or, until a corrected machine is
+   * released, those of one host, of all other hosts, or of all hosts.
+   */
+  private Predicate<SimProcess> drawBug(SplittableRandom random, ReferenceExecution group) {
+    long correctedAt = fabric.scheduler().now() + random.nextLong(4 * swarm.leaseNanos);
+    Predicate<SimProcess> isOld = process -> releases.startedAt(process) <= correctedAt;
+    List<Integer> members = List.copyOf(members(group));
+    int one = members.get(random.nextInt(members.size()));
+    return switch (random.nextInt(6)) {
+      case 0 -> isOld.and(process -> process.nodeId() == one);
+      case 1 -> isOld.and(process -> process.nodeId() != one);
+      case 2 -> isOld;
+      default -> process -> true;
+    };
+  }
+
+  private Command propose(
+      Host host, ReferenceExecution group, int required, Predicate<SimProcess> throwsIn) {
+    Command command = group.propose(host.process(), required, throwsIn);
+    Script.node(host)
+        .propose(
+            group.group().group(),
+            Payload.of(command.id, Payload.MIN_BYTES + command.id % swarm.maxPayloadBytes),
+            ProposeOptions.DEFAULT.withRequiredVersion(required),
+            result -> {
+              fabric.figures().count("proposal: " + result.status());
+              group.answered(command, result);
+            });
+    return command;
+  }
+
+  private void query(Host host, ReferenceExecution group) {
+    SimProcess process = host.process();
+    BitSet before = group.acknowledged();
+    asking.add(process);
+    var unused =
+        process
+            .api()
+            .query(group.group().group(), new byte[0], ReadConsistency.LINEARIZABLE)
+            .whenComplete(
+                (answer, failure) -> {
+                  asking.remove(process);
+                  fabric.figures().count(failure == null ? "query: OK" : "query: failed");
+                  Command missed =
+                      failure == null ? group.missing(BitSet.valueOf(answer), before) : null;
+                  if (missed != null) {
+                    group.fail("no read misses a value", "host %d misses %s", host.id(), missed);
+                  }
+                });
+  }
+
+  /* After the faults. */
+
+  private static Set<Integer> members(ReferenceExecution group) {
+    ChosenLog log = group.group().chosen();
+    return log.members(log.version());
+  }
+
+  private List<Host> sound() {
+    return hosts.stream().filter(Host::isSound).toList();
+  }
+
+  private List<Host> soundMembers(ReferenceExecution group) {
+    return sound().stream().filter(host -> members(group).contains(host.nodeId())).toList();
+  }
+
+  /** Hosts with damaged disks stay down. The others get the newest release. */
+  private void endFaults() {
+    fabric.conditions().calm();
+    fabric.conditions().healAll();
+    fabric.trace().event(0, "has no more faults");
+    for (Host host : hosts) {
+      host.resume();
+      host.storage().calm();
+      releases.install(host, operator.newest());
+      if (!host.isOpen()
+          || host.mayHalt()
+          || !host.isSound()
+          || releases.version(host.process()) != operator.newest()) {
+        host.kill();
+      }
+      if (host.isSound()) {
+        host.start();
+      } else {
+        host.giveUp();
+      }
+    }
+  }
+
+  /** The members before a change are needed until a later value is chosen. */
+  private boolean hasLostMajority() {
+    Set<Integer> survivors = managed.survivors();
+    return oracle.groups().stream()
+        .filter(GroupOracle::isActive)
+        .map(GroupOracle::chosen)
+        .flatMap(
+            log ->
+                Stream.of(log.version(), log.versionAfter(Math.max(0, log.size() - 1)))
+                    .map(log::members))
+        .anyMatch(
+            members -> 2 * members.stream().filter(survivors::contains).count() <= members.size());
+  }
+
+  /** Waits for a goal, while the operator repairs the replicas that stop. */
+  private void await(Supplier<@Nullable String> goal) {
+    long[] nextRepair = {0};
+    script.await(
+        () -> {
+          if (fabric.scheduler().now() >= nextRepair[0]) {
+            nextRepair[0] = fabric.scheduler().now() + swarm.leaseNanos;
+            operator.repair(script.random);
+          }
+          if (hasLostMajority()) {
+            return null;
+          }
+          return sound().stream().allMatch(Host::isOpen) ? goal.get() : "running nodes";
+        });
+  }
+
+  private void awaitRecovery() {
+    for (ReferenceExecution group : releases.groups()) {
+      for (Host host : sound()) {
+        awaitService(host, group);
+      }
+      await(() -> missingVersion(group));
+    }
+    await(
+        () ->
+            releases.groups().stream()
+                .map(this::missingState)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElseGet(this::unanswered));
+    fabric.figures().count("clusters recovered");
+  }
+
+  /** Waits until a host has acknowledged a command. In a static group, only members must. */
+  private void awaitService(Host host, ReferenceExecution group) {
+    Command[] last = new Command[1];
+    await(
+        () -> {
+          Command before = last[0];
+          if ((!isManaged && !members(group).contains(host.nodeId()))
+              || (before != null && before.result != null && before.result.status() == Status.OK)) {
+            return null;
+          }
+          if (before == null || before.result != null || !before.proposer.isAlive()) {
+            last[0] = propose(proposer(host, before), group, 0, process -> false);
+          }
+          return "a proposal of host "
+              + host.id()
+              + " in group "
+              + group.group().group()
+              + "; it got "
+              + (before == null ? null : before.result);
+        });
+  }
+
+  /** Returns the master that a refusal has named, if nodes do not forward; otherwise the host. */
+  private Host proposer(Host host, @Nullable Command before) {
+    if (swarm.forwards
+        || before == null
+        || before.result == null
+        || before.result.status() != Status.NOT_MASTER) {
+      return host;
+    }
+    return before
+        .result
+        .master()
+        .map(master -> hosts.get(master.nodeId() - 1))
+        .filter(Host::isOpen)
+        .orElse(host);
+  }
+
+  /** A version cannot rise while a member is lost. */
+  private @Nullable String missingVersion(ReferenceExecution group) {
+    List<Host> members = soundMembers(group);
+    if (group.version() == operator.newest() || members.size() < members(group).size()) {
+      return null;
+    }
+    if (!releases.risesByItself()) {
+      operator.raise(members.get(0), group);
+    }
+    return "version " + operator.newest() + " in group " + group.group().group();
+  }
+
+  private @Nullable String missingState(ReferenceExecution group) {
+    int id = group.group().group();
+    long last = group.group().chosen().size();
+    for (Host host : soundMembers(group)) {
+      ReleasedMachine machine = releases.machine(host, id);
+      if (machine == null || group.group().observed(host).appliedUpTo() < last) {
+        return "instance " + last + " of group " + id + " on host " + host.id();
+      }
+      String difference = group.difference(machine.state, last);
+      if (difference != null) {
+        group.fail(
+            ReferenceExecution.EQUAL_STATES, "at the end, on host %d, %s", host.id(), difference);
+      }
+    }
+    Command waiting = group.unanswered();
+    return waiting == null ? null : "the result of " + waiting + " in group " + id;
+  }
+
+  private @Nullable String unanswered() {
+    if (asking.stream().anyMatch(SimProcess::isAlive)) {
+      return "the answer to a query";
+    }
+    List<String> calls = operator.waitingCalls();
+    return calls.isEmpty() ? null : "the results of " + calls;
+  }
+}

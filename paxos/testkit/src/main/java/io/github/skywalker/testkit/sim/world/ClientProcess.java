@@ -1,0 +1,107 @@
+package io.github.skywalker.testkit.sim.world;
+
+import io.github.skywalker.api.Address;
+import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.network.requests.ClientDestinations;
+import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.network.requests.RequestRouter;
+import io.github.skywalker.util.RunLoop;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+
+/** A process that runs the code of a client, with simulated connections and the true time. */
+public final class ClientProcess {
+
+  /** The number of the clients' host in the {@link NetworkConditions}. No node runs there. */
+  public static final int HOST = 0;
+
+  public static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private final Fabric fabric;
+  private final SimClientTransport transport;
+  private final ClientDestinations destinations;
+
+  /** Starts a client that knows the address of one host. */
+  public ClientProcess(Script script, Host first, RequestRouter.Limits limits) {
+    this.fabric = script.fabric;
+    Loop loop = new Loop();
+    this.transport = new SimClientTransport(fabric, loop);
+    Address address = new Address(first.member().host(), first.member().port());
+    this.destinations =
+        new ClientDestinations(
+            loop,
+            fabric.scheduler()::now,
+            transport,
+            loop,
+            new ClientDestinations.Options(List.of(address), "", limits, script.random.nextLong()));
+    destinations.start();
+    script.call("a connected client", () -> destinations.connectWithin(TIMEOUT.toNanos()));
+  }
+
+  public ClientDestinations destinations() {
+    return destinations;
+  }
+
+  public SimClientTransport transport() {
+    return transport;
+  }
+
+  public CompletableFuture<ProposeResult> propose(String group, byte[] value) {
+    CompletableFuture<ProposeResult> result = new CompletableFuture<>();
+    destinations
+        .router()
+        .propose(GroupKey.of(group), value, ProposeOptions.DEFAULT, TIMEOUT, result::complete);
+    return result;
+  }
+
+  public CompletableFuture<byte[]> query(String group) {
+    return destinations
+        .router()
+        .query(
+            GroupKey.of(group),
+            OptionalInt.empty(),
+            new byte[0],
+            ReadConsistency.LINEARIZABLE,
+            TIMEOUT);
+  }
+
+  /** Runs each task as one event. */
+  private final class Loop implements RunLoop {
+    private boolean isRunning;
+
+    @Override
+    public void execute(Runnable task) {
+      fabric.scheduler().after(0, () -> run(task));
+    }
+
+    @Override
+    public Timer at(long nanos, Runnable task) {
+      boolean[] isCancelled = new boolean[1];
+      fabric.scheduler().at(nanos, () -> run(isCancelled[0] ? () -> {} : task));
+      return () -> isCancelled[0] = true;
+    }
+
+    private void run(Runnable task) {
+      fabric.trace().mix(fabric.scheduler().now());
+      isRunning = true;
+      try {
+        task.run();
+      } catch (RuntimeException | Error fault) {
+        fabric.judge().fail("no task throws", "a client: %s", fault);
+      }
+      isRunning = false;
+    }
+
+    @Override
+    public boolean inLoop() {
+      return isRunning;
+    }
+
+    @Override
+    public void close() {}
+  }
+}

@@ -1,0 +1,176 @@
+package io.github.skywalker.testkit.sim.world;
+
+import io.github.skywalker.api.Address;
+import io.github.skywalker.network.requests.ClientTransport;
+import io.github.skywalker.network.requests.Requester;
+import io.github.skywalker.proto.GroupReply;
+import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.proto.Hello;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+
+/** The connections of a {@link ClientProcess}. Each keeps the order of its messages. */
+public final class SimClientTransport implements ClientTransport {
+
+  /** The longest time until a client notices that the process of a node has ended. */
+  private static final long WATCH_NANOS = 100 * Scheduler.MILLIS;
+
+  private static final int MAX_VALUE_BYTES = 1 << 20;
+
+  private final Fabric fabric;
+  private final Executor loop;
+  private final List<Connection> connections = new ArrayList<>();
+  private final List<GroupRequest> proposals = new ArrayList<>();
+  private boolean losesNextResult;
+
+  SimClientTransport(Fabric fabric, Executor loop) {
+    this.fabric = fabric;
+    this.loop = loop;
+  }
+
+  /** Returns all proposals that the client has sent, including repetitions. */
+  public List<GroupRequest> proposals() {
+    return proposals;
+  }
+
+  public void loseNextResult() {
+    losesNextResult = true;
+  }
+
+  @Override
+  public Line connect(Address node, Listener listener) {
+    fabric.figures().count("connections of clients");
+    Connection connection = new Connection(Host.withPort(node.port()), listener);
+    connections.add(connection);
+    fabric.hop(
+        ClientProcess.HOST,
+        connection.host,
+        connection::arrive,
+        () -> connection.closeSoon("it has not answered"));
+    return connection;
+  }
+
+  @Override
+  public void close() {
+    List.copyOf(connections).forEach(connection -> connection.close("the connection was closed"));
+  }
+
+  /** One direction of a connection. A message is lost if the link is cut. */
+  private final class Direction {
+    private final int from;
+    private final int to;
+    private long lastArrival;
+
+    Direction(int from, int to) {
+      this.from = from;
+      this.to = to;
+    }
+
+    void carry(Runnable arrival) {
+      if (!fabric.conditions().isCut(from, to)) {
+        long due = fabric.scheduler().now() + fabric.conditions().delay(from, to);
+        lastArrival = Math.max(lastArrival, due);
+        fabric.scheduler().at(lastArrival, arrival);
+      }
+    }
+  }
+
+  private final class Connection implements Line, Requester {
+    private final int host;
+    private final Listener listener;
+    private final Direction toNode;
+    private final Direction toClient;
+    private SimNetwork node;
+    private boolean isClosed;
+
+    Connection(int host, Listener listener) {
+      this.host = host;
+      this.listener = listener;
+      this.toNode = new Direction(ClientProcess.HOST, host);
+      this.toClient = new Direction(host, ClientProcess.HOST);
+    }
+
+    void arrive() {
+      node = fabric.at(host);
+      if (node == null || node.visitors() == null) {
+        closeSoon("it refuses the connection");
+        return;
+      }
+      watch();
+      node.run(
+          () -> {
+            Hello answer =
+                Hello.newBuilder()
+                    .setCard(node.visitors().card())
+                    .setMaxValueBytes(MAX_VALUE_BYTES)
+                    .setNamesNodes(true)
+                    .build();
+            tell(() -> listener.opened(answer));
+          });
+    }
+
+    private void watch() {
+      if (!node.process().isAlive()) {
+        closeSoon("it has closed the connection");
+      } else if (!isClosed) {
+        fabric.scheduler().after(WATCH_NANOS, this::watch);
+      }
+    }
+
+    private void tell(Runnable event) {
+      toClient.carry(() -> loop.execute(() -> tellUnlessClosed(event)));
+    }
+
+    private void tellUnlessClosed(Runnable event) {
+      if (!isClosed) {
+        event.run();
+      }
+    }
+
+    @Override
+    public void send(List<GroupRequest> requests) {
+      requests.stream()
+          .filter(request -> request.getKind() == GroupRequest.Kind.PROPOSE)
+          .forEach(proposals::add);
+      toNode.carry(() -> node.run(() -> node.visitors().received(this, requests)));
+    }
+
+    @Override
+    public boolean hasRoom(long maxBytes) {
+      return true;
+    }
+
+    void closeSoon(String reason) {
+      loop.execute(() -> close(reason));
+    }
+
+    @Override
+    public void close(String reason) {
+      if (!isClosed) {
+        isClosed = true;
+        connections.remove(this);
+        listener.closed(reason);
+      }
+    }
+
+    @Override
+    public boolean isClient() {
+      return true;
+    }
+
+    @Override
+    public long owner() {
+      return 1;
+    }
+
+    @Override
+    public void reply(GroupReply reply) {
+      if (losesNextResult && reply.getKind() == GroupReply.Kind.DONE) {
+        losesNextResult = false;
+      } else {
+        tell(() -> listener.received(List.of(reply)));
+      }
+    }
+  }
+}
