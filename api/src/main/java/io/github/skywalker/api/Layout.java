@@ -84,6 +84,16 @@ public record Layout(
     public boolean lacksReplicas() {
       return replicas.stream().filter(Replica::isVoting).count() < wantedReplicas;
     }
+
+    /** Whether more than half of the members vote. */
+    public boolean hasMajority() {
+      return 2 * replicas.stream().filter(Replica::isVoting).count() > replicas.size();
+    }
+
+    /** Whether a node is a member. */
+    public boolean hasMember(int nodeId) {
+      return replicas.stream().anyMatch(replica -> replica.nodeId() == nodeId);
+    }
   }
 
   /** Returns the group with a name. */

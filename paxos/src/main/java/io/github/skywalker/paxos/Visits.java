@@ -31,8 +31,6 @@ import java.util.function.Supplier;
  * without knowing node ids. A program can do so before it starts its node, to decide with which id
  * and founding members it starts. Visits use the cluster name and the TLS files of the node.
  *
- * <p>This class serves the services of this project, and is not part of the compatible API.
- *
  * <p>Thread: any.
  */
 public final class Visits implements AutoCloseable {
@@ -56,9 +54,14 @@ public final class Visits implements AutoCloseable {
    * @param node a result of {@link PaxosNode#start}
    * @param note is given the ids of all peers that the node has ever admitted, and returns the
    *     present note, of at most 60 KiB. Thread: network loop.
+   * @throws IllegalArgumentException if the node is managed, or has another origin
    */
   public static Visits of(Node node, Function<Set<Integer>, byte[]> note) {
-    return ((PaxosNode) node).serveVisits(note);
+    if (!(node instanceof PaxosNode started)) {
+      throw new IllegalArgumentException(
+          "Visits need the result of PaxosNode.start; got a " + node.getClass().getName());
+    }
+    return started.serveVisits(note);
   }
 
   /**
@@ -68,6 +71,7 @@ public final class Visits implements AutoCloseable {
    * @param note returns the present note. Thread: network loop.
    * @param calls receives each node that connects, and the node id that it expects here. Thread:
    *     network loop.
+   * @throws IOException if the address or the TLS files cannot be used
    */
   public static Visits beforeStart(
       NodeOptions options, Supplier<byte[]> note, ObjIntConsumer<Member> calls) throws IOException {

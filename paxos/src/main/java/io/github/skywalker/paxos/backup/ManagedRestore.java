@@ -94,6 +94,7 @@ public final class ManagedRestore {
   }
 
   private final BackupReader reader;
+  private final List<Host> hosts;
   private final String clusterId;
   private final Map<Address, Member> nodes = new LinkedHashMap<>();
   private final CatalogImage catalog;
@@ -106,6 +107,7 @@ public final class ManagedRestore {
   private ManagedRestore(BackupReader reader, List<Host> hosts, String random) throws IOException {
     BackupManifest manifest = reader.manifest();
     this.reader = reader;
+    this.hosts = hosts;
     this.clusterName = manifest.clusterName();
     String input =
         random
@@ -191,6 +193,11 @@ public final class ManagedRestore {
         reader,
         nodes.stream().sorted(Comparator.comparing(host -> host.address().toString())).toList(),
         random);
+  }
+
+  /** Returns all nodes of the new cluster, ordered by the texts of their addresses. */
+  public List<Host> hosts() {
+    return hosts;
   }
 
   /** Returns the id of the new cluster. Nodes with different ids refuse each other. */

@@ -19,8 +19,8 @@ import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 /**
- * Describes the layout of a managed cluster in rows, for operations and for the admin page. Thread:
- * any.
+ * Describes one layout of a managed cluster in the rows of the operations {@code zones}, {@code
+ * placement} and {@code moves}, for a page that shows them together. Thread: any.
  */
 public final class LayoutRows {
 
@@ -100,7 +100,7 @@ public final class LayoutRows {
               && group.move().isEmpty();
       boolean shrinksLast =
           group.id() == Catalog.GROUP && group.replicas().size() > group.wantedReplicas();
-      boolean hasMajority = hasMajority(group);
+      boolean hasMajority = group.hasMajority();
       for (Layout.Replica replica : group.replicas()) {
         Counts counts = of.apply(replica.nodeId());
         counts.unmovable += isUnmovable ? 1 : 0;
@@ -151,16 +151,6 @@ public final class LayoutRows {
 
   /* Groups. */
 
-  /** Whether a node is a member of a group. */
-  public static boolean isMember(Layout.Group group, int node) {
-    return group.replicas().stream().anyMatch(replica -> replica.nodeId() == node);
-  }
-
-  /** Whether more than half of the members of a group vote. */
-  public static boolean hasMajority(Layout.Group group) {
-    return 2 * voting(group) > group.replicas().size();
-  }
-
   private static long voting(Layout.Group group) {
     return group.replicas().stream().filter(Layout.Replica::isVoting).count();
   }
@@ -194,7 +184,7 @@ public final class LayoutRows {
             .with("type", group.type())
             .with("wanted", group.wantedReplicas())
             .with("voting", voting(group))
-            .with("majority", hasMajority(group))
+            .with("majority", group.hasMajority())
             .with("members", members)
             .with("addresses", members.stream().map(this::address).toList())
             .with("zones", members.stream().map(this::zone).toList())

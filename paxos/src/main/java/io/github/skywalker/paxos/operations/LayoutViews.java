@@ -3,14 +3,13 @@ package io.github.skywalker.paxos.operations;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Turns the rows of {@link LayoutRows} into texts for people. */
-public final class LayoutViews {
+final class LayoutViews {
 
   private LayoutViews() {}
 
@@ -63,7 +62,7 @@ public final class LayoutViews {
     return table.toString();
   }
 
-  private static String name(Row group) {
+  static String name(Row group) {
     return group.is("group", Catalog.GROUP) ? "(catalog)" : group.text("name");
   }
 
@@ -120,7 +119,7 @@ public final class LayoutViews {
     return table.toString();
   }
 
-  private static String progress(Row move) {
+  static String progress(Row move) {
     return switch (move.text("step")) {
       case "CHECKPOINT" ->
           String.format(
@@ -136,26 +135,5 @@ public final class LayoutViews {
               move.number("chosenUpTo"));
       default -> "changing the members";
     };
-  }
-
-  /**
-   * Describes in one line how far a node is drained.
-   *
-   * @param node its row of {@code zones}
-   * @param moves the rows of {@code moves}
-   */
-  public static String draining(Row node, List<Row> moves) {
-    List<Row> own = moves.stream().filter(move -> move.is("from", node.text("node"))).toList();
-    return "replicas left: "
-        + node.text("replicas")
-        + ", moving: "
-        + own.size()
-        + own.stream()
-            .min(Comparator.comparing(move -> move.number("percent")))
-            .map(move -> "; slowest: " + name(move) + ", " + progress(move))
-            .orElse("")
-        + node.all("obstacle").stream()
-            .map(obstacle -> "; " + obstacle)
-            .collect(Collectors.joining());
   }
 }

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry of the table {@link Operations}. The methods that return an operation build the entry;
- * it does not change afterwards.
+ * An entry of the table {@link Operations}. It does not change after the table is built. Thread:
+ * any.
  */
 public final class Operation {
 

@@ -28,6 +28,7 @@ public record Parameter(
   public enum Kind {
     /** An {@code int}. */
     NUMBER,
+    /** Any word that the check accepts. */
     TEXT,
     /** "true" or "false". On a command line, it is an option without a value. */
     FLAG

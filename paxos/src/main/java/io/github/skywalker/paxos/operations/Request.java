@@ -138,7 +138,7 @@ public record Request(Operation operation, List<String> arguments, int node) {
     // All nodes follow the catalog.
     managed
         .filter(group -> group.id() != Catalog.GROUP)
-        .ifPresent(group -> targets.removeIf(each -> !LayoutRows.isMember(group, each.nodeId())));
+        .ifPresent(group -> targets.removeIf(each -> !group.hasMember(each.nodeId())));
     List<CompletableFuture<Report>> answers = new ArrayList<>();
     for (Member each : targets) {
       answers.add(

@@ -4,13 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** A text table. Each column is as wide as its longest entry. */
+/** A text table. Each column is as wide as its longest entry. Not thread-safe. */
 public final class TextTable {
 
   private static final String GAP = "  ";
 
   private final List<List<String>> rows = new ArrayList<>();
 
+  /** Creates a table without rows. */
   public TextTable(String... headings) {
     rows.add(List.of(headings));
   }

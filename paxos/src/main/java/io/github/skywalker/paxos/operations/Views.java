@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Turns the rows of operations into texts for people. */
-public final class Views {
+final class Views {
 
   private static final Pattern FIELD = Pattern.compile("\\{(\\w+)}");
 
@@ -178,7 +178,7 @@ public final class Views {
     return row.is("isMaster", true) ? "master" : phase.equals("idle") ? "member" : phase;
   }
 
-  private static String fetching(Row row) {
+  static String fetching(Row row) {
     return row.has("fetchingFrom")
         ? String.format(
             Locale.ROOT,
@@ -187,21 +187,5 @@ public final class Views {
             row.number("fetchedBytes") >> 10,
             row.number("totalBytes") >> 10)
         : "";
-  }
-
-  /** Describes in one line how far a node has caught up, from its rows of {@code report}. */
-  public static String catchingUp(int node, List<Row> report) {
-    long applied = report.stream().mapToLong(row -> row.number("appliedUpTo")).sum();
-    return "node "
-        + node
-        + " is catching up: "
-        + applied
-        + " instances applied in "
-        + report.size()
-        + " groups"
-        + report.stream()
-            .filter(row -> row.has("fetchingFrom"))
-            .map(row -> "; group " + row.number("group") + " " + fetching(row))
-            .collect(Collectors.joining());
   }
 }

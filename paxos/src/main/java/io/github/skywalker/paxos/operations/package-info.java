@@ -7,7 +7,9 @@
  * and the shells of the services only transport words and rows, and have no code for single
  * operations.
  *
- * <p>The names of operations and fields stay compatible. The classes of this package may change.
+ * <p>A front end makes a {@link io.github.skywalker.paxos.operations.Request} of the words of its
+ * user, runs it through a node, and shows the {@link io.github.skywalker.paxos.operations.Report}.
+ * The names of operations, parameters and fields stay compatible. Texts for people may change.
  */
 @NullMarked
 package io.github.skywalker.paxos.operations;

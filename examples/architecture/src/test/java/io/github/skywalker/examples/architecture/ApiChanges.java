@@ -9,6 +9,7 @@ import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
 import japicmp.model.JApiCompatibilityChangeType;
 import japicmp.model.JApiHasChangeStatus;
+import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
@@ -21,6 +22,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -40,8 +42,13 @@ record ApiChanges(List<String> breaches, boolean hasAdditions) {
     JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
     options.setAccessModifier(AccessModifier.PROTECTED);
     options.setClassPathMode(JarArchiveComparatorOptions.ClassPathMode.TWO_SEPARATE_CLASSPATHS);
-    options.setOldClassPath(List.of(older.toString()));
-    options.setNewClassPath(List.of(newer.toString()));
+    options.setOldClassPath(withLibraries(older));
+    options.setNewClassPath(withLibraries(newer));
+    // Hidden classes of a release may extend internal types that are gone.
+    options
+        .getIgnoreMissingClasses()
+        .setIgnoreMissingClassRegularExpression(
+            List.of(Pattern.compile(Pattern.quote(Rules.ROOT) + ".*")));
     List<String> breaches = new ArrayList<>();
     boolean hasAdditions = false;
     try (Archive before = new Archive(older);
@@ -80,6 +87,14 @@ record ApiChanges(List<String> breaches, boolean hasAdditions) {
       }
     }
     return new ApiChanges(breaches, hasAdditions);
+  }
+
+  /** Returns a class path on which japicmp finds the supertypes from other libraries. */
+  private static List<String> withLibraries(Path archive) {
+    return Stream.concat(
+            Stream.of(archive.toString()),
+            Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1)))
+        .toList();
   }
 
   private static boolean isVisible(Class<?> type) {

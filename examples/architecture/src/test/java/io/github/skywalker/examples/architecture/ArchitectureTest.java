@@ -4,23 +4,24 @@ import static io.github.skywalker.examples.architecture.Rules.ROOT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Applies the {@link Rules} to the classes of all modules, and to samples that break them. */
 class ArchitectureTest {
@@ -58,6 +59,9 @@ class ArchitectureTest {
       storage       | String uptime = "/proc/uptime";
       examples.echo | io.github.skywalker.storage.LogStore field;
       examples.echo | io.github.skywalker.paxos.core.Replica field;
+      examples.saber   | Object world = new io.github.skywalker.paxos.runtime.SystemWorld();
+      examples.service | io.github.skywalker.paxos.tool.logging.LogSetup field;
+      examples.ledger  | io.github.skywalker.examples.journey.server.Server field;
       """;
 
   private static final Map<Path, String> MODULES = new HashMap<>();
@@ -67,14 +71,7 @@ class ArchitectureTest {
   @BeforeAll
   static void importAllModules() throws IOException {
     ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);
-    for (Path parent : List.of(Builds.ROOT, Builds.ROOT.resolve("examples"))) {
-      Pattern.compile("<module>(.+)</module>")
-          .matcher(Files.readString(parent.resolve("pom.xml")))
-          .results()
-          .map(found -> Builds.ROOT.relativize(parent.resolve(found.group(1))).toString())
-          .filter(module -> Files.exists(Builds.ROOT.resolve(module).resolve("src/main")))
-          .forEach(module -> MODULES.put(Builds.classes(module), module));
-    }
+    Builds.modules().forEach(module -> MODULES.put(Builds.classes(module), module));
     classes = new ClassFileImporter().importPaths(MODULES.keySet());
     rules = new Rules(classes);
   }
@@ -104,6 +101,35 @@ class ArchitectureTest {
   @Test
   void eachModuleUsesOnlyTheAllowedModulesAndLibraries() {
     rules.modules().check(classes);
+  }
+
+  @Test
+  void promisedTypesNameOnlyPromisedTypes() {
+    assertEquals(
+        List.of(),
+        PromisedApi.PACKAGES.stream().filter(name -> !classes.containPackage(name)).toList());
+    rules.signatures().check(classes);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "public Clock field;",
+        "protected void call(java.util.List<? extends Clock[]> clocks) {}",
+        "public <T extends Clock> void call() {}",
+        "public interface Nested extends Clock {}",
+        "static class Hidden {} public Hidden field;",
+        "static class Hidden extends Exception {} public void call() throws Hidden {}"
+      })
+  void anInternalTypeInASignatureIsFound(String member, @TempDir Path directory)
+      throws IOException {
+    String source = "import io.github.skywalker.util.Clock; public class Sample { " + member + " }";
+    JavaClasses sample =
+        new ClassFileImporter().importPath(Builds.compile(directory, Map.of(ROOT + "api", source)));
+
+    String report = new Rules(sample).signatures().evaluate(sample).getFailureReport().toString();
+
+    assertTrue(report.contains(" exposes "), report);
   }
 
   @Test

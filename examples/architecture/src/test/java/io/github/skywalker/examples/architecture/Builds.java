@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
 
 /** The classes to check: those of this build, and small samples that break a rule. */
@@ -17,6 +18,21 @@ final class Builds {
       Path.of(System.getProperty("basedir", "")).toAbsolutePath().resolve("../..").normalize();
 
   private Builds() {}
+
+  /** The modules that have main code, such as {@code paxos/admin}. */
+  static List<String> modules() throws IOException {
+    List<String> modules = new ArrayList<>();
+    for (Path parent : List.of(ROOT, ROOT.resolve("examples"))) {
+      Pattern.compile("<module>(.+)</module>")
+          .matcher(Files.readString(parent.resolve("pom.xml")))
+          .results()
+          .map(found -> ROOT.relativize(parent.resolve(found.group(1))).toString())
+          .map(module -> module.replace('\\', '/'))
+          .filter(module -> Files.exists(ROOT.resolve(module).resolve("src/main")))
+          .forEach(modules::add);
+    }
+    return modules;
+  }
 
   /** The compiled classes of a module, such as {@code paxos/admin}. */
   static Path classes(String module) {

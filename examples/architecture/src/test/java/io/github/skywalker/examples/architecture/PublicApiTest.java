@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -18,15 +19,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compares the public API with that of the last release: the packages {@code api}, {@code client}
- * and {@code paxos.backup}, and {@link PaxosNode}. {@code .ci/released-data} writes the classes of
- * the release.
+ * Compares the {@link PromisedApi} with that of the last release. {@code .ci/released-data} writes
+ * the classes of the release.
  */
 class PublicApiTest {
 
   private static final String LAST_RELEASE = "0.3.0";
-  private static final String API =
-      "io/github/skywalker/(api/|client/|paxos/backup/|paxos/PaxosNode)[^/]*\\.class";
 
   /** A verdict, and a type before and after a change. */
   private static final String CHANGES =
@@ -70,10 +68,8 @@ class PublicApiTest {
             Path.of("src/test/resources/released-api", LAST_RELEASE + ".zip"),
             archive(
                 "present",
-                API,
-                Builds.classes("api"),
-                Builds.classes("network/client"),
-                Builds.classes("paxos")));
+                PromisedApi::contains,
+                Builds.modules().stream().map(Builds::classes).toArray(Path[]::new)));
 
     assertEquals(
         "",
@@ -114,19 +110,21 @@ class PublicApiTest {
     }
     return archive(
         "samples-" + column,
-        ".*\\.class",
+        type -> true,
         Builds.compile(directory.resolve("column-" + column), sources));
   }
 
-  /** Packs the files whose names match a pattern, since japicmp reads only archives. */
-  private Path archive(String name, String pattern, Path... folders) throws IOException {
+  /** Packs the classes whose names meet a condition, since japicmp reads only archives. */
+  private Path archive(String name, Predicate<String> isWanted, Path... folders)
+      throws IOException {
     Path archive = directory.resolve(name + ".jar");
     try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(archive))) {
       for (Path folder : folders) {
         try (Stream<Path> files = Files.walk(folder)) {
           for (Path file : files.toList()) {
             String entry = folder.relativize(file).toString().replace('\\', '/');
-            if (entry.matches(pattern)) {
+            if (entry.endsWith(".class")
+                && isWanted.test(entry.replace(".class", "").replace('/', '.'))) {
               out.putNextEntry(new ZipEntry(entry));
               Files.copy(file, out);
             }

@@ -1,5 +1,8 @@
 package io.github.skywalker.examples.architecture;
 
+import static com.tngtech.archunit.core.domain.JavaModifier.PROTECTED;
+import static com.tngtech.archunit.core.domain.JavaModifier.PUBLIC;
+import static com.tngtech.archunit.core.domain.JavaModifier.SYNTHETIC;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
@@ -9,6 +12,9 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaMember;
+import com.tngtech.archunit.core.domain.JavaType;
+import com.tngtech.archunit.core.domain.properties.HasModifiers;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
@@ -23,6 +29,7 @@ import java.lang.module.ModuleFinder;
 import java.lang.module.ModuleReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -64,11 +71,6 @@ final class Rules {
               "api util proto storage network machine" + LEVELDB + GUAVA + PROTOBUF + NETTY),
           entry("testkit", "api util proto storage network machine paxos" + PROTOBUF));
 
-  /** The modules that examples may use. They may use any library. */
-  private static final Set<String> FOR_EXAMPLES =
-      Set.of(
-          "api", "api.metrics", "client", "paxos", "paxos.admin", "paxos.tool", "examples.service");
-
   private static final String CORE = ROOT + "paxos.core";
   private static final String PEERS = ROOT + "paxos.peers";
   private static final String READS = CORE + ".WaitingReads";
@@ -107,8 +109,60 @@ final class Rules {
     this.all = all;
   }
 
+  /** Examples may use any library, the promised API, and the module {@code examples/service}. */
   ArchRule modules() {
     return classes().should(useOnly("the allowed modules and libraries", Rules::moduleMayUse));
+  }
+
+  /** A program can use each promised type and member without naming an internal type. */
+  ArchRule signatures() {
+    return classes()
+        .that(
+            DescribedPredicate.describe(
+                "are promised", type -> PromisedApi.contains(type.getName()) && isVisible(type)))
+        .should(
+            new ArchCondition<>("name only promised types in their signatures") {
+              @Override
+              public void check(JavaClass from, ConditionEvents events) {
+                signatureTypes(from)
+                    .filter(to -> to.getName().startsWith(ROOT))
+                    .filter(to -> !PromisedApi.contains(to.getName()) || !isVisible(to))
+                    .forEach(
+                        to ->
+                            events.add(
+                                SimpleConditionEvent.violated(
+                                    from, from.getName() + " exposes " + to.getName())));
+              }
+            });
+  }
+
+  private static Stream<JavaClass> signatureTypes(JavaClass type) {
+    List<JavaClass> thrown =
+        type.getCodeUnits().stream()
+            .filter(Rules::isOpen)
+            .flatMap(unit -> unit.getExceptionTypes().stream())
+            .toList();
+    Stream<JavaType> others =
+        Stream.<Collection<? extends JavaType>>of(
+                type.getSuperclass().stream().toList(),
+                type.getInterfaces(),
+                type.getTypeParameters(),
+                thrown)
+            .flatMap(Collection::stream);
+    return Stream.concat(
+            others.map(JavaType::getAllInvolvedRawTypes),
+            type.getMembers().stream()
+                .filter(member -> isOpen(member) && !member.getModifiers().contains(SYNTHETIC))
+                .map(JavaMember::getAllInvolvedRawTypes))
+        .flatMap(Set::stream);
+  }
+
+  private static boolean isVisible(JavaClass type) {
+    return isOpen(type) && type.getEnclosingClass().map(Rules::isVisible).orElse(true);
+  }
+
+  private static boolean isOpen(HasModifiers part) {
+    return part.getModifiers().contains(PUBLIC) || part.getModifiers().contains(PROTECTED);
   }
 
   ArchRule core() {
@@ -187,10 +241,7 @@ final class Rules {
       String other = moduleOf(to);
       return other.equals(module)
           || allowed.contains(other)
-          || (isExample
-              && FOR_EXAMPLES.contains(other)
-              && !isWithin(to, CORE)
-              && !isWithin(to, PEERS));
+          || (isExample && (PromisedApi.contains(to) || other.equals("examples.service")));
     }
     return isExample
         || JAVA.contains(packageOf(to))

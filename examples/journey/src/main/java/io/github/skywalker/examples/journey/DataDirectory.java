@@ -1,7 +1,7 @@
 package io.github.skywalker.examples.journey;
 
 import io.github.skywalker.examples.journey.protocol.ClusterName;
-import io.github.skywalker.paxos.runtime.DataPaths;
+import io.github.skywalker.paxos.DataPaths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

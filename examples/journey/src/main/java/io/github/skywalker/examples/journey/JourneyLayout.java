@@ -1,27 +1,63 @@
 package io.github.skywalker.examples.journey;
 
+import io.github.skywalker.api.Address;
 import io.github.skywalker.examples.journey.protocol.ClusterName;
+import io.github.skywalker.examples.journey.server.Server;
 import io.github.skywalker.examples.service.cli.LaunchCommand;
+import io.github.skywalker.paxos.backup.ManagedRestore;
 import io.github.skywalker.paxos.backup.Restore;
 import io.github.skywalker.paxos.tool.DataLayout;
 import io.github.skywalker.paxos.tool.NewNodeFlags;
 import io.github.skywalker.paxos.tool.RecoverCommand;
 import io.github.skywalker.paxos.tool.RestoreCommand;
+import io.github.skywalker.paxos.tool.RestoreManagedCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IModelTransformer;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** The name of a journey cluster and its data directories, for a restore or a recovery. */
 final class JourneyLayout implements DataLayout {
+
+  private static final int JOIN_ADDRESSES = 3;
 
   /** The command {@code journey restore}. */
   @Command(name = "restore")
   static final class FromBackup extends RestoreCommand {
     FromBackup() {
       super(new JourneyLayout());
+    }
+  }
+
+  /** The command {@code journey restore-managed}. */
+  @Command(
+      name = "restore-managed",
+      modelTransformer = WholeBackupsOnly.class,
+      description = {
+        "Creates the data directory of a server from the backup of a cluster that was started with"
+            + " --join.",
+        "Run it once for each server of the new cluster, with the same backup and --nodes, and from"
+            + " the second server on with --cluster-id. Never use it to replace a server of a"
+            + " running cluster."
+      })
+  static final class FromManagedBackup extends RestoreManagedCommand {
+    FromManagedBackup() {
+      super(new JourneyLayout());
+    }
+  }
+
+  /** Removes the options for another name and for an incomplete backup. */
+  static final class WholeBackupsOnly implements IModelTransformer {
+    @Override
+    public CommandSpec transform(CommandSpec command) {
+      return command
+          .remove(command.findOption("--cluster"))
+          .remove(command.findOption("--accept-data-loss"));
     }
   }
 
@@ -65,5 +101,56 @@ final class JourneyLayout implements DataLayout {
               + '"');
     }
     return groups;
+  }
+
+  @Override
+  public void check(ManagedRestore restore) {
+    if (!(restore.clusterName() + "-").startsWith(Server.MANAGED_NAME + "-")) {
+      throw new IllegalArgumentException(
+          "--from is not the backup of a journey cluster, but that of the cluster \""
+              + restore.clusterName()
+              + '"');
+    }
+    if (!restore.missingGroups().isEmpty()) {
+      throw new IllegalArgumentException(
+          "The backup lacks the groups "
+              + restore.missingGroups()
+              + ", so no group would serve their slots. Use a complete backup.");
+    }
+  }
+
+  @Override
+  public void create(ManagedRestore restore, Address own, Path data, PrintWriter out)
+      throws IOException {
+    DataDirectory directory = DataDirectory.of(data);
+    directory.requireEmpty();
+    out.printf(
+        "Creating the server %s in %s, with %d groups%n",
+        own, directory.path(), restore.groupsOf(own).size());
+    out.flush();
+    restore.createNode(own, directory.node());
+    out.printf(
+        "The server is ready. To start it, run%n  %s%n",
+        LaunchCommand.line(startCommand(restore.clusterName(), restore.hosts(), own, directory)));
+    out.flush();
+  }
+
+  private static List<String> startCommand(
+      String clusterName, List<ManagedRestore.Host> hosts, Address own, DataDirectory directory) {
+    String join =
+        hosts.stream()
+            .map(host -> host.address().toString())
+            .sorted()
+            .limit(JOIN_ADDRESSES)
+            .collect(Collectors.joining(","));
+    String zone =
+        hosts.stream().filter(host -> host.address().equals(own)).findFirst().orElseThrow().zone();
+    List<String> words = new ArrayList<>(List.of("server", "--join", join, "--join-only"));
+    words.addAll(List.of("--address", own.toString(), "--zone", zone));
+    if (!clusterName.equals(Server.MANAGED_NAME)) {
+      words.addAll(List.of("--cluster", clusterName.substring(Server.MANAGED_NAME.length() + 1)));
+    }
+    words.addAll(List.of("--data", directory.path().toString()));
+    return words;
   }
 }

@@ -54,7 +54,7 @@ import picocli.CommandLine.Spec;
       BackupCommand.class,
       ImportCommand.class,
       JourneyLayout.FromBackup.class,
-      RestoreManagedCommand.class,
+      JourneyLayout.FromManagedBackup.class,
       JourneyLayout.FromSurvivors.class,
       ReshardCommand.class
     },

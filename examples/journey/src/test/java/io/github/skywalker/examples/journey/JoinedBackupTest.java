@@ -82,6 +82,9 @@ class JoinedBackupTest {
     Address address = new Address("127.0.0.1", FreePorts.find());
     String restore = "restore-managed --from @monday --nodes " + address + " --address " + address;
     assertTrue(run(1, restore + " --data @server-0").contains("is not empty"));
+    assertTrue(run(2, restore).contains("--data"));
+    assertTrue(run(2, restore + " --data @new --accept-data-loss").contains("Unknown option"));
+    assertTrue(run(2, restore + " --data @new --cluster other").contains("Unknown option"));
     run(0, restore + " --data @new");
     hasAllKeys(address);
   }

@@ -36,7 +36,7 @@ final class LayoutPage {
             .filter(
                 group ->
                     host == 0
-                        || LayoutRows.isMember(group, host)
+                        || group.hasMember(host)
                         || group.move().filter(move -> move.to() == host).isPresent())
             .sorted(Comparator.comparingInt(LayoutPage::urgency).reversed())
             .toList();
@@ -64,7 +64,7 @@ final class LayoutPage {
   }
 
   private static int urgency(Layout.Group group) {
-    return (LayoutRows.hasMajority(group) ? 0 : 4)
+    return (group.hasMajority() ? 0 : 4)
         + (group.lacksReplicas() ? 2 : 0)
         + (group.move().isPresent() ? 1 : 0);
   }

@@ -7,7 +7,6 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeReport;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.paxos.operations.LayoutRows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -161,7 +160,7 @@ record Problem(Level level, String title, String reason, String advice) {
   static List<Problem> of(Layout layout) {
     List<Problem> problems = new ArrayList<>();
     List<Layout.Group> stopped =
-        layout.groups().stream().filter(group -> !LayoutRows.hasMajority(group)).toList();
+        layout.groups().stream().filter(group -> !group.hasMajority()).toList();
     if (!stopped.isEmpty()) {
       problems.add(
           new Problem(

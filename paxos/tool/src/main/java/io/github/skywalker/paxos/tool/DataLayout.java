@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.tool;
 
+import io.github.skywalker.api.Address;
+import io.github.skywalker.paxos.backup.ManagedRestore;
 import io.github.skywalker.paxos.backup.Restore;
 import io.github.skywalker.storage.LogTool;
 import io.github.skywalker.storage.disk.Directories;
@@ -7,7 +9,10 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 
-/** The way in which a service names its cluster, and arranges its data directory. */
+/**
+ * The way in which a service names its cluster, and arranges its data directory. The defaults are
+ * those of the command {@code skywalker}: the data directory is that of the node.
+ */
 public interface DataLayout {
 
   /** Returns the directory of the library within the data directory of a stopped node. */
@@ -26,6 +31,28 @@ public interface DataLayout {
     out.printf(
         "Node %d is ready. Start it with the cluster name \"%s\" and the founding members %s.%n",
         node.id(), node.cluster(), node.members());
+    out.flush();
+  }
+
+  /**
+   * Checks the backup of a managed cluster before anything is written. Default: accepts it.
+   *
+   * @throws IllegalArgumentException if the service cannot use the backup
+   */
+  default void check(ManagedRestore restore) {}
+
+  /**
+   * Writes the data directory of a node of a new managed cluster, and prints how to start the node.
+   *
+   * @param data the data directory, as the user has named it
+   */
+  default void create(ManagedRestore restore, Address node, Path data, PrintWriter out)
+      throws IOException {
+    Path directory = Directories.resolve(data);
+    restore.createNode(node, directory);
+    out.printf(
+        "Node %s is ready in %s, with %d groups. Start it with the cluster name \"%s\".%n",
+        node, directory, restore.groupsOf(node).size(), restore.clusterName());
     out.flush();
   }
 }

@@ -1,7 +1,7 @@
 package io.github.skywalker.paxos.tool;
 
 import io.github.skywalker.api.Layout;
-import io.github.skywalker.paxos.operations.LayoutViews;
+import io.github.skywalker.paxos.operations.NodeProgress;
 import io.github.skywalker.paxos.operations.Operations;
 import io.github.skywalker.paxos.operations.Report;
 import io.github.skywalker.paxos.operations.Request;
@@ -49,7 +49,7 @@ final class DrainWait {
       String line =
           node == null
               ? String.join(" ", zones.notes())
-              : LayoutViews.draining(
+              : NodeProgress.draining(
                   node,
                   transport
                       .call(new Request(Operations.named("moves"), List.of(), asked))

@@ -76,7 +76,7 @@ public final class Main {
         .addSubcommand(new BackupCommand())
         .addSubcommand(new RestoreCommand(plain))
         .addSubcommand(new RecoverCommand(plain))
-        .addSubcommand(new RestoreManagedCommand())
+        .addSubcommand(new RestoreManagedCommand(plain))
         .addSubcommand(new RecoverGroupCommand())
         .addSubcommand(new ExportCatalogCommand())
         .addSubcommand(new RecoverCatalogCommand())

@@ -2,13 +2,13 @@ package io.github.skywalker.paxos.tool;
 
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.operations.NodeProgress;
 import io.github.skywalker.paxos.operations.Operation;
 import io.github.skywalker.paxos.operations.Operations;
 import io.github.skywalker.paxos.operations.Parameter;
 import io.github.skywalker.paxos.operations.Report;
 import io.github.skywalker.paxos.operations.Request;
 import io.github.skywalker.paxos.operations.Row;
-import io.github.skywalker.paxos.operations.Views;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.FileAlreadyExistsException;
@@ -226,20 +226,13 @@ public final class OperationRunner {
                 + unreachable.getMessage());
         return report;
       }
-      if (progress(state) <= before) {
+      if (NodeProgress.amount(state) <= before) {
         return report;
       }
-      before = progress(state);
-      progress.println(Views.catchingUp(joining.nodeId(), state));
+      before = NodeProgress.amount(state);
+      progress.println(NodeProgress.catchingUp(joining.nodeId(), state));
       progress.flush();
     }
-  }
-
-  /** Returns a number that grows as long as a node executes instances or fetches a checkpoint. */
-  public static long progress(List<Row> report) {
-    return report.stream()
-        .mapToLong(row -> row.number("appliedUpTo") + row.number("fetchedBytes"))
-        .sum();
   }
 
   /** Prints a result, and returns the exit code. */

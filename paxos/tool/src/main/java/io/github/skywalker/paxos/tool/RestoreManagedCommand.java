@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The command {@code restore-managed}. */
@@ -21,15 +22,15 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     footer = {
       "Example:",
-      "  skywalker restore-managed --from monday --nodes a:7001=east,b:7001=west --address a:7001"
-          + " --data b"
+      "  ${ROOT-COMMAND-NAME} restore-managed --from monday --nodes a:7001=east,b:7001=west"
+          + " --address a:7001 --data b"
     },
     description = {
       "Creates the data directory of a node of a new managed cluster from a backup.",
       "Run it once for each node, with the same backup and nodes, and from the second node on with"
           + " --cluster-id. Never use it to replace a node of a running cluster."
     })
-final class RestoreManagedCommand implements Callable<Integer> {
+public class RestoreManagedCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -38,16 +39,16 @@ final class RestoreManagedCommand implements Callable<Integer> {
       paramLabel = "DIR",
       required = true,
       description =
-          "directory that \"skywalker backup\" has written, or the part of it that --list-files"
-              + " names")
+          "directory that \"${ROOT-COMMAND-NAME} backup\" has written, or the part of it that"
+              + " --list-files names")
   private Path backup = Path.of("");
 
   @Option(
       names = "--nodes",
-      paramLabel = "HOST:PORT=ZONE",
+      paramLabel = "HOST:PORT[=ZONE]",
       split = ",",
       required = true,
-      description = "all nodes of the new cluster")
+      description = "all nodes of the new cluster, with their ports for other nodes")
   private List<String> nodes = List.of();
 
   @Option(
@@ -85,10 +86,17 @@ final class RestoreManagedCommand implements Callable<Integer> {
       description = "restores an incomplete backup, without the groups that it lacks")
   private boolean accepted;
 
+  private final DataLayout layout;
+
+  /** Creates the command for a service with this layout. */
+  public RestoreManagedCommand(DataLayout layout) {
+    this.layout = layout;
+  }
+
   @Override
   public Integer call() throws IOException {
     if (listsFiles == (data != null)) {
-      throw new IllegalArgumentException("Give either --data or --list-files.");
+      throw new ParameterException(spec.commandLine(), "Give either --data or --list-files.");
     }
     PrintWriter out = spec.commandLine().getOut();
     Address node = Address.parse(address);
@@ -98,6 +106,7 @@ final class RestoreManagedCommand implements Callable<Integer> {
         clusterId == null
             ? ManagedRestore.of(from, hosts)
             : ManagedRestore.of(from, hosts, clusterId);
+    layout.check(restore);
     if (data == null) {
       restore.pathsFor(node).forEach(out::println);
       out.flush();
@@ -118,15 +127,11 @@ final class RestoreManagedCommand implements Callable<Integer> {
         return RecoverCommand.unconfirmed(spec, "created");
       }
     }
-    Path directory = Directories.resolve(data);
     restore
         .clusterName(name == null ? restore.clusterName() : name)
         .acceptMissingGroups()
-        .onProgress(new ProgressLines(out)::show)
-        .createNode(node, directory);
-    out.printf(
-        "Node %s is ready in %s, with %d groups. Start it with the cluster name \"%s\".%n",
-        node, directory, restore.groupsOf(node).size(), restore.clusterName());
+        .onProgress(new ProgressLines(out)::show);
+    layout.create(restore, node, data, out);
     out.println("The id of the new cluster is " + restore.clusterId() + ".");
     if (clusterId == null && hosts.size() > 1) {
       out.println("Create each other node with --cluster-id " + restore.clusterId());

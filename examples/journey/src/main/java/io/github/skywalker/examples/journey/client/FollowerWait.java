@@ -8,9 +8,8 @@ import io.github.skywalker.examples.journey.protocol.Fields;
 import io.github.skywalker.examples.service.cli.LaunchCommand;
 import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.examples.service.shell.ShellException;
+import io.github.skywalker.paxos.operations.NodeProgress;
 import io.github.skywalker.paxos.operations.Row;
-import io.github.skywalker.paxos.operations.Views;
-import io.github.skywalker.paxos.tool.OperationRunner;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
@@ -40,10 +39,10 @@ record FollowerWait(Servers servers, Router.Pause pause, PrintWriter out, PrintW
         out.printf("node %d follows %d groups%n", follower.nodeId(), report.size());
         return 0;
       }
-      out.println(Views.catchingUp(follower.nodeId(), report));
+      out.println(NodeProgress.catchingUp(follower.nodeId(), report));
       out.flush();
-      idlePolls = OperationRunner.progress(report) > before ? 0 : idlePolls + 1;
-      before = Math.max(before, OperationRunner.progress(report));
+      idlePolls = NodeProgress.amount(report) > before ? 0 : idlePolls + 1;
+      before = Math.max(before, NodeProgress.amount(report));
       pause.millis(POLL_MILLIS);
     }
     err.printf("Node %d makes no progress; see its log.%n", follower.nodeId());

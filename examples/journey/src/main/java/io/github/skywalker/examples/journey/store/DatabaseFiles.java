@@ -3,7 +3,7 @@ package io.github.skywalker.examples.journey.store;
 import com.google.common.io.ByteStreams;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
-import io.github.skywalker.paxos.runtime.DataPaths;
+import io.github.skywalker.paxos.DataPaths;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import com.google.common.base.Throwables;
 import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
 import com.google.common.primitives.Longs;
-import io.github.skywalker.paxos.runtime.DataPaths;
+import io.github.skywalker.paxos.DataPaths;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.JarURLConnection;

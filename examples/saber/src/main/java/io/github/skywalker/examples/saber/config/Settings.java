@@ -2,7 +2,7 @@ package io.github.skywalker.examples.saber.config;
 
 import io.github.skywalker.api.Member;
 import io.github.skywalker.examples.service.net.ListenAddress;
-import io.github.skywalker.paxos.runtime.DataPaths;
+import io.github.skywalker.paxos.DataPaths;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

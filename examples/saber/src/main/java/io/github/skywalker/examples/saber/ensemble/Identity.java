@@ -10,7 +10,7 @@ import io.github.skywalker.examples.saber.config.ServerLine;
 import io.github.skywalker.examples.saber.config.Settings;
 import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.examples.service.net.ListenAddress;
-import io.github.skywalker.paxos.runtime.DataPaths;
+import io.github.skywalker.paxos.DataPaths;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;

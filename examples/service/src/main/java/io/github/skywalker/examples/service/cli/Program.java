@@ -1,7 +1,7 @@
 package io.github.skywalker.examples.service.cli;
 
+import io.github.skywalker.paxos.OutOfMemoryWatch;
 import io.github.skywalker.paxos.PaxosNode;
-import io.github.skywalker.paxos.runtime.OutOfMemoryWatch;
 import io.github.skywalker.paxos.tool.Failures;
 import java.security.Security;
 import java.util.Locale;

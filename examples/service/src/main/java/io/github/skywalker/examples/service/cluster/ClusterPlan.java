@@ -1,7 +1,7 @@
 package io.github.skywalker.examples.service.cluster;
 
 import io.github.skywalker.examples.service.net.Addresses;
-import io.github.skywalker.paxos.runtime.DataPaths;
+import io.github.skywalker.paxos.DataPaths;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,6 +1,6 @@
 package io.github.skywalker.examples.service.files;
 
-import io.github.skywalker.paxos.runtime.DataPaths;
+import io.github.skywalker.paxos.DataPaths;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;

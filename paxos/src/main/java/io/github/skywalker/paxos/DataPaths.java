@@ -1,5 +1,7 @@
-package io.github.skywalker.paxos.runtime;
+package io.github.skywalker.paxos;
 
+import io.github.skywalker.paxos.runtime.SystemWorld;
+import io.github.skywalker.paxos.runtime.World;
 import io.github.skywalker.storage.disk.Directories;
 import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.storage.disk.FileDisk;
@@ -10,7 +12,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Lets a program treat the directories on its command line as the tools of the library do. */
+/**
+ * Finds, inspects and prepares data directories before a node starts, with the same rules as the
+ * node and the command {@code skywalker}.
+ *
+ * <p>Thread: any. All methods block.
+ */
 public final class DataPaths {
 
   /** The name of a file that every data directory of a node has. */
@@ -18,17 +25,34 @@ public final class DataPaths {
 
   private DataPaths() {}
 
-  /** See {@link Directories#resolve(Path)}. */
+  /**
+   * Returns the absolute path of a directory on a command line, without {@code .} and {@code ..}.
+   * As in the operating system, {@code link/..} is the parent of the link's target. The directory
+   * need not exist.
+   *
+   * @throws IOException if the path leads through a file, or through a link without a target
+   */
   public static Path resolve(Path given) throws IOException {
     return Directories.resolve(given);
   }
 
-  /** See {@link Directories#resolve(Path, String)}. */
+  /**
+   * Like {@link #resolve(Path)}, for a directory that may have data. If only the directory that
+   * {@link Path#normalize} names has data, returns that one and logs a warning.
+   *
+   * @param marker the relative path of a file that shows that the directory has data, such as
+   *     {@link #NODE_FILE}
+   * @throws IOException also if both directories have data
+   */
   public static Path resolve(Path given, String marker) throws IOException {
     return Directories.resolve(given, marker);
   }
 
-  /** See {@link Directories#create}. */
+  /**
+   * Creates a directory and its missing parents. Accepts a symbolic link to a directory.
+   *
+   * @throws IOException if the path leads through a file, or through a link without a target
+   */
   public static void create(Path directory) throws IOException {
     Directories.create(directory);
   }
@@ -38,7 +62,13 @@ public final class DataPaths {
     return NodeDirectory.storedNodeId(new FileDisk(), directory);
   }
 
-  /** Gives an empty data directory to a node. Afterwards, the program may add files of its own. */
+  /**
+   * Gives an empty data directory to a node with static groups. Afterwards, the program may add
+   * files of its own. Does not change the owner of a directory that this node has already.
+   *
+   * @throws IOException if the directory is in use, belongs to another node or cluster, or has
+   *     other files
+   */
   public static void format(Path directory, String clusterName, int nodeId) throws IOException {
     World world = new SystemWorld();
     NodeDirectory.open(world.disk(), directory, clusterName, nodeId, world.freshDataId()).close();

@@ -1,14 +1,23 @@
-package io.github.skywalker.paxos.runtime;
+package io.github.skywalker.paxos;
 
 import io.github.skywalker.util.MemoryAlarm;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a program of each {@code OutOfMemoryError} that the library catches. Thread: any. */
+/**
+ * Tells a program of an {@code OutOfMemoryError} that the library has caught, so that the program
+ * can end its process. The nodes of the process close by themselves. A watch lasts as long as the
+ * process.
+ *
+ * <p>Thread: any.
+ */
 public final class OutOfMemoryWatch {
 
   private final MemoryAlarm alarm;
 
-  /** Starts a daemon thread that runs the action after the first error. */
+  /**
+   * Starts a daemon thread that runs the action after the first error. The library reserves a few
+   * megabytes for the action, and repeats it until it returns without an exception.
+   */
   public OutOfMemoryWatch(String threadName, Runnable action) {
     this.alarm = MemoryAlarm.start(threadName, action);
   }

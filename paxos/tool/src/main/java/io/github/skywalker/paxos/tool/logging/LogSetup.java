@@ -1,4 +1,4 @@
-package io.github.skywalker.paxos.tool;
+package io.github.skywalker.paxos.tool.logging;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
