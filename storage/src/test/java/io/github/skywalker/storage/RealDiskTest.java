@@ -32,6 +32,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -247,6 +248,39 @@ class RealDiskTest {
       assertTrue(Thread.interrupted());
       file.force();
     }
+  }
+
+  @Test
+  void anErrorIsNotBlamedOnTheLimitOfOpenFilesWithoutReason() throws IOException {
+    disk.syncDirectory(directory);
+    Path missing = directory.resolve("missing");
+
+    assertThrows(NoSuchFileException.class, () -> disk.syncDirectory(missing));
+    assertThrows(NoSuchFileException.class, () -> disk.open(missing.resolve("file")));
+    assertThrows(NoSuchFileException.class, () -> disk.list(missing));
+  }
+
+  /** Windows refuses the rename until the reader has closed the file. */
+  @Test
+  void aFileIsReplacedAlthoughAReaderHasItOpenForAMoment() throws Exception {
+    Path file = Files.writeString(directory.resolve("file"), "old");
+    Path next = Files.writeString(directory.resolve("next"), "new");
+    FutureTask<Boolean> renamed =
+        new FutureTask<>(
+            () -> {
+              disk.rename(next, file);
+              return true;
+            });
+    Thread renaming = new Thread(renamed);
+    try (Disk.DiskFile reader = disk.open(file)) {
+      renaming.start();
+      while (!renamed.isDone() && renaming.getState() != Thread.State.TIMED_WAITING) {
+        Thread.onSpinWait();
+      }
+      assertEquals(3, reader.size());
+    }
+    assertTrue(renamed.get());
+    assertEquals("new", Files.readString(file));
   }
 
   @Test

@@ -1,7 +1,9 @@
 package io.github.skywalker.util;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -71,6 +73,8 @@ public final class Descriptors {
     try {
       Files.newByteChannel(Path.of("/")).close();
       return false;
+    } catch (AccessDeniedException | NoSuchFileException otherCause) {
+      return false; // Windows opens no directory as a file, and a sandbox may hide the root.
     } catch (IOException none) {
       return true;
     }

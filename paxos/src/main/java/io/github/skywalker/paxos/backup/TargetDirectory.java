@@ -118,6 +118,7 @@ final class TargetDirectory implements Closeable {
       // Deletes the file while holding its lock, so that no lock of another process is deleted.
       disk.delete(path.resolve(LOCK));
       if (!complete && isNew) {
+        lock.close(); // Windows can keep the name of a deleted file until the file is closed.
         disk.delete(path);
       }
     } catch (IOException failed) {

@@ -5,8 +5,10 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.github.skywalker.util.Descriptors;
+import io.github.skywalker.util.OperatingSystem;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -14,12 +16,22 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The real file system. Thread: any. */
 public final class FileDisk implements Disk {
+
+  /**
+   * Windows refuses to replace an open file, and to rename a directory that contains one. Readers,
+   * such as a virus scanner, keep a file open only for a moment.
+   */
+  private static final int RENAME_ATTEMPTS = OperatingSystem.IS_WINDOWS ? 100 : 1;
+
+  private static final Duration RENAME_PAUSE = Duration.ofMillis(20);
 
   /** Creates an instance. Instances have no state of their own. */
   public FileDisk() {
@@ -79,7 +91,28 @@ public final class FileDisk implements Disk {
 
   @Override
   public void rename(Path from, Path to) throws IOException {
-    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    for (int attempt = 1; ; attempt++) {
+      try {
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        return;
+      } catch (NoSuchFileException missing) {
+        throw missing;
+      } catch (FileSystemException refused) {
+        if (attempt == RENAME_ATTEMPTS) {
+          throw refused;
+        }
+        pause();
+      }
+    }
+  }
+
+  /** Like the other calls of a disk, it works on an interrupted thread and keeps the interrupt. */
+  private static void pause() {
+    boolean interrupted = Thread.interrupted();
+    LockSupport.parkNanos(RENAME_PAUSE.toNanos());
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   @Override

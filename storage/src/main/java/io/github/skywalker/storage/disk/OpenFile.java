@@ -3,6 +3,7 @@ package io.github.skywalker.storage.disk;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.github.skywalker.util.Descriptors;
+import io.github.skywalker.util.OperatingSystem;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.AsynchronousFileChannel;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -24,11 +26,16 @@ import org.jspecify.annotations.Nullable;
  * <p>An interrupt closes a {@link java.nio.channels.FileChannel}, even if the thread was
  * interrupted long before. It does not close an {@link AsynchronousFileChannel}. The channel used
  * here has no threads of its own: each operation runs on the calling thread and ends before the
- * call returns.
+ * call returns. On Windows, a thread of the JDK completes the operation while the caller waits.
  */
 final class OpenFile implements Disk.DiskFile {
 
-  private static final CallingThread CALLING_THREAD = new CallingThread();
+  /**
+   * Runs the operations. On Windows it is null, which selects the JDK's shared threads. There, each
+   * channel with its own executor would also start its own thread.
+   */
+  private static final @Nullable ExecutorService EXECUTOR =
+      OperatingSystem.IS_WINDOWS ? null : new CallingThread();
 
   /**
    * The largest part of a heap buffer in one call. The JDK copies each part to a direct buffer of
@@ -70,8 +77,15 @@ final class OpenFile implements Disk.DiskFile {
     }
   }
 
-  /** Makes all earlier creations, renames and deletions in a directory durable. */
+  /**
+   * Makes all earlier creations, renames and deletions in a directory durable. On Windows, Java
+   * cannot open a directory, so the method only checks that it exists.
+   */
   static void syncDirectory(Path directory) throws IOException {
+    if (OperatingSystem.IS_WINDOWS) {
+      directory.getFileSystem().provider().checkAccess(directory);
+      return;
+    }
     try (AsynchronousFileChannel channel = open(directory)) {
       channel.force(true);
     }
@@ -79,7 +93,7 @@ final class OpenFile implements Disk.DiskFile {
 
   private static AsynchronousFileChannel open(Path path, OpenOption... options) throws IOException {
     try {
-      return AsynchronousFileChannel.open(path, Set.of(options), CALLING_THREAD);
+      return AsynchronousFileChannel.open(path, Set.of(options), EXECUTOR);
     } catch (IOException e) {
       throw Descriptors.explain(path, e);
     }
