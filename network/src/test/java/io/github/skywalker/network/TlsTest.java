@@ -11,6 +11,7 @@ import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.util.LogLines;
+import io.github.skywalker.util.Platform;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -339,6 +340,7 @@ class TlsTest {
 
   @Test
   void withoutTlsANodeListensOnlyOnItsConfiguredAddress() throws IOException {
+    Platform.assumeLoopbackAddress("127.0.0.2");
     try (TestNode node = TestNode.start(1)) {
       RawNode.to(node.self).close();
       Member elsewhere = new Member(1, "127.0.0.2", node.self.port());

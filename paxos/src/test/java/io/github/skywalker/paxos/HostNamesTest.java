@@ -8,6 +8,7 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.util.FreePorts;
 import io.github.skywalker.util.LogLines;
+import io.github.skywalker.util.Platform;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -29,6 +30,7 @@ final class HostNamesTest {
 
   @Test
   void aNodeWaitsForItsNameAndIsFoundAtANewAddressWithinSeconds() throws Exception {
+    Platform.assumeLoopbackAddress("127.0.0.3");
     Path hosts = Files.writeString(directory.resolve("hosts"), "");
     Path log = directory.resolve("log");
     try (ChildProcess child =

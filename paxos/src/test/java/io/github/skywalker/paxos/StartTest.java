@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Member;
@@ -29,6 +28,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node owns its address and its data directory before it writes anything. */
@@ -90,8 +91,8 @@ final class StartTest {
 
   /** The process has reached its limit of open files. */
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "the limit is read from /proc")
   void withoutFileDescriptorsANodeContinuesAndAStartNamesTheLimit() throws Exception {
-    assumeTrue(Files.isExecutable(Path.of("/bin/sh")));
     int[] ports = {FreePorts.find(), FreePorts.find()};
     Process hungry = FileLimitProcess.start(directory, 300, ports, 40);
     String said = new String(hungry.getInputStream().readAllBytes(), UTF_8);

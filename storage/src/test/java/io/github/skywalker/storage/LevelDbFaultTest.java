@@ -28,6 +28,7 @@ import org.iq80.leveldb.Options;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that damaged files of LevelDB do not affect the log that uses it as an index. */
@@ -199,6 +200,9 @@ class LevelDbFaultTest {
 
   /** The native library stands for version 0.2.0, to which a node can go back. */
   @Test
+  @EnabledOnOs(
+      architectures = {"amd64", "x86_64"},
+      disabledReason = "needs native LevelDB")
   void theIndexAndTheNativeLibraryReadEachOthersFiles() throws IOException {
     Path directory = data.resolve("another");
     byte[] bytes = {1, 2, 3};

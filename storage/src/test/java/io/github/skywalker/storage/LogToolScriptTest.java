@@ -12,9 +12,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests when the script log-tool builds its jar, with replacements for Maven and Java. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs bash")
 class LogToolScriptTest {
 
   private static final Path SCRIPT = Path.of(System.getProperty("basedir", ""), "log-tool");
@@ -26,6 +29,7 @@ class LogToolScriptTest {
 
   @BeforeEach
   void createProject() throws IOException {
+    root = root.toRealPath(); // As in the script. On macOS, /var is a link to /private/var.
     jar = root.resolve("storage/target/log-tool.jar");
     source = root.resolve("util/src/main/java/Source.java");
     builds = root.resolve("builds");

@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.storage.node.PeerRecord;
+import io.github.skywalker.util.Platform;
 import io.github.skywalker.util.Version;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -64,12 +65,12 @@ class LogToolTest {
   void theDirectoryMayBeNamedThroughLinksOrAsThatOfAService(@TempDir Path service)
       throws IOException {
     Files.createDirectory(service.resolve("lost+found"));
-    Path link = Files.createSymbolicLink(service.resolve("paxos"), data);
+    Path link = Platform.symbolicLink(service.resolve("paxos"), data);
     for (String given : List.of(link + "/", link + "/../" + data.getFileName(), service + "/.")) {
       assertEquals(LogTool.INTACT, run("verify", given), () -> given + ": " + out() + err());
     }
 
-    Files.createSymbolicLink(service.resolve("saber"), data);
+    Platform.symbolicLink(service.resolve("saber"), data);
     assertEquals(LogTool.FAILED, run("verify", service.toString()));
     assertTrue(err().contains("several nodes"), err());
   }

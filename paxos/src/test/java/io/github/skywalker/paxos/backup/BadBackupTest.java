@@ -15,6 +15,7 @@ import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.storage.disk.FileDisk;
 import io.github.skywalker.util.Checksum;
+import io.github.skywalker.util.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -118,7 +119,7 @@ final class BadBackupTest {
   void aLinkInPlaceOfAFileIsRefused() throws IOException {
     Path elsewhere = Files.writeString(directory.resolve("elsewhere"), "content");
     Files.delete(file);
-    Files.createSymbolicLink(file, elsewhere);
+    Platform.symbolicLink(file, elsewhere);
     assertRefused("is not a regular file");
   }
 

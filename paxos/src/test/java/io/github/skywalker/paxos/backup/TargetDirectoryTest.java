@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.LogLines;
+import io.github.skywalker.util.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +39,7 @@ final class TargetDirectoryTest {
     Path volume = directory.resolve("volume");
     Path found = Files.createDirectories(volume.resolve("lost+found")).resolve("12");
     Files.createFile(found);
-    Path link = Files.createSymbolicLink(directory.resolve("link"), volume);
+    Path link = Platform.symbolicLink(directory.resolve("link"), volume);
     try (TargetDirectory target = TargetDirectory.open(link.resolve("."))) {
       Files.createDirectories(target.path().resolve("groups/0"));
     }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest.Item;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.FileDisk;
+import io.github.skywalker.util.Platform;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -208,10 +209,10 @@ final class StagedCheckpointTest {
         below = found.findFirst().orElseThrow().resolve("machine-1001");
       }
       if (directory) {
-        Files.createSymbolicLink(below, outside);
+        Platform.symbolicLink(below, outside);
       } else {
         Files.createDirectory(below);
-        Files.createSymbolicLink(below.resolve("a"), target);
+        Platform.symbolicLink(below.resolve("a"), target);
       }
       assertThrows(DamagedException.class, () -> staged.write(1, 0, "alpha".getBytes(UTF_8)));
       staged.discard();

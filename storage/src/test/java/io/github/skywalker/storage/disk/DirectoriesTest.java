@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.util.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +23,7 @@ class DirectoriesTest {
   void linkToAVolume(@TempDir Path directory) throws IOException {
     root = directory.toRealPath();
     Files.createDirectories(root.resolve("volume/a"));
-    Files.createSymbolicLink(root.resolve("link"), Path.of("volume/a"));
+    Platform.symbolicLink(root.resolve("link"), Path.of("volume/a"));
   }
 
   @ParameterizedTest

@@ -23,6 +23,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the lock of a data directory with a second process. */
@@ -58,6 +60,7 @@ class DirectoryLockTest {
    * A backup within the process does this: closing a file releases all locks of the process on it.
    */
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "a locked file cannot be copied")
   void theLockIsTakenAgainAfterACopyWithinTheProcess() throws Exception {
     try (RealNode node = RealNode.open(data)) {
       node.journal.append(List.of(LogProcess.value(1, 1, 100)));
@@ -88,6 +91,7 @@ class DirectoryLockTest {
    * nothing more.
    */
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "a locked file cannot be copied")
   void aProcessThatTakesTheLockAfterACopyStopsTheFirstNodeWithoutLoss() throws Exception {
     long acknowledged = 0;
     try (RealNode node = RealNode.open(data);

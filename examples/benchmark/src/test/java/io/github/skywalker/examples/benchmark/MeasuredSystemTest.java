@@ -9,9 +9,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how a system of a table is measured. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs sh")
 class MeasuredSystemTest {
 
   private static final Table.Case QUICK = new Table.Case(1, 100, 1);

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
@@ -71,7 +72,10 @@ final class AdminPagesTest {
       assertEquals("http://127.0.0.1:" + (base + 1501), pages.show(2));
     }
     Path token = directory.resolve("admin-token");
-    assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(token)));
+    if (!OS.WINDOWS.isCurrentOs()) {
+      assertEquals(
+          "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(token)));
+    }
     String first = Files.readString(token);
     var again = new AdminPages(plan);
     assertEquals(first, Files.readString(token), again.explain());

@@ -16,6 +16,7 @@ import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.storage.disk.SmallMount;
 import io.github.skywalker.util.FreePorts;
+import io.github.skywalker.util.Platform;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -63,7 +64,7 @@ class DirectoriesTest {
   /** Makes the empty directory {@code volumes/NAME}, and returns the operator's path for it. */
   private String provide(Kind kind, String name) throws IOException {
     Path real = Files.createDirectories(volume(name));
-    Path link = Files.createSymbolicLink(directory.resolve("link-" + name), real);
+    Path link = Platform.symbolicLink(directory.resolve("link-" + name), real);
     if (kind == Kind.MOUNT_POINT) {
       mounts.register(SmallMount.at(real, 1024));
       Files.createDirectory(real.resolve("lost+found"));
@@ -125,7 +126,7 @@ class DirectoriesTest {
     Files.createDirectory(data.resolve("lost+found"));
     for (String name : List.of("paxos", "journey")) {
       Files.createDirectories(volume(name).resolve("lost+found"));
-      Files.createSymbolicLink(data.resolve(name), volume(name));
+      Platform.symbolicLink(data.resolve(name), volume(name));
     }
     String restore = "restore --cluster b --from " + backup + " --data " + data + node;
 
@@ -147,7 +148,7 @@ class DirectoriesTest {
         "recover --cluster b --id 1 --members 1=127.0.0.1:7001 --data unused --from"
       })
   void aLinkToAMissingVolumeAndAFileAreNamedInTheError(String command) throws IOException {
-    Path link = Files.createSymbolicLink(directory.resolve("link"), volume("missing"));
+    Path link = Platform.symbolicLink(directory.resolve("link"), volume("missing"));
     assertRuns(1, command + " " + link.resolve("data"));
     assertTrue(said.toString().contains(link + " is a symbolic link to "), said.toString());
     assertFalse(Files.exists(volume("missing")));

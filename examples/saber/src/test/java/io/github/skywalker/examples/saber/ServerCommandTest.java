@@ -12,6 +12,7 @@ import io.github.skywalker.examples.saber.testing.RawClient;
 import io.github.skywalker.examples.saber.wire.Probe;
 import io.github.skywalker.storage.disk.SmallMount;
 import io.github.skywalker.util.FreePorts;
+import io.github.skywalker.util.Platform;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -179,7 +180,7 @@ class ServerCommandTest {
   @Test
   void aServerUsesAMountPointThatIsNamedThroughALink() throws Exception {
     Path volume = Files.createDirectories(directory.resolve("volumes/data"));
-    Files.createSymbolicLink(directory.resolve("link"), volume);
+    Platform.symbolicLink(directory.resolve("link"), volume);
     SmallMount mount = SmallMount.at(volume, 1024);
     try {
       Files.createDirectory(volume.resolve("lost+found"));

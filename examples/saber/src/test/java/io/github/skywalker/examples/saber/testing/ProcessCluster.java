@@ -8,6 +8,7 @@ import io.github.skywalker.examples.saber.Main;
 import io.github.skywalker.examples.saber.wire.Probe;
 import io.github.skywalker.util.FreePorts;
 import io.github.skywalker.util.Jvm;
+import io.github.skywalker.util.Platform;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -85,6 +86,7 @@ public final class ProcessCluster extends Ensemble {
    * loopback address, where its relays to the other servers listen.
    */
   public static ProcessCluster withRelays(Path directory, String settings) throws Exception {
+    Platform.assumeLoopbackAddress("127.0.0.11");
     List<String> options =
         List.of(
             "-Xmx256m",

@@ -3,6 +3,7 @@ package io.github.skywalker.examples.service.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.github.skywalker.examples.service.cli.FaultyServer.Fault;
 import io.github.skywalker.util.FreePorts;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -68,6 +70,7 @@ class ServerLifetimeTest {
   @ParameterizedTest
   @CsvSource({"true, 143", "false, 0"})
   void aNormalStopKeepsItsStatus(boolean bySignal, int status) throws Exception {
+    assumeFalse(bySignal && OS.WINDOWS.isCurrentOs(), "Windows has no SIGTERM");
     start(Fault.NONE);
     while (!output().contains("listens for clients")) {
       assertFalse(server.waitFor(20, TimeUnit.MILLISECONDS), output());

@@ -19,6 +19,7 @@ import java.util.Collection;
 import java.util.List;
 import org.jline.terminal.impl.DumbTerminal;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how the shell reads commands from texts and terminals. */
@@ -68,9 +69,11 @@ class ShellLoopTest implements ShellLoop.Commands {
     type("g\tm\t\nauth secret\n");
     type("\020\n"); // Ctrl-P
     assertEquals(List.of("get|my kü", "auth|secret", "get|my kü"), executed);
-    assertEquals(
-        PosixFilePermissions.fromString("rw-------"),
-        Files.getPosixFilePermissions(directory.resolve("history")));
+    if (!OS.WINDOWS.isCurrentOs()) {
+      assertEquals(
+          PosixFilePermissions.fromString("rw-------"),
+          Files.getPosixFilePermissions(directory.resolve("history")));
+    }
   }
 
   @Test
