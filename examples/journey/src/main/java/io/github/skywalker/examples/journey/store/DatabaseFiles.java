@@ -54,6 +54,8 @@ final class DatabaseFiles {
             throw new IOException(
                 this + " cannot be locked; stop the program that uses it: " + unusable.getMessage(),
                 unusable);
+        case UNREACHABLE ->
+            throw new IOException(this + " cannot be opened: " + unusable.getMessage(), unusable);
         case BUSY, OTHER -> rebuild(String.valueOf(unusable.getMessage()));
       };
     }

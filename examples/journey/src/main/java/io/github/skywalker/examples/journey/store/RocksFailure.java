@@ -21,6 +21,8 @@ final class RocksFailure extends IOException {
     DISK_FULL,
     /** The database is open elsewhere. */
     IN_USE,
+    /** RocksDB cannot use the path of the database. The files may be intact. */
+    UNREACHABLE,
     /** The database must be opened again. */
     OTHER
   }

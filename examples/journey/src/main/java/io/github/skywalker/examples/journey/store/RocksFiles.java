@@ -48,6 +48,7 @@ final class RocksFiles {
   private static final byte[] APPLIED = {'a'};
 
   private final Path directory;
+  private final NativePath nativePath;
   private final Rocks rocks;
   private final Options options;
   private final RocksDB db;
@@ -61,12 +62,14 @@ final class RocksFiles {
 
   RocksFiles(Path directory, Rocks rocks, int groups) throws IOException {
     this.directory = directory;
+    this.nativePath = NativePath.of(directory);
     this.rocks = rocks;
     this.options = rocks.options(groups);
     try {
-      this.db = RocksDB.open(options, directory.toString());
+      this.db = RocksDB.open(options, nativePath.toString());
     } catch (RocksDBException failure) {
       options.close();
+      nativePath.close();
       throw RocksFailure.translate(failure);
     }
   }
@@ -326,15 +329,17 @@ final class RocksFiles {
    * No write may run at the same time.
    */
   void link(Path links) throws IOException {
-    repeat(
-        () -> {
-          flushBuffers(rocks.waitingFlush);
-          requireNoCompactionBacklog();
-          try (Checkpoint checkpoint = Checkpoint.create(db)) {
-            checkpoint.createCheckpoint(links.toString());
-          }
-        },
-        OnFullDisk.FAIL);
+    try (NativePath target = NativePath.of(links)) {
+      repeat(
+          () -> {
+            flushBuffers(rocks.waitingFlush);
+            requireNoCompactionBacklog();
+            try (Checkpoint checkpoint = Checkpoint.create(db)) {
+              checkpoint.createCheckpoint(target.toString());
+            }
+          },
+          OnFullDisk.FAIL);
+    }
   }
 
   /**
@@ -353,8 +358,9 @@ final class RocksFiles {
 
   /** Verifies all checksums in a directory that {@link #link} has created. */
   void verify(Path links) throws IOException {
-    try (Options reading = rocks.options(1);
-        RocksDB copy = RocksDB.openReadOnly(reading, links.toString())) {
+    try (NativePath source = NativePath.of(links);
+        Options reading = rocks.options(1);
+        RocksDB copy = RocksDB.openReadOnly(reading, source.toString())) {
       copy.verifyChecksum();
     } catch (RocksDBException failure) {
       throw RocksFailure.translate(failure);
@@ -390,6 +396,7 @@ final class RocksFiles {
         List.copyOf(snapshots).forEach(this::release);
         flushAndClose();
         options.close();
+        nativePath.close();
       }
     } finally {
       open.writeLock().unlock();

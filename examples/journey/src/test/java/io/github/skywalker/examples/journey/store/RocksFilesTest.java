@@ -11,6 +11,7 @@ import com.google.common.primitives.Longs;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.server.Conditions;
 import io.github.skywalker.storage.disk.SmallMount;
+import io.github.skywalker.util.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
@@ -64,6 +67,44 @@ class RocksFilesTest {
     Changes changes = new Changes();
     changes.put(Bytes.of("key"), noise(length));
     return changes;
+  }
+
+  @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs symbolic links")
+  void thePathMayHaveACharacterOutsideTheBasicPlane() throws Exception {
+    Path data = Platform.resolveUnicode(directory, "𠮷");
+    DatabaseFiles files = new DatabaseFiles(data.resolve("0"), Rocks.shared(null), 32);
+    RocksFiles db = files.open();
+    try {
+      db.write(change(10), 7);
+      Path links = files.newLinks();
+      db.link(links);
+      db.verify(links);
+      assertTrue(Files.exists(links.resolve("CURRENT")));
+    } finally {
+      db.close();
+    }
+
+    RocksFiles again = files.open();
+    try {
+      assertEquals(7, again.storedInstance());
+    } finally {
+      again.close();
+    }
+    assertEquals(List.of(data), MoreFiles.listFiles(directory));
+  }
+
+  @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs symbolic links")
+  void theLinkForSuchAPathIsDeletedWithoutItsTarget() throws Exception {
+    Path real = Files.createDirectories(Platform.resolveUnicode(directory, "𠮷").resolve("0"));
+    Path alias;
+    try (NativePath path = NativePath.of(real)) {
+      alias = Path.of(path.toString());
+      assertTrue(Files.isSameFile(real, alias));
+    }
+    assertTrue(Files.notExists(alias.getParent().getParent()));
+    assertTrue(Files.isDirectory(real));
   }
 
   /** RocksDB stops writes while two buffers wait for their flush. */
