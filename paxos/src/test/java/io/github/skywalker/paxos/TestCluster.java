@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -47,13 +48,16 @@ public final class TestCluster implements AutoCloseable {
     /** The call at which the machine throws. */
     volatile String failsAt = "fail";
 
+    /** The machine loads a checkpoint only when this is complete. */
+    volatile CompletableFuture<Void> mayRestore = CompletableFuture.completedFuture(null);
+
     /** Whether the machine interrupts each thread that writes its checkpoint. */
     volatile boolean interrupts;
 
     /** The last executed instance that the machine reports when a node starts. */
     long heldUpTo;
 
-    /** Whether {@link #hold} has blocked a call. */
+    /** Whether {@link #hold} or {@link #mayRestore} has blocked a call. */
     volatile boolean wasBlocked;
 
     /** The instance of the last execution. */
@@ -130,6 +134,9 @@ public final class TestCluster implements AutoCloseable {
 
             @Override
             public void restore(long instance, Path from) throws IOException {
+              wasBlocked |= !mayRestore.isDone();
+              mayRestore.join();
+              lastInstance = instance;
               executed.clear();
               executed.addAll(Files.readAllLines(from.resolve("executed")));
             }

@@ -375,7 +375,10 @@ public final class CheckpointScheduler {
     bytes = 0;
     inUse.hold(instance);
     applier.restore(
-        instance, time, new LoadedCheckpoint(kept, instance, newMachines, disk), trusted);
+        instance,
+        time,
+        new LoadedCheckpoint(kept, instance, newMachines, applier::skips, disk),
+        trusted);
     applier.inOrder(() -> inUse.release(instance));
   }
 

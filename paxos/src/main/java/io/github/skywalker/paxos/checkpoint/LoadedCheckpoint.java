@@ -4,6 +4,7 @@ import io.github.skywalker.machine.CheckpointSource;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.MachineVersions;
 import io.github.skywalker.machine.MalformedValueException;
+import io.github.skywalker.machine.Skips;
 import io.github.skywalker.paxos.machines.CheckpointMachines;
 import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
@@ -11,6 +12,7 @@ import io.github.skywalker.storage.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A checkpoint on disk that the machines of a group load. Thread: apply loop. */
@@ -19,6 +21,7 @@ final class LoadedCheckpoint implements CheckpointSource {
   private final GroupCheckpoints checkpoints;
   private final long instance;
   private final NewMachines newMachines;
+  private final Supplier<Skips> skips;
   private final Disk disk;
 
   /** The machines that load the checkpoint; null until a machine is looked up. */
@@ -31,9 +34,15 @@ final class LoadedCheckpoint implements CheckpointSource {
    * Creates the source of one load.
    *
    * @param newMachines is told which machines the checkpoint contains
+   * @param skips returns the skipped commands that the replica knows at present
    */
   LoadedCheckpoint(
-      GroupCheckpoints checkpoints, long instance, NewMachines newMachines, Disk disk) {
+      GroupCheckpoints checkpoints,
+      long instance,
+      NewMachines newMachines,
+      Supplier<Skips> skips,
+      Disk disk) {
+    this.skips = skips;
     this.checkpoints = checkpoints;
     this.instance = instance;
     this.newMachines = newMachines;
@@ -83,6 +92,7 @@ final class LoadedCheckpoint implements CheckpointSource {
 
   @Override
   public void end() throws IOException {
-    checkpoints.noteLoaded();
+    // If a skip has arrived during the load, the files of the machines stay marked. Rules K4, K5.
+    checkpoints.noteLoadedIf(() -> !skips.get().span(instance));
   }
 }

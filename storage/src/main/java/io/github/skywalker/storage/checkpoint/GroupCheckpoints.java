@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,9 @@ public final class GroupCheckpoints {
   private final Path directory;
   private final int group;
   private final ConcurrentSkipListSet<Long> instances = new ConcurrentSkipListSet<>();
+
+  /** Guards the file {@link #LOADING}, which a load and a skip write on different threads. */
+  private final Object loadingLock = new Object();
 
   /** The newest checkpoint whose manifest was read or written; null if there is none. */
   private volatile @Nullable CheckpointSize measured;
@@ -424,17 +428,31 @@ public final class GroupCheckpoints {
 
   /**
    * Records durably that machines begin to load a checkpoint. After a crash, {@link #isLoading}
-   * then tells that a machine may have loaded only a part.
+   * then tells that a machine may have loaded only a part. Thread: any.
    */
   public void noteLoading(long instance) throws IOException {
-    DurableFiles.createDirectories(disk, directory);
-    DurableFiles.write(disk, directory.resolve(LOADING), Long.toString(instance).getBytes(UTF_8));
+    synchronized (loadingLock) {
+      DurableFiles.createDirectories(disk, directory);
+      DurableFiles.write(disk, directory.resolve(LOADING), Long.toString(instance).getBytes(UTF_8));
+    }
   }
 
-  /** Records durably that all machines have loaded the checkpoint. */
+  /** Records durably that all machines have loaded the checkpoint. Thread: any. */
   public void noteLoaded() throws IOException {
-    disk.delete(directory.resolve(LOADING));
-    disk.syncDirectory(directory);
+    noteLoadedIf(() -> true);
+  }
+
+  /**
+   * Like {@link #noteLoaded}, if a condition holds. No {@link #noteLoading} runs between the check
+   * and the change. Thread: any.
+   */
+  public void noteLoadedIf(BooleanSupplier condition) throws IOException {
+    synchronized (loadingLock) {
+      if (condition.getAsBoolean()) {
+        disk.delete(directory.resolve(LOADING));
+        disk.syncDirectory(directory);
+      }
+    }
   }
 
   /** Returns whether machines began to load a checkpoint, and did not finish. */

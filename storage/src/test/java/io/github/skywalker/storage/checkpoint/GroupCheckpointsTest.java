@@ -13,6 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +47,21 @@ final class GroupCheckpointsTest {
     assertTrue(Files.exists(incomplete));
     assertEquals(List.of(INSTANCE), GroupCheckpoints.open(disk, data, GROUP).instances());
     assertFalse(Files.exists(incomplete));
+  }
+
+  @Test
+  void twoThreadsCanNoteALoad() throws Exception {
+    Callable<Boolean> notes =
+        () -> {
+          for (int i = 0; i < 50; i++) {
+            checkpoints.noteLoading(INSTANCE);
+          }
+          return checkpoints.isLoading();
+        };
+    FutureTask<Boolean> other = new FutureTask<>(notes);
+    new Thread(other).start();
+    assertTrue(notes.call());
+    assertTrue(other.get());
   }
 
   @Test
