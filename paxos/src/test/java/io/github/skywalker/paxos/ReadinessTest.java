@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.FailedCommand;
 import io.github.skywalker.api.GroupType;
 import io.github.skywalker.api.Health;
@@ -42,6 +43,12 @@ final class ReadinessTest {
       group -> {
         throw new IOException("wrong path");
       };
+  private static final GroupType THROWS =
+      group ->
+          group.machine(
+              execution -> {
+                throw new IllegalStateException("no such column");
+              });
   private static final GroupType DOES_NOT_FIT =
       group -> group.machine(execution -> null).maxProposalBytes(3 << 20);
 
@@ -217,20 +224,38 @@ final class ReadinessTest {
   @Test
   @Tag("extended")
   void aBadReleaseStaysUnreadyAfterItsReplicasWereReplaced() throws Exception {
+    int place = placeOfTwoGroupsWithASpareNode();
+    CompletableFuture<Void> ready = deployInVain(place, CANNOT_OPEN, "wrong path");
+    Health health = await(place, now -> now.warnings().toString().contains("set aside in"));
+    assertFalse(health.isReady() || ready.isDone(), health::toString);
+  }
+
+  @Test
+  @Tag("extended")
+  void aReleaseWhoseMachinesThrowStaysUnreadyAfterItsReplicasWereReplaced() throws Exception {
+    int place = placeOfTwoGroupsWithASpareNode();
+    Node node = restart(place, THROWS);
+    await(place, health -> health.problems().toString().contains("no such column"));
+    Await.slowly(45, "the replacement")
+        .until(() -> node.groups().stream().allMatch(group -> group == Catalog.GROUP));
+    Health health = node.health();
+    assertFalse(health.isReady(), health::toString);
+    assertTrue(health.problems().toString().contains("no such column"), health::toString);
+
+    restart(place, CORRECTED).ready().get(30, SECONDS);
+  }
+
+  private int placeOfTwoGroupsWithASpareNode() throws Exception {
     replaceAfter = Duration.ofSeconds(3);
     found(3, CORRECTED);
     createGroup("a", 3);
     createGroup("b", 3);
     cluster.start(3).ready().get(30, SECONDS);
     var layout = cluster.awaitSettled(0, any -> true);
-    int place =
-        IntStream.range(0, 4)
-            .filter(each -> ManagedCluster.replicasOn(layout, cluster.id(each)) == 2)
-            .findFirst()
-            .orElseThrow();
-    CompletableFuture<Void> ready = deployInVain(place, CANNOT_OPEN, "wrong path");
-    Health health = await(place, now -> now.warnings().toString().contains("set aside in"));
-    assertFalse(health.isReady() || ready.isDone(), health::toString);
+    return IntStream.range(0, 4)
+        .filter(each -> ManagedCluster.replicasOn(layout, cluster.id(each)) == 2)
+        .findFirst()
+        .orElseThrow();
   }
 
   @Test

@@ -107,6 +107,11 @@ public final class MachineStop {
     return present == null ? null : present.failure;
   }
 
+  /** Whether a call of a machine has failed, also after a halt. Thread: any. */
+  public boolean hasFailed() {
+    return failure() != null;
+  }
+
   /** Whether a machine has failed, and no replica is known to have done better. Thread: any. */
   public boolean waitsAtCommand() {
     return failure() != null && group.view().phase() != Phase.HALTED;

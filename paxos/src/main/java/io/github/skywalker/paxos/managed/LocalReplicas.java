@@ -188,11 +188,13 @@ final class LocalReplicas {
         .thenCompose(
             current -> {
               CatalogGroup row = view.catalog().group(id);
-              return row != null && isReplaced(row)
-                  ? removal
-                      .setAside(id, "it has failed on this node, and was replaced")
-                      .thenRun(() -> unopenable.remove(id))
-                  : CompletableFuture.completedFuture(null);
+              if (row == null || !isReplaced(row)) {
+                return CompletableFuture.completedFuture(null);
+              }
+              failures.replaced(row);
+              return removal
+                  .setAside(id, "it has failed on this node, and was replaced")
+                  .thenRun(() -> unopenable.remove(id));
             });
   }
 

@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.managed;
 
 import com.google.common.base.Throwables;
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.monitoring.HealthCheck.Unopened;
 import io.github.skywalker.paxos.monitoring.PeerReplicas;
 import io.github.skywalker.proto.CatalogGroup;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A type is unusable if it has failed to configure a group, and has configured none in this
  * process. If it has failed for several groups, that fault outlasts the replacement of the
  * replicas: otherwise a bad release would become ready by losing its groups. The failure of one
- * group may be due to its data.
+ * group may be due to its data. The same holds for a type whose machines have failed in several
+ * replicas that were then replaced, as long as no replica of the type works on this node.
  *
  * <p>Thread: any.
  */
@@ -35,6 +37,9 @@ final class OpenFailures {
   private final Map<String, Set<Integer>> failedTypes = new ConcurrentHashMap<>();
 
   private final Set<String> workingTypes = ConcurrentHashMap.newKeySet();
+
+  /** For each type, the reason of each replica that was replaced because its machine had failed. */
+  private final Map<String, Map<Integer, String>> failedMachines = new ConcurrentHashMap<>();
 
   OpenFailures(ClusterView view, PeerReplicas peers) {
     this.view = view;
@@ -66,10 +71,21 @@ final class OpenFailures {
     }
   }
 
+  /** Notes that a replica is about to be set aside. */
+  void replaced(CatalogGroup row) {
+    Group group = view.local(row.getId());
+    if (group != null && group.machineStop().hasFailed()) {
+      failedMachines
+          .computeIfAbsent(row.getType(), type -> new ConcurrentSkipListMap<>())
+          .put(row.getId(), "its replica was replaced, because " + group.machineStop().reason());
+    }
+  }
+
   /**
    * Forgets the groups that were deleted, and those that have left this node with a usable type.
    */
   void forgetSettled() {
+    failedMachines.keySet().removeIf(this::worksHere);
     CatalogState state = view.catalog();
     reasons
         .keySet()
@@ -88,8 +104,36 @@ final class OpenFailures {
   /** Returns the failures that are problems of this node's health. */
   Stream<Unopened> problems() {
     Map<String, Boolean> worksElsewhere = new HashMap<>();
-    return reasons.entrySet().stream()
-        .flatMap(each -> Stream.ofNullable(judge(each.getKey(), each.getValue(), worksElsewhere)));
+    return Stream.concat(
+        reasons.entrySet().stream()
+            .flatMap(
+                each -> Stream.ofNullable(judge(each.getKey(), each.getValue(), worksElsewhere))),
+        failedMachines.values().stream()
+            .filter(ofType -> ofType.size() > 1)
+            .flatMap(ofType -> ofType.entrySet().stream())
+            .filter(each -> worksOnMembers(each.getKey()))
+            .map(each -> new Unopened(each.getKey(), each.getValue(), false, true)));
+  }
+
+  private boolean worksOnMembers(int id) {
+    CatalogGroup row = view.catalog().group(id);
+    return row != null && peers.count(id, row.getMembersList()).working() > 0;
+  }
+
+  /** Whether this node is a member of a group of a type, and runs the machines of that group. */
+  private boolean worksHere(String type) {
+    CatalogState state = view.catalog();
+    return state.own().stream()
+        .anyMatch(
+            id -> {
+              CatalogGroup row = state.group(id);
+              Group group = view.local(id);
+              return row != null
+                  && group != null
+                  && row.getType().equals(type)
+                  && row.getMembersList().contains(view.self())
+                  && group.machineStop().reason() == null;
+            });
   }
 
   private @Nullable Unopened judge(int id, String reason, Map<String, Boolean> worksElsewhere) {
