@@ -172,7 +172,11 @@ public final class NodeReporter {
         shorten(problem));
   }
 
+  /** Omits the middle, because the instance and the advice follow the message of an exception. */
   private static String shorten(String text) {
-    return text.length() <= MAX_TEXT ? text : text.substring(0, MAX_TEXT) + " …";
+    int half = MAX_TEXT / 2;
+    return text.length() <= MAX_TEXT
+        ? text
+        : text.substring(0, half) + " … " + text.substring(text.length() - half);
   }
 }

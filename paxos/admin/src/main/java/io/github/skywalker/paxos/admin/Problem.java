@@ -116,7 +116,9 @@ record Problem(Level level, String title, String reason, String advice) {
               Level.ERROR,
               groups + " halted on " + lower(name) + ".",
               problem.text(),
-              "Find the cause in the log of the node and remove it. Then restart the node.");
+              "If a command has failed on all members, a restart alone does not help: deploy a"
+                  + " corrected machine, or skip the command. Otherwise find the cause in the log"
+                  + " of the node, remove it, and restart the node.");
       case NO_MASTER ->
           new Problem(
               Level.ERROR,
@@ -129,8 +131,8 @@ record Problem(Level level, String title, String reason, String advice) {
               Level.ERROR,
               name + " refuses proposals for " + groups + ".",
               problem.text(),
-              "Check the disk of the node. The groups continue without a restart when the cause is"
-                  + " gone.");
+              "If the node cannot open a group, correct its release or its options. Otherwise check"
+                  + " its disk. The groups continue without a restart when the cause is gone.");
       case LAGS ->
           new Problem(
               Level.WARNING,

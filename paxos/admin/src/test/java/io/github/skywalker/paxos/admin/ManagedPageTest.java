@@ -13,7 +13,9 @@ import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeReport;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.FragileMachine;
 import io.github.skywalker.paxos.ManagedCluster;
+import io.github.skywalker.util.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.InvocationHandler;
@@ -100,6 +102,27 @@ final class ManagedPageTest {
   private void assertMetric(String name, int value) throws IOException {
     String line = name + "{node_id=\"" + cluster.id(0) + "\"} " + value + ".0";
     assertTrue(get("/metrics").contains(line), line);
+  }
+
+  @Test
+  void thePageShowsAFailedCommandWithALongException() throws Exception {
+    cluster.managedOptions =
+        managed ->
+            managed.groupType(FragileMachine.TYPE, group -> group.machine(FragileMachine.atBad()));
+    Node node = cluster.startFirst(3).node(0);
+    Await.seconds(30).until(() -> node.formats().isFinalized());
+    int group = cluster.catalog(0).createGroup("g", FragileMachine.TYPE, 3).join();
+    byte[] command = ("bad " + NAME + "x".repeat(2_000)).getBytes(StandardCharsets.UTF_8);
+    assertEquals(Status.HALTED, node.propose(group, command).join().status());
+    long instance = node.control().failedCommand(group).join().instance();
+
+    open(node);
+    awaitText("problems", "IllegalStateException: cannot digest bad " + NAME);
+    String shown = browser.run("return $('problems').innerText");
+    assertTrue(shown.contains("at instance " + instance + ";"), shown);
+    assertTrue(shown.contains("skywalker failed-command " + group), shown);
+    assertTrue(shown.contains("a restart alone does not help"), shown);
+    awaitCount("#problems img", 0);
   }
 
   @Test
