@@ -9,7 +9,9 @@ import io.github.skywalker.paxos.operations.Row;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.PrintWriter;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -18,11 +20,12 @@ final class DrainWait {
 
   private static final long PERIOD_MILLIS = 500;
 
-  /** An unchanged line is printed again after so many periods. */
+  /** An unchanged line is printed again after so many periods, with possible reasons. */
   private static final int QUIET_PERIODS = 10;
 
   private final Transport transport;
   private final PrintWriter progress;
+  private final Set<String> explained = new HashSet<>();
 
   DrainWait(Transport transport, PrintWriter progress) {
     this.transport = transport;
@@ -38,7 +41,7 @@ final class DrainWait {
   void untilEmpty(long id, int asked) throws IOException {
     String printed = "";
     for (int quiet = 0; ; quiet++) {
-      Report zones = transport.call(new Request(Operations.named("zones"), List.of(), asked));
+      Report zones = call("zones", asked);
       Row node =
           zones.results().stream().filter(row -> row.is("node", id)).findFirst().orElse(null);
       // The catalog forgets a node that is empty and down. A node that starts has a note, and may
@@ -49,18 +52,41 @@ final class DrainWait {
       String line =
           node == null
               ? String.join(" ", zones.notes())
-              : NodeProgress.draining(
-                  node,
-                  transport
-                      .call(new Request(Operations.named("moves"), List.of(), asked))
-                      .results());
-      if (!line.equals(printed) || quiet >= QUIET_PERIODS) {
+              : NodeProgress.draining(node, call("moves", asked).results());
+      boolean isStalled = line.equals(printed) && quiet >= QUIET_PERIODS;
+      if (!line.equals(printed) || isStalled) {
         progress.println(line);
+        if (isStalled && node != null) {
+          explain(id, zones.notes(), asked);
+        }
         progress.flush();
         printed = line;
         quiet = 0;
       }
       pause();
+    }
+  }
+
+  private Report call(String operation, int asked) throws IOException {
+    return transport.call(new Request(Operations.named(operation), List.of(), asked));
+  }
+
+  /**
+   * Prints the notes of the cluster and the warnings of the other nodes, each of them once. Only a
+   * node itself knows for sure why it takes no replica, for example that its machine is too old.
+   */
+  private void explain(long id, List<String> notes, int asked) throws IOException {
+    Stream<String> warnings =
+        call("status", asked).results().stream()
+            .filter(row -> !row.is("node", id))
+            .flatMap(
+                row ->
+                    row.all("warning").stream()
+                        .map(warning -> "node " + row.text("node") + " warns: " + warning));
+    for (String reason : Stream.concat(notes.stream(), warnings).toList()) {
+      if (explained.add(reason)) {
+        progress.println("  " + reason);
+      }
     }
   }
 

@@ -9,9 +9,11 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Member;
+import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.FragileMachine;
 import io.github.skywalker.paxos.ManagedCluster;
@@ -193,6 +195,40 @@ class ManagedCommandsTest {
     assertEquals(List.of("true", "true", "false"), column("zones", "up"));
     cluster.stop(1);
     await(0, "placement other", "lacks 2, no majority");
+  }
+
+  private void useVersion(int version) {
+    cluster.managedOptions =
+        managed -> managed.groupType("versioned", group -> group.machine(new Versioned(version)));
+  }
+
+  private record Versioned(int version) implements StateMachine {
+    @Override
+    public byte[] execute(Execution execution) {
+      return new byte[0];
+    }
+  }
+
+  @Test
+  void drainNamesATargetThatIsTooOld() throws Exception {
+    useVersion(1);
+    start(3);
+    int group = cluster.catalog(0).createGroup("g", "versioned", 3).join();
+    await(0, "raise-versions " + group + " --yes", "has version 1");
+    useVersion(0);
+    cluster.start(3);
+    cluster.awaitLayout(0, layout -> layout.nodes().size() == 4);
+
+    CompletableFuture<Integer> code =
+        CompletableFuture.supplyAsync(() -> run("drain " + cluster.address(2)));
+    String reason = "node " + cluster.id(3) + " warns: group " + group + ": this node cannot take";
+    Await.slowly(45, "the reason").until(this::printed, text -> text.contains(reason));
+    assertTrue(printed().contains("is too old"), this::printed);
+
+    cluster.stop(3);
+    useVersion(1);
+    cluster.start(3);
+    assertEquals(0, code.get(60, TimeUnit.SECONDS), this::printed);
   }
 
   @Test
