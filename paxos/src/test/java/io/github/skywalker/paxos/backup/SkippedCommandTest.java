@@ -9,6 +9,7 @@ import io.github.skywalker.api.Address;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.FailedCommand;
 import io.github.skywalker.api.FailedCommand.State;
+import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupType;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Node;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,6 +43,7 @@ final class SkippedCommandTest {
   private ManagedCluster cluster;
   private ManagedCluster restored;
   private int group;
+  private Consumer<GroupOptions.Builder> tuning = builder -> {};
 
   @BeforeEach
   void assignAddresses() throws IOException {
@@ -62,7 +65,7 @@ final class SkippedCommandTest {
         builder -> {
           FragileMachine machine = release.get();
           machines.add(machine);
-          builder.machine(machine).maxElectionDelay(Duration.ofMillis(100));
+          tuning.accept(builder.machine(machine).maxElectionDelay(Duration.ofMillis(100)));
         };
     nodes.managedOptions = managed -> managed.groupType(FragileMachine.TYPE, type);
   }
@@ -72,6 +75,17 @@ final class SkippedCommandTest {
     group = cluster.catalog(0).createGroup("g", FragileMachine.TYPE, 3).join();
     append(cluster.node(0), group, "a");
     cluster.awaitSettled(0, layout -> true);
+  }
+
+  /** Creates the group. Only the machine at place 2 can execute every command. */
+  private void createWithOneRobustMachine() throws IOException {
+    cluster.start(0);
+    cluster.start(1);
+    use(cluster, () -> new FragileMachine(value -> false));
+    cluster.start(2);
+    cluster.awaitLayout(
+        0, layout -> layout.nodes().stream().filter(Layout.Host::isUp).count() == 3);
+    group = cluster.catalog(0).createGroup("g", FragileMachine.TYPE, 3).join();
   }
 
   private FailedCommand await(Node node, State... states) {
@@ -186,14 +200,51 @@ final class SkippedCommandTest {
   }
 
   @Test
-  void aFailureOnSomeReplicasIsNoReasonToSkip() throws IOException {
+  void aMemberWhoseOnlyCheckpointHasTheCommandHaltsUntilItIsRestarted() throws IOException {
+    tuning = builder -> builder.keptCheckpoints(1).keptInstances(0);
+    createWithOneRobustMachine();
+    append(cluster.node(0), group, "a");
+    cluster.awaitSettled(0, layout -> true);
+    var unused = cluster.node(2).propose(group, bytes("bad"));
+    await(cluster.node(0), State.FAILED, State.FAILED, State.EXECUTED);
+    cluster.node(2).control().local().checkpoint(group).join();
+    Await.slowly(45, "the cleaning").until(() -> cluster.node(2).report(group).logInstances() == 0);
+    int absent = cluster.id(2);
+    cluster.close();
+
+    use(cluster, FragileMachine::atBad);
     cluster.start(0);
     cluster.start(1);
-    use(cluster, () -> new FragileMachine(value -> false));
+    skip(cluster.node(0), await(cluster.node(0), State.FAILED, State.FAILED, State.DOWN), absent);
+    awaitEverywhere("a", 0, 1);
+    append(cluster.node(0), group, "b");
     cluster.start(2);
-    cluster.awaitLayout(
-        0, layout -> layout.nodes().stream().filter(Layout.Host::isUp).count() == 3);
-    group = cluster.catalog(0).createGroup("g", FragileMachine.TYPE, 3).join();
+    awaitReason(2, "no checkpoint without the command");
+
+    cluster.stop(2);
+    cluster.start(2);
+    awaitReason(2, "no intact checkpoint covers");
+    awaitValues(cluster.node(2), ReadConsistency.LOCAL, "a,b");
+    cluster.node(2).control().local().checkpoint(group).join();
+
+    cluster.stop(2);
+    cluster.start(2);
+    awaitEverywhere("a,b", 2);
+    cluster.stop(0);
+    append(cluster.node(2), group, "c");
+  }
+
+  private void awaitReason(int place, String part) {
+    Node node = cluster.node(place);
+    Await.slowly(45, part)
+        .until(
+            () -> node.groups().contains(group) ? node.report(group).haltReason().orElse("") : "",
+            reason -> reason.contains(part));
+  }
+
+  @Test
+  void aFailureOnSomeReplicasIsNoReasonToSkip() throws IOException {
+    createWithOneRobustMachine();
     cluster.awaitSettled(0, layout -> layout.group("g").isPresent());
     var unused = cluster.node(2).propose(group, bytes("bad"));
 
