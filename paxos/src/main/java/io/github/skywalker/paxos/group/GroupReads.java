@@ -263,17 +263,23 @@ public final class GroupReads {
   }
 
   private QueryMachine machineToAsk(OptionalInt machineId) {
-    List<Integer> others = new ArrayList<>();
     for (StateMachine machine : applier.machines()) {
-      if (machine instanceof QueryMachine asked) {
-        if (machineId.isEmpty() || machineId.getAsInt() == asked.machineId()) {
-          return asked;
-        }
-        others.add(asked.machineId());
+      if (machine instanceof QueryMachine asked
+          && (machineId.isEmpty() || machineId.getAsInt() == asked.machineId())) {
+        return asked;
       }
     }
+    throw noSuchMachine(machineId);
+  }
+
+  private NodeException noSuchMachine(OptionalInt machineId) {
+    List<Integer> others =
+        applier.machines().stream()
+            .filter(QueryMachine.class::isInstance)
+            .map(StateMachine::machineId)
+            .toList();
     int group = context.options().id();
-    throw new NodeException(
+    return new NodeException(
         Status.CONFLICT,
         others.isEmpty()
             ? "No machine of group " + group + " implements QueryMachine"
