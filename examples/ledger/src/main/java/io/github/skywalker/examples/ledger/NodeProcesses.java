@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * The nodes of a cluster on this machine, with one process for each. The nodes 1, 4, 7, ... are in
@@ -53,7 +54,7 @@ final class NodeProcesses implements AutoCloseable {
 
   /** Starts a node. It joins the cluster if its directory is empty. */
   synchronized void start(int node) throws IOException {
-    if (running.containsKey(node) && running.get(node).isAlive()) {
+    if (runs(node)) {
       System.out.println("Node " + node + " runs already.");
       return;
     }
@@ -120,17 +121,12 @@ final class NodeProcesses implements AutoCloseable {
       deployed.put(node, release);
       start(node);
     }
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEPLOY_SECONDS);
-    while (!pages.words(node).isEmpty() && !isReady(node)) {
-      Process process = running.get(node);
-      if (process == null || !process.isAlive() || System.nanoTime() - deadline > 0) {
-        System.out.println(
-            "Node " + node + " is not ready. Stop the rollout, and run \"skywalker status\".");
-        return;
-      }
-      Thread.sleep(POLL_MILLIS);
+    if (becomesReady(node, deadlineIn(DEPLOY_SECONDS), () -> runs(node))) {
+      System.out.println("Node " + node + " is ready with release " + release + ".");
+    } else {
+      System.out.println(
+          "Node " + node + " is not ready. Stop the rollout, and run \"skywalker status\".");
     }
-    System.out.println("Node " + node + " is ready with release " + release + ".");
   }
 
   /**
@@ -139,27 +135,51 @@ final class NodeProcesses implements AutoCloseable {
    * @throws IOException if a node has exited, or is not ready in time
    */
   void awaitReady() throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_SECONDS);
+    long deadline = deadlineIn(READY_SECONDS);
     for (int node : running.keySet()) {
-      while (!pages.words(node).isEmpty() && !isReady(node)) {
-        if (!running.values().stream().allMatch(Process::isAlive)) {
-          throw new IOException(
-              "A node cannot start. If its port is in use, choose another --base-port.");
-        }
-        if (System.nanoTime() - deadline > 0) {
-          throw new IOException(
-              "Node "
-                  + node
-                  + " is not ready after "
-                  + READY_SECONDS
-                  + " s. See "
-                  + plan.logOf(node)
-                  + ".");
-        }
-        Thread.sleep(POLL_MILLIS);
+      if (!becomesReady(node, deadline, this::allRun)) {
+        throw new IOException(
+            allRun()
+                ? "Node "
+                    + node
+                    + " is not ready after "
+                    + READY_SECONDS
+                    + " s. See "
+                    + plan.logOf(node)
+                    + "."
+                : "A node cannot start. If its port is in use, choose another --base-port.");
       }
     }
     System.out.println("The cluster is ready.");
+  }
+
+  private static long deadlineIn(int seconds) {
+    return System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+  }
+
+  private boolean runs(int node) {
+    Process process = running.get(node);
+    return process != null && process.isAlive();
+  }
+
+  private boolean allRun() {
+    return running.values().stream().allMatch(Process::isAlive);
+  }
+
+  /**
+   * Polls the probe of a node. A node without an admin page counts as ready.
+   *
+   * @return false if the deadline has passed, or {@code mayWait} has become false
+   */
+  private boolean becomesReady(int node, long deadlineNanos, BooleanSupplier mayWait)
+      throws IOException, InterruptedException {
+    while (!pages.words(node).isEmpty() && !isReady(node)) {
+      if (!mayWait.getAsBoolean() || System.nanoTime() - deadlineNanos > 0) {
+        return false;
+      }
+      Thread.sleep(POLL_MILLIS);
+    }
+    return true;
   }
 
   private boolean isReady(int node) throws IOException {
