@@ -63,6 +63,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <excludes>
+            <exclude>**/Arm64Test.java</exclude>
             <exclude>**/ChrootTest.java</exclude>
             <exclude>**/EnvironmentsTest.java</exclude>
           </excludes>

@@ -112,6 +112,7 @@
         </executions>
         <configuration>
           <excludes>
+            <exclude>**/Arm64Test.java</exclude>
             <exclude>**/ChrootTest.java</exclude>
             <exclude>**/EnvironmentsTest.java</exclude>
           </excludes>
