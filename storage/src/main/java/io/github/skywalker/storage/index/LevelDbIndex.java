@@ -226,17 +226,26 @@ public final class LevelDbIndex implements SegmentIndex {
     db.close();
   }
 
+  /**
+   * Deletes the files of the database. After a failed start, the Java port still has its lock file
+   * open, and Windows refuses to delete that file. It is deleted last, so that the next process
+   * finds no damaged files.
+   */
   private static void deleteAll(Path directory) throws IOException {
+    Path lock = directory.resolve("LOCK");
     Files.walkFileTree(
         directory,
         new SimpleFileVisitor<>() {
           @Override
           public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
               throws IOException {
-            Files.delete(file);
+            if (!file.equals(lock)) {
+              Files.delete(file);
+            }
             return FileVisitResult.CONTINUE;
           }
         });
+    Files.deleteIfExists(lock);
   }
 
   @Override
