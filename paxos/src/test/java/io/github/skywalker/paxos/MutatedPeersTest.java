@@ -298,7 +298,7 @@ final class MutatedPeersTest {
           new PaxosNode(
               NodeOptions.builder()
                   .self(new Member(SELF, "127.0.0.1", 7003))
-                  .dataDirectory(Path.of("/data"))
+                  .dataDirectory(Path.of("/data").toAbsolutePath())
                   .diskReserveBytes(0)
                   .observer(
                       new NodeObserver() {

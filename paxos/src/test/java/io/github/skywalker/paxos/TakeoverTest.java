@@ -99,7 +99,7 @@ final class TakeoverTest {
     NodeOptions options =
         NodeOptions.builder()
             .self(self)
-            .dataDirectory(Path.of("/data"))
+            .dataDirectory(Path.of("/data").toAbsolutePath())
             .diskReserveBytes(0)
             .lease(LEASE)
             .group(

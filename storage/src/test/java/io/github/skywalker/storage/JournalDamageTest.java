@@ -182,7 +182,7 @@ class JournalDamageTest {
     Journal opened = fixture.open();
     assertEquals(held, opened.damage().keySet());
     String what = opened.damage().values().iterator().next();
-    assertTrue(what.contains("no file in /data/log contains them"), what);
+    assertTrue(what.contains("no file in " + JournalFixture.DIRECTORY + " contains them"), what);
   }
 
   @Test

@@ -21,7 +21,7 @@ import java.util.zip.CRC32C;
 /** A journal on a simulated disk, with helper methods for tests. */
 final class JournalFixture {
 
-  static final Path DIRECTORY = Path.of("/data/log");
+  static final Path DIRECTORY = Path.of("/data/log").toAbsolutePath();
   static final byte[] DATA_ID = "this disk".getBytes(US_ASCII);
 
   final CrashDisk disk;

@@ -179,7 +179,7 @@ class JournalTest {
   void aMissingLogIsRefusedIfItMustExist() {
     fixture.mustExist = true;
     DamagedException e = assertThrows(DamagedException.class, fixture::open);
-    assertTrue(e.getMessage().contains("/data/log"), e.getMessage());
+    assertTrue(e.getMessage().contains(JournalFixture.DIRECTORY.toString()), e.getMessage());
   }
 
   @Test
@@ -583,7 +583,7 @@ class JournalTest {
 
   /** Uses the whole space of the disk for another file. */
   private Path fillDisk() throws IOException {
-    Path other = Path.of("/other");
+    Path other = Path.of("/other").toAbsolutePath();
     long left = fixture.disk.usableBytes(JournalFixture.DIRECTORY);
     try (Disk.DiskFile file = fixture.disk.open(other)) {
       file.write(ByteBuffer.allocate((int) left), 0);

@@ -28,7 +28,9 @@ import org.iq80.leveldb.Options;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that damaged files of LevelDB do not affect the log that uses it as an index. */
@@ -94,6 +96,7 @@ class LevelDbFaultTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "after an error, LevelDB leaves files open")
   void anIndexWithAChangedByteInItsManifestIsRepaired() throws IOException {
     flipEverywhere("MANIFEST");
     flipEverywhere("CURRENT");
@@ -154,6 +157,7 @@ class LevelDbFaultTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "after an error, LevelDB leaves files open")
   void anIndexThatHasFailedIsNotUsedAnyMore() throws IOException {
     try (LevelDbIndex index = LevelDbIndex.open(data.resolve("index"), 0)) {
       emptyTheTables();

@@ -54,7 +54,7 @@ class LogToolTest {
   }
 
   private String out() {
-    return out.toString(UTF_8);
+    return out.toString(UTF_8).replace(System.lineSeparator(), "\n");
   }
 
   private String err() {
@@ -78,7 +78,7 @@ class LogToolTest {
   @Test
   void itPrintsItsVersion() {
     assertEquals(LogTool.INTACT, run("--version"));
-    assertEquals("log-tool " + Version.CURRENT + System.lineSeparator(), out());
+    assertEquals("log-tool " + Version.CURRENT + "\n", out());
   }
 
   private void assertOut(String part) {

@@ -101,7 +101,7 @@ class MutatedFilesTest {
   @Test
   void aManifestWithAValidChecksumNamesOnlyRegularFilesBelowItsDirectory() throws Exception {
     byte[] written = MANIFEST.encode();
-    Path directory = Path.of("/groups/7/checkpoint-1000");
+    Path directory = Path.of("/groups/7/checkpoint-1000").toAbsolutePath();
     new Mutator(6, Arrays.copyOf(written, written.length - Integer.BYTES))
         .check(
             DamagedException.class,
@@ -121,8 +121,8 @@ class MutatedFilesTest {
   @Test
   void theHighWaterMarkIsReadFromAnIntactSlot() throws Exception {
     CrashDisk disk = new CrashDisk(1);
-    Path file = Path.of("/mark");
-    HighWaterMark mark = HighWaterMark.open(disk, Path.of("/"), 11);
+    Path file = Path.of("/mark").toAbsolutePath();
+    HighWaterMark mark = HighWaterMark.open(disk, Path.of("/").toAbsolutePath(), 11);
     HighWaterMark.SyncedBatch older = new HighWaterMark.SyncedBatch(5, false);
     HighWaterMark.SyncedBatch newer = new HighWaterMark.SyncedBatch(6, true);
     mark.write(older);
@@ -139,7 +139,8 @@ class MutatedFilesTest {
               byte[] content = whole.clone();
               System.arraycopy(input, 0, content, PLACE_BYTES, Math.min(input.length, PLACE_BYTES));
               disk.damage(file, before -> content);
-              HighWaterMark.SyncedBatch read = HighWaterMark.read(disk, Path.of("/"), 11);
+              HighWaterMark.SyncedBatch read =
+                  HighWaterMark.read(disk, Path.of("/").toAbsolutePath(), 11);
               if (older.equals(read)) {
                 throw new DamagedException("as it should be");
               }
@@ -193,7 +194,7 @@ class MutatedFilesTest {
     Batch batch = new Batch();
     int[] groups = {7};
     int end = 0;
-    try (Disk.DiskFile file = new CrashDisk(1).open(Path.of("/segment"))) {
+    try (Disk.DiskFile file = new CrashDisk(1).open(Path.of("/segment").toAbsolutePath())) {
       for (int number = 1; number <= BATCHES; number++) {
         batch.take(
             List.of(

@@ -36,6 +36,8 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the journal and its index on real files. */
@@ -166,6 +168,7 @@ class RealDiskTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "after an error, LevelDB leaves files open")
   void anIndexWithInvalidFilesIsRebuilt() throws IOException {
     Journal journal = open();
     for (int i = 1; i <= 500; i++) {

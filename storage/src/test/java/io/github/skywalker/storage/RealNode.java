@@ -26,9 +26,12 @@ public final class RealNode implements Closeable {
 
   public final NodeDirectory directory;
   public final Journal journal;
+  private final LevelDbIndex index;
   private final ThreadLoop background;
 
-  private RealNode(NodeDirectory directory, Journal journal, ThreadLoop background) {
+  private RealNode(
+      NodeDirectory directory, Journal journal, LevelDbIndex index, ThreadLoop background) {
+    this.index = index;
     this.directory = directory;
     this.journal = journal;
     this.background = background;
@@ -47,6 +50,7 @@ public final class RealNode implements Closeable {
     NodeDirectory directory = NodeDirectory.open(disk, data, "cluster", node, fresh);
     ThreadLoop background = new ThreadLoop("background", Clock.SYSTEM);
     try {
+      LevelDbIndex index = LevelDbIndex.open(data.resolve("index"), 0);
       Journal journal =
           Journal.open(
               disk,
@@ -54,10 +58,10 @@ public final class RealNode implements Closeable {
               directory.dataId(),
               new JournalOptions(SEGMENT_BYTES, 0, directory.hasLog(), directory::checkOwned),
               background,
-              LevelDbIndex.open(data.resolve("index"), 0),
+              index,
               Progress.silent());
       directory.noteLog();
-      return new RealNode(directory, journal, background);
+      return new RealNode(directory, journal, index, background);
     } catch (IOException | RuntimeException e) {
       background.close();
       directory.close();
@@ -68,6 +72,7 @@ public final class RealNode implements Closeable {
   /** Ends without the final empty batch, like a killed process. */
   void kill() throws IOException {
     background.close();
+    index.close(); // Windows cannot delete its files while they are open.
     directory.close();
   }
 

@@ -19,7 +19,7 @@ class SegmentFileTest {
   private static final int CAPACITY = 1 << 20;
   private static final int AHEAD = 128 << 10;
   private static final int BLOCK = 4096;
-  private static final Path PATH = Path.of("/data/1.segment");
+  private static final Path PATH = Path.of("/data/1.segment").toAbsolutePath();
 
   private final Disk.DiskFile disk;
   private final OpenFiles files;

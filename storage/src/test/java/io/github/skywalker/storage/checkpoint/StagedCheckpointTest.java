@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -287,6 +289,7 @@ final class StagedCheckpointTest {
    * some locales.
    */
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows accepts any UTF-16")
   void aFileNameThatThisSystemCannotEncodeIsRefused() {
     assertThrows(IllegalArgumentException.class, () -> new Item("a/\ud800", 1, 1));
   }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the data directory of a node on a simulated disk. */
 class NodeDirectoryTest {
 
-  private static final Path DIRECTORY = Path.of("/data/node-1");
+  private static final Path DIRECTORY = Path.of("/data/node-1").toAbsolutePath();
   private static final Path META = DIRECTORY.resolve(NodeDirectory.META);
   private static final byte[] FRESH = "fresh".getBytes(US_ASCII);
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the simulated disk itself. */
 class CrashDiskTest {
 
-  private static final Path FILE = Path.of("/a");
+  private static final Path FILE = Path.of("/a").toAbsolutePath();
 
   @Test
   void syncedFilesInASyncedDirectorySurviveEachCrash() throws IOException {
@@ -70,7 +70,7 @@ class CrashDiskTest {
   void aRenameIsAtomic() throws IOException {
     for (int seed = 0; seed < 50; seed++) {
       CrashDisk disk = new CrashDisk(seed);
-      Path aside = Path.of("/aside");
+      Path aside = Path.of("/aside").toAbsolutePath();
       for (Path path : new Path[] {FILE, aside}) {
         Disk.DiskFile file = disk.open(path);
         file.write(bytes(path.toString()), 0);
@@ -79,7 +79,7 @@ class CrashDiskTest {
       disk.syncDirectory(FILE.getParent());
       disk.rename(aside, FILE);
       disk.crash();
-      assertEquals(disk.exists(aside) ? "/a" : "/aside", content(disk, FILE));
+      assertEquals((disk.exists(aside) ? FILE : aside).toString(), content(disk, FILE));
     }
   }
 
@@ -124,13 +124,13 @@ class CrashDiskTest {
   void aKilledProcessLosesItsOpenFilesAndLocksButNoWrittenBytes() throws IOException {
     CrashDisk disk = new CrashDisk(1);
     Disk.DiskFile file = disk.open(FILE);
-    disk.lock(Path.of("/lock"));
-    assertThrows(IOException.class, () -> disk.lock(Path.of("/lock")));
+    disk.lock(Path.of("/lock").toAbsolutePath());
+    assertThrows(IOException.class, () -> disk.lock(Path.of("/lock").toAbsolutePath()));
     file.write(bytes("hello"), 0);
     disk.kill();
     assertThrows(IOException.class, file::force);
     assertEquals("hello", content(disk, FILE));
-    disk.lock(Path.of("/lock")).close();
+    disk.lock(Path.of("/lock").toAbsolutePath()).close();
     assertTrue(disk.hasUnsyncedWrites());
     assertFalse(disk.durableCopy(2).exists(FILE));
   }
@@ -173,7 +173,7 @@ class CrashDiskTest {
 
   @Test
   void deletionsInAFormerDirectoryDoNotAffectANewOneAtItsPath() throws IOException {
-    Path directory = Path.of("/directory");
+    Path directory = Path.of("/directory").toAbsolutePath();
     Path file = directory.resolve("final/file");
     for (int seed = 0; seed < 20; seed++) {
       CrashDisk reused = new CrashDisk(seed);
@@ -182,7 +182,7 @@ class CrashDiskTest {
           reused.delete(file);
           reused.delete(directory.resolve("final"));
           reused.delete(directory);
-          reused.syncDirectory(Path.of("/"));
+          reused.syncDirectory(Path.of("/").toAbsolutePath());
         }
         DurableFiles.createDirectories(reused, directory.resolve("staged"));
         DurableFiles.write(reused, directory.resolve("staged/file"), new byte[] {(byte) life});

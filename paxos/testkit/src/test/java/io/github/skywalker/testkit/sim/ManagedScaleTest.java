@@ -158,7 +158,7 @@ class ManagedScaleTest {
             .build();
     return NodeOptions.builder()
         .managed(managed)
-        .dataDirectory(Path.of("/data"))
+        .dataDirectory(Path.of("/data").toAbsolutePath())
         .groupLoops(1)
         .diskReserveBytes(0)
         .build();

@@ -24,7 +24,7 @@ import java.util.stream.LongStream;
  */
 final class CatalogLoss {
   private static final String CLUSTER_ID = "recovered";
-  private static final Path DATA = Path.of("/data");
+  private static final Path DATA = Path.of("/data").toAbsolutePath();
 
   private final Script script;
   private final Oracle oracle;

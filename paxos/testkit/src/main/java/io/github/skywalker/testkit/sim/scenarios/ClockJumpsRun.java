@@ -93,7 +93,7 @@ public final class ClockJumpsRun {
             .build();
     return NodeOptions.builder()
         .self(process.host().member())
-        .dataDirectory(Path.of("/data"))
+        .dataDirectory(Path.of("/data").toAbsolutePath())
         .lease(Duration.ofNanos(swarm.leaseNanos))
         .groupLoops(swarm.groupLoops)
         .maxIncomingBytes(swarm.maxIncoming)

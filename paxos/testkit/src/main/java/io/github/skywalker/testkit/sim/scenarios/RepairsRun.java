@@ -256,7 +256,7 @@ final class RepairsRun {
   /* Replicas that are set aside. */
 
   private static Path directory(int group) {
-    return Path.of("/data/set-aside/" + group);
+    return Path.of("/data/set-aside/" + group).toAbsolutePath();
   }
 
   private static boolean isSetAside(Host host, int group) {

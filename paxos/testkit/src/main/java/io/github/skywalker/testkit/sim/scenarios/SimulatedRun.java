@@ -355,7 +355,7 @@ public final class SimulatedRun {
   private NodeOptions options(SimProcess process) {
     NodeOptions.Builder node =
         NodeOptions.builder()
-            .dataDirectory(Path.of("/data"))
+            .dataDirectory(Path.of("/data").toAbsolutePath())
             .lease(Duration.ofNanos(swarm.leaseNanos))
             .groupLoops(swarm.groupLoops)
             .maxIncomingBytes(swarm.maxIncoming)

@@ -58,7 +58,8 @@ public final class CheckpointForger {
     }
     CheckpointName real = said.getCheckpointOffer().getName();
     Path checkpoint =
-        Path.of("/data/groups/" + said.getGroup() + "/checkpoint-" + real.getInstance());
+        Path.of("/data/groups/" + said.getGroup() + "/checkpoint-" + real.getInstance())
+            .toAbsolutePath();
     byte[] manifest = content(by, checkpoint.resolve("manifest"));
     if (manifest == null || !isWhole(manifest)) {
       return said;

@@ -15,7 +15,7 @@ public final class HostDisk {
   private static final String CHECKPOINT = "checkpoint-";
 
   /** The data directory of the node. */
-  private static final Path DATA = Path.of("/data");
+  private static final Path DATA = Path.of("/data").toAbsolutePath();
 
   /**
    * The depth of the path of a checkpoint, such as {@code /data/groups/7/checkpoint-9}. The paths
@@ -133,7 +133,7 @@ public final class HostDisk {
   /** Returns the instances of the durable checkpoints of a group. */
   public SortedSet<Long> checkpoints(int group) {
     TreeSet<Long> held = new TreeSet<>();
-    Path directory = Path.of("/data/groups/" + group);
+    Path directory = Path.of("/data/groups/" + group).toAbsolutePath();
     try {
       if (disk.exists(directory)) {
         for (String name : disk.list(directory)) {
