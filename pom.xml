@@ -96,6 +96,8 @@
 
     <!-- Maven plugins. -->
     <exec-maven-plugin.version>3.6.4</exec-maven-plugin.version>
+    <gmavenplus-plugin.version>5.1.0</gmavenplus-plugin.version>
+    <groovy.version>6.0.1</groovy.version>
     <!-- The jar of the agent is not available for 0.8.16. -->
     <jacoco-maven-plugin.version>0.8.15</jacoco-maven-plugin.version>
     <maven-assembly-plugin.version>3.8.0</maven-assembly-plugin.version>
@@ -573,6 +575,46 @@
             </plugin>
           </plugins>
         </pluginManagement>
+      </build>
+    </profile>
+    <!-- Prints one line for each module. The full output of Maven and of the tests needs -Dtest=… or -P-short-output. -->
+    <profile>
+      <id>short-output</id>
+      <activation>
+        <property>
+          <name>!test</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.gmavenplus</groupId>
+            <artifactId>gmavenplus-plugin</artifactId>
+            <version>${gmavenplus-plugin.version}</version>
+            <inherited>false</inherited>
+            <executions>
+              <execution>
+                <phase>validate</phase>
+                <goals>
+                  <goal>execute</goal>
+                </goals>
+              </execution>
+            </executions>
+            <configuration>
+              <includeClasspath>PLUGIN_ONLY</includeClasspath>
+              <scripts>
+                <script>.mvn/ShortOutput.groovy</script>
+              </scripts>
+            </configuration>
+            <dependencies>
+              <dependency>
+                <groupId>org.apache.groovy</groupId>
+                <artifactId>groovy</artifactId>
+                <version>${groovy.version}</version>
+              </dependency>
+            </dependencies>
+          </plugin>
+        </plugins>
       </build>
     </profile>
     <!-- -Dtest=… also runs tests with the tag "extended". -->
