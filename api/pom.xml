@@ -15,10 +15,6 @@
   <name>Skywalker API</name>
   <description>What a user of the library sees: nodes, groups, machines, and how a proposal ends.</description>
 
-  <properties>
-    <module.name>io.github.skywalker.api</module.name>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.slf4j</groupId>

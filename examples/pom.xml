@@ -17,7 +17,6 @@
   <description>Programs that use the library.</description>
 
   <properties>
-    <module.name>io.github.skywalker.examples</module.name>
     <!-- For the archive of a service. -->
     <program.name>${project.build.finalName}</program.name>
     <program.manual>examples/${project.build.finalName}/README.md</program.manual>

@@ -15,10 +15,6 @@
   <name>Skywalker machine</name>
   <description>The built-in state machines, and the way of decided values to those of the user.</description>
 
-  <properties>
-    <module.name>io.github.skywalker.machine</module.name>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.github.skywalker</groupId>

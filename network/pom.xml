@@ -15,10 +15,6 @@
   <name>Skywalker network</name>
   <description>Links between nodes: frames, handshake and TLS over netty.</description>
 
-  <properties>
-    <module.name>io.github.skywalker.network</module.name>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.github.skywalker</groupId>

@@ -16,7 +16,6 @@
   <description>The protocol as a pure core, its groups, and the node that hosts them.</description>
 
   <properties>
-    <module.name>io.github.skywalker.paxos</module.name>
     <test.forks>3</test.forks>
   </properties>
 

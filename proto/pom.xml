@@ -15,10 +15,6 @@
   <name>Skywalker proto</name>
   <description>The messages on the wire and on disk, generated from their protobuf definitions.</description>
 
-  <properties>
-    <module.name>io.github.skywalker.proto</module.name>
-  </properties>
-
   <dependencies>
     <!-- Only for the compiler. The modules that use the messages bring a newer version. -->
     <dependency>

@@ -16,7 +16,6 @@
   <description>The log that all groups of a node share, and the directories of checkpoints.</description>
 
   <properties>
-    <module.name>io.github.skywalker.storage</module.name>
     <main.class>io.github.skywalker.storage.LogTool</main.class>
   </properties>
 

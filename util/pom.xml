@@ -15,10 +15,6 @@
   <name>Skywalker util</name>
   <description>Run loops, clock, checks, durable files and named threads.</description>
 
-  <properties>
-    <module.name>io.github.skywalker.util</module.name>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>com.google.guava</groupId>

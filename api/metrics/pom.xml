@@ -17,7 +17,6 @@
   <description>The metrics of a node for Micrometer.</description>
 
   <properties>
-    <module.name>io.github.skywalker.api.metrics</module.name>
     <!-- The version that Spring Boot 3.5 brings. -->
     <micrometer.spring-boot.version>1.15.12</micrometer.spring-boot.version>
     <!-- The version that Spring Boot 3.0 brings. -->

@@ -16,10 +16,6 @@
   <name>Skywalker client</name>
   <description>The client of a managed cluster, without storage and native code.</description>
 
-  <properties>
-    <module.name>io.github.skywalker.client</module.name>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.github.skywalker</groupId>

@@ -16,10 +16,6 @@
   <name>Skywalker admin</name>
   <description>A web page that shows and controls a whole cluster, with metrics and probes.</description>
 
-  <properties>
-    <module.name>io.github.skywalker.paxos.admin</module.name>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.github.skywalker</groupId>

@@ -16,10 +16,6 @@
   <name>Skywalker testkit</name>
   <description>Tests state machines on a simulated cluster, in virtual time.</description>
 
-  <properties>
-    <module.name>io.github.skywalker.testkit</module.name>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.github.skywalker</groupId>

@@ -17,7 +17,6 @@
   <description>The command skywalker, which operates any service that is built on the library.</description>
 
   <properties>
-    <module.name>io.github.skywalker.paxos.tool</module.name>
     <main.class>io.github.skywalker.paxos.tool.Main</main.class>
     <program.name>skywalker</program.name>
     <program.manual>api/docs/tool.md</program.manual>

@@ -301,7 +301,7 @@ final class Rules {
    * The types that a class uses. ArchUnit misses constants, casts and local variables, so the types
    * in the constant pool are added.
    */
-  private Set<String> uses(JavaClass type) {
+  Set<String> uses(JavaClass type) {
     return uses.computeIfAbsent(
         type,
         unused -> {

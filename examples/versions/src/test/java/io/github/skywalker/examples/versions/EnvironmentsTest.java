@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.versions;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -9,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,24 +54,48 @@ class EnvironmentsTest {
   /** The JVM refuses to start if two modules have the same name, or contain the same package. */
   @Test
   void allLibrariesCanBeModules() throws Exception {
-    List<String> modules = new ArrayList<>();
-    List<String> others = new ArrayList<>();
-    for (String entry : CLASS_PATH.split(File.pathSeparator, -1)) {
-      boolean isTest = entry.endsWith("-tests.jar") || Files.isDirectory(Path.of(entry));
-      (isTest ? others : modules).add(entry);
-    }
-    assumeTrue(
-        modules.stream().anyMatch(jar -> jar.contains("skywalker-paxos")),
-        "Maven makes no jars before the phase \"package\"");
     Cluster.run(
         JAVA,
         directory,
-        List.of(
-            "--module-path",
-            String.join(File.pathSeparator, modules),
-            "--add-modules=ALL-MODULE-PATH",
-            "-cp",
-            String.join(File.pathSeparator, others)));
+        List.of("-p", path(true), "--add-modules=ALL-MODULE-PATH", "-cp", path(false)));
+  }
+
+  @Test
+  void aModuleNeedsOneRequiresClause(@TempDir Path program) throws Exception {
+    Path descriptor =
+        Files.writeString(
+            directory.resolve("module-info.java"),
+            "module program { requires io.github.skywalker.paxos; }");
+    // The modules "oldest" and "relocated" run the tests of their parent folder.
+    Path sources = Path.of(Files.isDirectory(Path.of("src")) ? "." : "..", "src/test/java");
+    Path source = sources.resolve(ClusterProgram.class.getName().replace('.', '/') + ".java");
+    String[] compile = {
+      "-proc:none",
+      "-p",
+      path(true),
+      "-d",
+      program.toString(),
+      descriptor.toString(),
+      source.toString()
+    };
+    assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, compile));
+
+    // The name of the main class follows the options, and the JVM finds it in the module.
+    Cluster.run(
+        JAVA,
+        directory,
+        List.of("-p", program + File.pathSeparator + path(true), "--add-modules=program"));
+  }
+
+  /** Returns the jars of the libraries, or the rest of the class path. */
+  private static String path(boolean ofLibraries) {
+    assumeTrue(
+        CLASS_PATH.contains("skywalker-paxos"), "Maven makes no jars before the phase \"package\"");
+    return Stream.of(CLASS_PATH.split(File.pathSeparator, -1))
+        .filter(
+            entry ->
+                ofLibraries != (entry.endsWith("-tests.jar") || Files.isDirectory(Path.of(entry))))
+        .collect(Collectors.joining(File.pathSeparator));
   }
 
   /** Uses the other JDKs that are installed beside the one that runs the tests. */

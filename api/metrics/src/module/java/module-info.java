@@ -1,0 +1,10 @@
+/** The metrics of a node for Micrometer. */
+module io.github.skywalker.api.metrics {
+  requires transitive io.github.skywalker.api;
+  requires transitive micrometer.core;
+  requires static io.prometheus.metrics.model;
+  requires static micrometer.registry.prometheus;
+  requires static org.jspecify;
+
+  exports io.github.skywalker.api.metrics;
+}

@@ -1,0 +1,7 @@
+/** The types that programs use: nodes, state machines, options and results. */
+module io.github.skywalker.api {
+  requires org.slf4j;
+  requires static org.jspecify;
+
+  exports io.github.skywalker.api;
+}

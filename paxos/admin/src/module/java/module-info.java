@@ -1,0 +1,18 @@
+/** The admin server of a node. */
+module io.github.skywalker.paxos.admin {
+  requires transitive io.github.skywalker.api;
+  requires transitive io.github.skywalker.api.metrics;
+  requires transitive io.github.skywalker.paxos;
+  requires transitive micrometer.core;
+  requires transitive micrometer.registry.prometheus;
+  requires io.netty.buffer;
+  requires io.netty.codec;
+  requires io.netty.codec.http;
+  requires io.netty.common;
+  requires io.netty.handler;
+  requires io.netty.transport;
+  requires org.slf4j;
+  requires static org.jspecify;
+
+  exports io.github.skywalker.paxos.admin;
+}

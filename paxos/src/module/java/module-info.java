@@ -1,0 +1,35 @@
+/** Nodes, with their backups and operations. */
+module io.github.skywalker.paxos {
+  requires transitive io.github.skywalker.api;
+  requires com.google.common;
+  requires com.google.protobuf;
+  requires io.github.skywalker.machine;
+  requires io.github.skywalker.network;
+  requires io.github.skywalker.proto;
+  requires io.github.skywalker.storage;
+  requires io.github.skywalker.util;
+  requires org.slf4j;
+  requires static org.jspecify;
+
+  exports io.github.skywalker.paxos;
+  exports io.github.skywalker.paxos.backup;
+  exports io.github.skywalker.paxos.operations;
+  exports io.github.skywalker.paxos.checkpoint to
+      io.github.skywalker.testkit;
+  exports io.github.skywalker.paxos.codec to
+      io.github.skywalker.testkit;
+  exports io.github.skywalker.paxos.copy to
+      io.github.skywalker.testkit;
+  exports io.github.skywalker.paxos.core to
+      io.github.skywalker.testkit;
+  exports io.github.skywalker.paxos.group to
+      io.github.skywalker.testkit;
+  exports io.github.skywalker.paxos.machines to
+      io.github.skywalker.testkit;
+  exports io.github.skywalker.paxos.managed to
+      io.github.skywalker.testkit;
+  exports io.github.skywalker.paxos.simulation to
+      io.github.skywalker.testkit;
+  exports io.github.skywalker.paxos.time to
+      io.github.skywalker.testkit;
+}

@@ -1,0 +1,20 @@
+/** The commands of {@code skywalker}. */
+module io.github.skywalker.paxos.tool {
+  requires transitive info.picocli;
+  requires transitive io.github.skywalker.api;
+  requires transitive io.github.skywalker.paxos;
+  requires ch.qos.logback.classic;
+  requires ch.qos.logback.core;
+  requires com.google.gson;
+  requires io.github.skywalker.storage;
+  requires java.net.http;
+  requires static org.jspecify;
+
+  exports io.github.skywalker.paxos.tool;
+
+  opens io.github.skywalker.paxos.tool to
+      info.picocli;
+
+  provides ch.qos.logback.classic.spi.Configurator with
+      io.github.skywalker.paxos.tool.logging.LogSetup;
+}

@@ -1,0 +1,27 @@
+/** The log, its index, checkpoints and the data directory. Internal. */
+module io.github.skywalker.storage {
+  requires io.github.skywalker.util;
+  requires leveldb;
+  requires leveldbjni.all;
+  requires org.slf4j;
+  requires static com.google.errorprone.annotations;
+  requires static jdk.unsupported;
+  requires static org.jspecify;
+
+  exports io.github.skywalker.storage to
+      io.github.skywalker.paxos,
+      io.github.skywalker.paxos.tool,
+      io.github.skywalker.testkit;
+  exports io.github.skywalker.storage.checkpoint to
+      io.github.skywalker.paxos,
+      io.github.skywalker.testkit;
+  exports io.github.skywalker.storage.disk to
+      io.github.skywalker.paxos,
+      io.github.skywalker.paxos.tool,
+      io.github.skywalker.testkit;
+  exports io.github.skywalker.storage.index to
+      io.github.skywalker.paxos;
+  exports io.github.skywalker.storage.node to
+      io.github.skywalker.paxos,
+      io.github.skywalker.testkit;
+}
