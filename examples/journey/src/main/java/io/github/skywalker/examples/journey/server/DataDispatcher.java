@@ -2,9 +2,9 @@ package io.github.skywalker.examples.journey.server;
 
 import io.github.skywalker.examples.journey.commands.Blocking;
 import io.github.skywalker.examples.journey.commands.CommandSpec;
+import io.github.skywalker.examples.journey.legacy.Format1Commands;
 import io.github.skywalker.examples.journey.server.groups.BlockedCommand;
 import io.github.skywalker.examples.journey.server.groups.FanOut;
-import io.github.skywalker.examples.journey.server.groups.Format1Commands;
 import io.github.skywalker.examples.journey.server.groups.GroupAccess;
 import io.github.skywalker.examples.journey.server.groups.Groups;
 import io.github.skywalker.examples.journey.server.groups.LocalRead;

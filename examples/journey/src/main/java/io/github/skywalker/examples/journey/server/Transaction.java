@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.server;
 
 import io.github.skywalker.examples.journey.commands.CommandRunner;
 import io.github.skywalker.examples.journey.commands.CommandSpec;
+import io.github.skywalker.examples.journey.legacy.Format1Commands;
 import io.github.skywalker.examples.journey.server.groups.FanOut;
 import io.github.skywalker.examples.journey.server.groups.GroupAccess;
 import io.github.skywalker.examples.journey.server.groups.Outcome;
@@ -152,7 +153,7 @@ final class Transaction {
   }
 
   private String format1Error() {
-    return services.groups.store().isLoading() ? Store.LOADING : Store.NOT_FINALIZED;
+    return services.groups.store().isLoading() ? Store.LOADING : Format1Commands.NOT_FINALIZED;
   }
 
   private int groupOf(List<byte[]> together) {

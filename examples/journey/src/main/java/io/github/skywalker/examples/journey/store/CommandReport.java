@@ -4,6 +4,7 @@ import io.github.skywalker.examples.journey.keyspace.ByteChunks;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.CommandClient;
 import io.github.skywalker.examples.journey.keyspace.Settings;
+import io.github.skywalker.examples.journey.keyspace.Varint;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;

@@ -9,6 +9,7 @@ import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.examples.journey.commands.CommandSpec;
 import io.github.skywalker.examples.journey.commands.Replies;
 import io.github.skywalker.examples.journey.keyspace.AllKeys;
+import io.github.skywalker.examples.journey.keyspace.DamageException;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.Distribution;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;

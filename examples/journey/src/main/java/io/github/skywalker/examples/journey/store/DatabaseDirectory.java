@@ -1,8 +1,11 @@
 package io.github.skywalker.examples.journey.store;
 
+import io.github.skywalker.examples.journey.legacy.Conversion;
+import io.github.skywalker.examples.journey.legacy.LevelDbReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.iq80.leveldb.DBFactory;
 
 /**
  * The directory with the databases of a server. It has {@code group-N} for each group, {@code N}
@@ -28,13 +31,23 @@ public final class DatabaseDirectory {
     try {
       if (conversion(group).isNeeded()) {
         Files.write(directory.resolve(CONVERTED), new byte[0]);
-        conversion(group).run(LevelDbReader.bestEngine(libraries), database);
+        convert(conversion(group), LevelDbReader.bestEngine(libraries), database);
       }
       return database;
     } catch (IOException | RuntimeException failure) {
       database.close();
       throw failure;
     }
+  }
+
+  static void convert(Conversion conversion, DBFactory engine, Database target) throws IOException {
+    conversion.run(
+        engine,
+        target.executedUpTo(),
+        (instance, old) -> {
+          target.importRecords(instance, old::read);
+          return target.keyCount();
+        });
   }
 
   /** Whether an earlier version has used this directory. */

@@ -5,6 +5,7 @@ import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.primitives.Longs;
 import io.github.skywalker.examples.journey.keyspace.ByteChunks;
 import io.github.skywalker.examples.journey.keyspace.SlotState;
+import io.github.skywalker.examples.journey.keyspace.Varint;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Throwables;
 import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.examples.journey.keyspace.DamageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,6 +5,7 @@ import com.google.common.primitives.Longs;
 import io.github.skywalker.examples.journey.commands.CommandSpec;
 import io.github.skywalker.examples.journey.commands.DataCommands;
 import io.github.skywalker.examples.journey.keyspace.ByteChunks;
+import io.github.skywalker.examples.journey.keyspace.Varint;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -178,7 +179,7 @@ public final class Proposal {
     database = 0;
   }
 
-  /** Changes the result of {@link #encode} to format 3. Leaves a {@link Command} as it is. */
+  /** Changes the result of {@link #encode} to format 3. Leaves a {@code Command} as it is. */
   static void raiseFormat(byte[] value) {
     if (value[0] == FORMAT_2) {
       value[0] = FORMAT_3;

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.store;
 
+import io.github.skywalker.examples.journey.keyspace.DamageException;
 import java.io.IOException;
 import java.util.regex.Pattern;
 import org.rocksdb.RocksDBException;

@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.primitives.Longs;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
+import io.github.skywalker.examples.journey.keyspace.DamageException;
+import io.github.skywalker.examples.journey.keyspace.RecordKeys;
 import io.github.skywalker.examples.journey.keyspace.Records.Row;
 import io.github.skywalker.examples.journey.store.RocksFailure.Kind;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.github.skywalker.examples.journey.store;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import io.github.skywalker.examples.journey.keyspace.DamageException;
 import io.github.skywalker.examples.journey.keyspace.Records;
 import io.github.skywalker.examples.journey.keyspace.Records.Row;
 import io.github.skywalker.examples.journey.keyspace.Workspace;

@@ -30,11 +30,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Store implements AutoCloseable {
 
-  /** The error for a command that format 1 does not have. */
-  public static final String NOT_FINALIZED =
-      "ERR only GET, SET without options and DEL work until the upgrade is finalized; when all"
-          + " servers run this version, run \"journey shell finalize-upgrade\"";
-
   /** The error for a command while {@link #isLoading}. */
   public static final String LOADING =
       "TRYAGAIN this server is still loading its data, or waits for a majority of a new cluster";

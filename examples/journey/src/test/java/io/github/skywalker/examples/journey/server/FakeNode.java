@@ -25,7 +25,7 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.examples.journey.store.Command;
+import io.github.skywalker.examples.journey.legacy.Command;
 import io.github.skywalker.examples.journey.store.Database;
 import io.github.skywalker.examples.journey.store.Maintenance;
 import java.nio.ByteBuffer;

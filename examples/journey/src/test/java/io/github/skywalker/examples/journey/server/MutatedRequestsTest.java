@@ -2,9 +2,9 @@ package io.github.skywalker.examples.journey.server;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.github.skywalker.examples.journey.legacy.Command;
 import io.github.skywalker.examples.journey.server.wire.Request;
 import io.github.skywalker.examples.journey.server.wire.RequestParser;
-import io.github.skywalker.examples.journey.store.Command;
 import io.github.skywalker.util.Mutator;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

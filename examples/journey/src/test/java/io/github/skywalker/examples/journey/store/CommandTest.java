@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.examples.journey.legacy.Command;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;

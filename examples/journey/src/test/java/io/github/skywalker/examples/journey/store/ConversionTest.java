@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.examples.journey.keyspace.Workspace;
+import io.github.skywalker.examples.journey.legacy.Conversion;
+import io.github.skywalker.examples.journey.legacy.LevelDbReader;
 import io.github.skywalker.util.Releases;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,8 +44,10 @@ class ConversionTest {
     Path copy = Files.createDirectory(directory.resolve("copy"));
     DatabaseFiles.copy(old, copy);
     try (Replica expected = open("expected")) {
-      new Conversion(copy)
-          .run(LevelDbReader.bestEngine(directory.resolve("native")), expected.database);
+      DatabaseDirectory.convert(
+          new Conversion(copy),
+          LevelDbReader.bestEngine(directory.resolve("native")),
+          expected.database);
       instance = expected.database.executedUpTo();
       digest = expected.digest();
       assertTrue(expected.database.keyCount() > 10);
@@ -62,7 +66,7 @@ class ConversionTest {
   @Test
   void theEngineInJavaGivesTheSameResultAndAKillLosesNothingOfIt() throws IOException {
     try (Replica replica = open("group-0")) {
-      new Conversion(old).run(Iq80DBFactory.factory, replica.database);
+      DatabaseDirectory.convert(new Conversion(old), Iq80DBFactory.factory, replica.database);
       DatabaseFiles.copy(
           databases.resolve("group-0"), Files.createDirectory(databases.resolve("killed")));
     }
@@ -83,7 +87,7 @@ class ConversionTest {
     }
     try (Replica replica = open("group-0")) {
       assertEquals(0, replica.database.executedUpTo());
-      new Conversion(old).run(Iq80DBFactory.factory, replica.database);
+      DatabaseDirectory.convert(new Conversion(old), Iq80DBFactory.factory, replica.database);
       assertConverted(replica);
     }
   }
@@ -92,11 +96,11 @@ class ConversionTest {
   void theDatabaseThatIsFurtherIsUsed() throws IOException {
     try (Replica replica = open("group-0")) {
       replica.run("script flush"); // The earlier version has run since this instance.
-      new Conversion(old).run(Iq80DBFactory.factory, replica.database);
+      DatabaseDirectory.convert(new Conversion(old), Iq80DBFactory.factory, replica.database);
       assertConverted(replica);
       replica.run("flushall");
       replica.restart();
-      new Conversion(old).run(Iq80DBFactory.factory, replica.database);
+      DatabaseDirectory.convert(new Conversion(old), Iq80DBFactory.factory, replica.database);
       assertEquals(instance + 1, replica.database.executedUpTo());
       assertEquals(0, replica.database.keyCount());
     }
@@ -116,7 +120,7 @@ class ConversionTest {
       }
     }
     try (Replica replica = open("group-0")) {
-      new Conversion(old).run(Iq80DBFactory.factory, replica.database);
+      DatabaseDirectory.convert(new Conversion(old), Iq80DBFactory.factory, replica.database);
       assertEquals(0, replica.database.executedUpTo());
       assertEquals(0, replica.database.keyCount());
     }
@@ -129,7 +133,9 @@ class ConversionTest {
     try (running;
         Replica replica = open("group-0")) {
       IOException refused =
-          assertThrows(IOException.class, () -> new Conversion(old).run(engine, replica.database));
+          assertThrows(
+              IOException.class,
+              () -> DatabaseDirectory.convert(new Conversion(old), engine, replica.database));
       assertTrue(refused.getMessage().contains("stop the other server"), refused::getMessage);
     }
   }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.examples.journey.commands.Replies;
+import io.github.skywalker.examples.journey.legacy.Command;
 import io.github.skywalker.testkit.Simulation;
 import io.github.skywalker.testkit.SimulationOptions;
 import io.github.skywalker.testkit.SimulationReport;

@@ -14,6 +14,7 @@ import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.examples.journey.commands.DataCommands;
 import io.github.skywalker.examples.journey.commands.Replies;
+import io.github.skywalker.examples.journey.legacy.Command;
 import io.github.skywalker.examples.journey.server.wire.EncodedReply;
 import java.io.IOException;
 import java.nio.ByteBuffer;

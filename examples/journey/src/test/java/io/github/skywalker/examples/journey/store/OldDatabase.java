@@ -1,6 +1,8 @@
 package io.github.skywalker.examples.journey.store;
 
 import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.examples.journey.keyspace.RecordKeys;
+import io.github.skywalker.examples.journey.legacy.LevelDbReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.server.groups;
 
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.examples.journey.legacy.Format1Commands;
 import io.github.skywalker.examples.journey.server.wire.Request;
 import io.github.skywalker.examples.journey.store.Proposal;
 import io.netty.util.concurrent.EventExecutor;

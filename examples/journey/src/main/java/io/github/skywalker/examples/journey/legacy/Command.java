@@ -1,5 +1,6 @@
-package io.github.skywalker.examples.journey.store;
+package io.github.skywalker.examples.journey.legacy;
 
+import io.github.skywalker.examples.journey.keyspace.Varint;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -7,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A change of the keys of one group, in format 1 of the log. {@link Proposal} has the later ones.
+ * A change of the keys of one group, in format 1 of the log. {@code Proposal} has the later ones.
  *
  * <p>The format is one byte for the version, one byte for the kind, and then the fields. Lengths
  * are varints. If a node does not know the version or the kind of a command, the group halts there.
@@ -91,9 +92,8 @@ public sealed interface Command {
         throw new IllegalArgumentException(
             "The command has format "
                 + format
-                + "; this version reads formats up to "
-                + Proposal.FORMAT_3
-                + ". Run the version that wrote it, or a later one.");
+                + ", which this version does not know. Run the version that wrote it, or a later"
+                + " one.");
       }
       byte kind = from.get();
       return switch (kind) {

@@ -1,6 +1,8 @@
-package io.github.skywalker.examples.journey.store;
+package io.github.skywalker.examples.journey.legacy;
 
 import io.github.skywalker.examples.journey.keyspace.Bytes;
+import io.github.skywalker.examples.journey.keyspace.DamageException;
+import io.github.skywalker.examples.journey.keyspace.RecordKeys;
 import io.github.skywalker.examples.journey.keyspace.Records;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * numbered marker for each recent batch. LevelDB skips unreadable batches silently, so a missing
  * marker means damage. A value begins with a CRC-32C of the key and the rest of the value.
  */
-final class LevelDbReader implements AutoCloseable {
+public final class LevelDbReader implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(LevelDbReader.class);
   private static final byte[] APPLIED = {'a'};
   private static final int APPLIED_BYTES = 1 + 3 * Long.BYTES;
@@ -36,7 +38,7 @@ final class LevelDbReader implements AutoCloseable {
 
   private final DB db;
 
-  LevelDbReader(Path directory, DBFactory engine) throws IOException {
+  public LevelDbReader(Path directory, DBFactory engine) throws IOException {
     Options options =
         new Options()
             .createIfMissing(false)
@@ -49,7 +51,7 @@ final class LevelDbReader implements AutoCloseable {
   }
 
   /** Returns the native engine if it can be loaded, otherwise the one in Java. */
-  static DBFactory bestEngine(@Nullable Path library) {
+  public static DBFactory bestEngine(@Nullable Path library) {
     try {
       return library == null ? JniDBFactory.factory : NativeLevelDb.load(library);
     } catch (LinkageError unavailable) {
@@ -98,7 +100,7 @@ final class LevelDbReader implements AutoCloseable {
   }
 
   /** Passes the portable records to a receiver, in their order. */
-  void read(Consumer<Records.Row> to) throws IOException {
+  public void read(Consumer<Records.Row> to) throws IOException {
     try (DBIterator records = iterator()) {
       records.seek(RecordKeys.data(Bytes.EMPTY));
       while (records.hasNext()) {

@@ -1,31 +1,31 @@
-package io.github.skywalker.examples.journey.store;
+package io.github.skywalker.examples.journey.keyspace;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The keys of the records in format 1; the package {@code keyspace} adds those of later formats.
- * The first byte is a letter for the type of the record.
+ * The keys of the records in format 1; {@link Layout} adds those of later formats. The first byte
+ * is a letter for the type of the record.
  */
-final class RecordKeys {
+public final class RecordKeys {
   /** A key above those of all records. */
-  static final byte[] END = {(byte) 0xff};
+  public static final byte[] END = {(byte) 0xff};
 
   private static final byte DATA = 'd';
 
   private RecordKeys() {}
 
   /** Returns the key of the record that holds the value of a client's key. */
-  static byte[] data(byte[] key) {
+  public static byte[] data(byte[] key) {
     return ByteBuffer.allocate(1 + key.length).put(DATA).put(key).array();
   }
 
   /** Returns the client's key from the key of its record. */
-  static byte[] keyOf(byte[] data) {
+  public static byte[] keyOf(byte[] data) {
     return Arrays.copyOfRange(data, 1, data.length);
   }
 
-  static boolean isData(byte[] key) {
+  public static boolean isData(byte[] key) {
     return key.length > 0 && key[0] == DATA;
   }
 }

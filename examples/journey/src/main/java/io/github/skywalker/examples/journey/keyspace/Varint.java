@@ -1,18 +1,17 @@
-package io.github.skywalker.examples.journey.store;
+package io.github.skywalker.examples.journey.keyspace;
 
-import io.github.skywalker.examples.journey.keyspace.ByteChunks;
 import java.nio.ByteBuffer;
 
 /** Encodes non-negative integers with seven bits in each byte, the lowest bits first. */
-final class Varint {
+public final class Varint {
 
   private Varint() {}
 
-  static int length(int value) {
+  public static int length(int value) {
     return value == 0 ? 1 : (38 - Integer.numberOfLeadingZeros(value)) / 7;
   }
 
-  static void put(ByteBuffer to, int value) {
+  public static void put(ByteBuffer to, int value) {
     int rest = value;
     while (rest >= 0x80) {
       to.put((byte) (rest | 0x80));
@@ -21,7 +20,7 @@ final class Varint {
     to.put((byte) rest);
   }
 
-  static void put(ByteChunks to, int value) {
+  public static void put(ByteChunks to, int value) {
     int rest = value;
     while (rest >= 0x80) {
       to.put((byte) (rest | 0x80));
@@ -30,7 +29,7 @@ final class Varint {
     to.put((byte) rest);
   }
 
-  static int get(ByteBuffer from) {
+  public static int get(ByteBuffer from) {
     long value = 0;
     for (int shift = 0; shift < 35; shift += 7) {
       byte next = from.get();

@@ -1,8 +1,10 @@
-package io.github.skywalker.examples.journey.store;
+package io.github.skywalker.examples.journey.legacy;
 
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import io.github.skywalker.examples.journey.keyspace.DamageException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -12,11 +14,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies the LevelDB database of an earlier version into a {@link Database}. The old database stays
+ * Copies the LevelDB database of an earlier version into a {@link Target}. The old database stays
  * until the upgrade is finalized, so that the earlier version can start on it. If that version has
  * run again and is further, or if the copy was interrupted, the next start copies it again.
  */
-final class Conversion {
+public final class Conversion {
+
+  /** The new database. */
+  public interface Target {
+    /** Replaces the state by the records of an instance. Returns the number of keys. */
+    long load(long instance, LevelDbReader records) throws IOException;
+  }
+
   private static final Logger log = LoggerFactory.getLogger(Conversion.class);
 
   /** The native LevelDB ends the process if the disk fills while it opens a database. */
@@ -27,16 +36,16 @@ final class Conversion {
 
   private final Path old;
 
-  Conversion(Path old) {
+  public Conversion(Path old) {
     this.old = old;
   }
 
-  boolean isNeeded() {
+  public boolean isNeeded() {
     return Files.isDirectory(old);
   }
 
   /** Copies the old database, unless it is damaged or the new one is as far. */
-  void run(DBFactory engine, Database target) throws IOException {
+  public void run(DBFactory engine, long executedUpTo, Target target) throws IOException {
     if (Files.exists(rebuildMark())) {
       return;
     }
@@ -44,7 +53,7 @@ final class Conversion {
     String damage = "";
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       try {
-        copy(engine, target);
+        copy(engine, executedUpTo, target);
         return;
       } catch (DamageException found) {
         damage = String.valueOf(found.getMessage());
@@ -54,7 +63,7 @@ final class Conversion {
     Files.write(rebuildMark(), new byte[0]);
   }
 
-  private void copy(DBFactory engine, Database target) throws IOException {
+  private void copy(DBFactory engine, long executedUpTo, Target target) throws IOException {
     LevelDbReader reader;
     try {
       reader = new LevelDbReader(old, engine);
@@ -67,17 +76,17 @@ final class Conversion {
     }
     try (reader) {
       long instance = reader.instance();
-      if (instance <= target.executedUpTo()) {
+      if (instance <= executedUpTo) {
         return;
       }
       long bytes = size();
       requireSpace(RESERVE_BYTES + bytes);
       log.info("Converting the database {} of {} MiB to RocksDB", old, bytes >> 20);
-      target.importRecords(instance, reader::read);
+      long keys = target.load(instance, reader);
       log.info(
           "Converted the database {}: {} keys. It is deleted when the upgrade is finalized.",
           old,
-          target.keyCount());
+          keys);
     } catch (UncheckedIOException failure) {
       throw requireNonNull(failure.getCause());
     } catch (RuntimeException unreadable) {
@@ -104,15 +113,21 @@ final class Conversion {
   }
 
   /** Deletes the old database. It is renamed first, so that no part of it is read later. */
-  void deleteOld() throws IOException {
+  public void deleteOld() throws IOException {
     Path deleted = old.resolveSibling(old.getFileName() + ".damaged");
-    DatabaseFiles.delete(deleted);
+    delete(deleted);
     if (isNeeded()) {
       Files.move(old, deleted);
-      DatabaseFiles.delete(deleted);
+      delete(deleted);
       log.info("Deleted the database {} of the earlier version", old);
     }
     Files.deleteIfExists(rebuildMark());
+  }
+
+  private static void delete(Path tree) throws IOException {
+    if (Files.exists(tree)) {
+      MoreFiles.deleteRecursively(tree, RecursiveDeleteOption.ALLOW_INSECURE);
+    }
   }
 
   /** The earlier versions rebuild their database if this file exists. */

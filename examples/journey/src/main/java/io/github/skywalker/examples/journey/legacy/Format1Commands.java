@@ -1,14 +1,17 @@
-package io.github.skywalker.examples.journey.server.groups;
+package io.github.skywalker.examples.journey.legacy;
 
 import io.github.skywalker.examples.journey.commands.CommandSpec;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.server.wire.Request;
-import io.github.skywalker.examples.journey.store.Command;
-import io.github.skywalker.examples.journey.store.Store;
 import org.jspecify.annotations.Nullable;
 
 /** The commands that version 0.1.0 has, which are the only ones before an upgrade is finalized. */
 public final class Format1Commands {
+
+  /** The error for a command that format 1 does not have. */
+  public static final String NOT_FINALIZED =
+      "ERR only GET, SET without options and DEL work until the upgrade is finalized; when all"
+          + " servers run this version, run \"journey shell finalize-upgrade\"";
 
   private Format1Commands() {}
 
@@ -16,7 +19,7 @@ public final class Format1Commands {
   public static @Nullable String refusal(CommandSpec spec, Request.Call call) {
     boolean isSet = spec.name().equals("set") && call.size() == 3;
     if (!isSet && !spec.name().equals("get") && !spec.name().equals("del")) {
-      return Store.NOT_FINALIZED;
+      return NOT_FINALIZED;
     }
     for (byte[] key : spec.keys(call.words())) {
       if (key.length > DataLimits.KEY_BYTES) {
@@ -32,7 +35,7 @@ public final class Format1Commands {
     return "ERR the " + name + " has " + word.length + " bytes; at most " + most + " are allowed";
   }
 
-  static byte[] encode(Request.Call call) {
+  public static byte[] encode(Request.Call call) {
     return switch (call.keyword(0)) {
       case "set" -> new Command.Set(call.words()[1], call.words()[2]).encode();
       case "del" -> new Command.Delete(call.from(1)).encode();

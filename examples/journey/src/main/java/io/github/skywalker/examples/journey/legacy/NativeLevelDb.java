@@ -1,4 +1,4 @@
-package io.github.skywalker.examples.journey.store;
+package io.github.skywalker.examples.journey.legacy;
 
 import java.io.IOException;
 import java.io.InputStream;

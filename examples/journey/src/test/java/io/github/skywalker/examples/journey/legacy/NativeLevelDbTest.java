@@ -1,4 +1,4 @@
-package io.github.skywalker.examples.journey.store;
+package io.github.skywalker.examples.journey.legacy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
