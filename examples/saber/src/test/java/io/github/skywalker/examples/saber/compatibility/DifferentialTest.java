@@ -43,7 +43,9 @@ class DifferentialTest {
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
-    saber = LocalCluster.start(directory.resolve("saber"), 1, LocalCluster.LONG_LEASE);
+    // The deletion of an empty container takes a zxid, and the embedded ZooKeeper deletes none.
+    String noDeletions = "znode.container.checkIntervalMs=86400000";
+    saber = LocalCluster.start(directory.resolve("saber"), 1, LocalCluster.LONG_LEASE, noDeletions);
     apache = ApacheServer.start(directory.resolve("apache"));
   }
 
