@@ -19,8 +19,8 @@ import java.util.stream.Stream;
  *     that is cut, a clock that has jumped, groups whose time is ahead of the clocks, and a
  *     certificate that expires soon. They do not keep the node from being ready.
  * @param brokenGroups the groups of this node that are broken everywhere: their replica has halted,
- *     waits at a failed command or cannot be opened on this node and on a majority of the members,
- *     and works on no running member
+ *     hangs, waits at a failed command or cannot be opened on this node and on a majority of the
+ *     members, and works on no running member
  * @param waitingGroups the groups whose replica on this node waits at a failed command. A restart
  *     of the same release does not change that.
  * @param isFit whether this node can do what its peers can: each of its problems is due to a group

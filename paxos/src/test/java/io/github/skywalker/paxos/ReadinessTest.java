@@ -15,12 +15,15 @@ import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.TestCluster.Recorder;
+import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.util.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -170,6 +173,45 @@ final class ReadinessTest {
 
     cluster.node(0).propose(created.join(), BAD, result -> {});
     assertReadyUntil(health -> !health.brokenGroups().isEmpty());
+  }
+
+  @Test
+  @Tag("extended")
+  void aCommandThatHangsEverywhereTakesNoNodeOut() throws Exception {
+    List<GatedMachine> machines = new CopyOnWriteArrayList<>();
+    found(
+        3,
+        group -> {
+          GatedMachine machine = new GatedMachine("execute");
+          machines.add(machine);
+          group.machine(machine).maxValueBytes(1024).windowInstances(64);
+        });
+    try {
+      int group = cluster.catalog(0).createGroup("hangs", TYPE, 3).join();
+      for (int i = 0; i < 1.2 * Replica.NEAR_INSTANCES; i++) {
+        cluster.node(0).propose(group, new byte[600], result -> {}); // One instance each.
+      }
+      for (int place = 0; place < 3; place++) {
+        await(place, health -> health.isReady() && health.toString().contains("not caught up"));
+        awaitBroken(place, group);
+      }
+
+      machines.get(0).release();
+      Await.seconds(30)
+          .until(
+              () ->
+                  IntStream.range(0, 3)
+                          .mapToObj(place -> cluster.node(place).health())
+                          .filter(
+                              health ->
+                                  !health.isReady()
+                                      && health.brokenGroups().isEmpty()
+                                      && health.toString().contains("not caught up"))
+                          .count()
+                      == 2);
+    } finally {
+      machines.forEach(GatedMachine::release);
+    }
   }
 
   @Test

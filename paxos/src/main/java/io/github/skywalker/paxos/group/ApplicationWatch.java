@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * Detects slow user code of one group. It reports machines and callbacks that do not return. If the
  * machines of the master lag, it asks the master to hand over to another member.
  *
- * <p>Thread: heartbeat loop, except {@link #blocked}: any.
+ * <p>Thread: heartbeat loop, except {@link #blocked} and {@link #hangs}: any.
  */
 final class ApplicationWatch {
 
@@ -38,6 +38,7 @@ final class ApplicationWatch {
 
   private boolean isLagLogged;
   private boolean isBlockLogged;
+  private volatile boolean hangs;
 
   ApplicationWatch(GroupContext context, Group group) {
     this.options = context.options();
@@ -58,6 +59,10 @@ final class ApplicationWatch {
     if (blocked > MAX_DELAY_NANOS) {
       observer.machineBlocked(options.id(), applier.calledMachine(), Duration.ofNanos(blocked));
     }
+    if (hangs != (blocked > LOG_DELAY_NANOS && !applier.isLoading())) {
+      hangs = !hangs;
+      group.announce();
+    }
     logBlockedCode();
     if (applier.unappliedBytes() <= options.maxUnappliedBytes()) {
       behindSince = 0;
@@ -69,7 +74,12 @@ final class ApplicationWatch {
       logLag();
       var unused = group.transferMaster(0); // Repeated after a refusal, if the machines still lag.
     }
-    return isBlockLogged || isLagLogged || behindSince != 0;
+    return hangs || isBlockLogged || isLagLogged || behindSince != 0;
+  }
+
+  /** Whether a call of a machine has not returned for seconds, unless it loads a checkpoint. */
+  boolean hangs() {
+    return hangs;
   }
 
   /** Logs once that the machines lag, until they have caught up. */

@@ -59,6 +59,11 @@ public final class ReadOnlyGroup implements GroupMembers {
     return group.view().phase() == GroupReport.Phase.HALTED;
   }
 
+  /** Whether a call of a machine has not returned for seconds. */
+  public boolean hangs() {
+    return group.applicationWatch().hangs();
+  }
+
   /** See {@link MachineStop#hasFailedAfter}. */
   public boolean hasFailedAfter(long nanos) {
     return group.machineStop().hasFailedAfter(nanos);

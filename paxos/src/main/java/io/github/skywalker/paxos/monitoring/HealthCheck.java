@@ -86,7 +86,7 @@ public final class HealthCheck {
 
   private static final String BROKEN =
       "the group is broken on all its running members, so a restart of this node does not help. The"
-          + " problems of the members have the cause";
+          + " status of the members has the cause";
 
   /** The time that the peers get to report that a command has failed for them too. */
   private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -149,7 +149,7 @@ public final class HealthCheck {
   SortedSet<Integer> brokenGroups() {
     SortedSet<Integer> broken = new TreeSet<>();
     for (ReadOnlyGroup group : groups) {
-      if (group.view().phase() == Phase.HALTED && isBroken(group)) {
+      if ((group.view().phase() == Phase.HALTED || group.hangs()) && isBroken(group)) {
         broken.add(group.id());
       }
     }
@@ -168,7 +168,7 @@ public final class HealthCheck {
     return layer == null ? Stream.empty() : layer.unopened();
   }
 
-  /** Whether a group that has halted on this node is broken everywhere. */
+  /** Whether a group that has halted or hangs on this node is broken everywhere. */
   private boolean isBroken(ReadOnlyGroup group) {
     PeerReplicas.Count others = others(group);
     return group.membership().contains(self)
@@ -186,7 +186,8 @@ public final class HealthCheck {
     return switch (finding.kind()) {
       case HALTED -> isBroken(group) || awaitsPeers(group);
       case NO_MASTER -> others(group).blockGroup();
-      case REFUSES, LAGS, DISPUTED -> false;
+      case LAGS -> group.hangs() && isBroken(group);
+      case REFUSES, DISPUTED -> false;
     };
   }
 

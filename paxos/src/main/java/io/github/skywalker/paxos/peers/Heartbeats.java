@@ -47,7 +47,7 @@ public final class Heartbeats {
    * @param machines the ids of the group's machines; empty if it has only the usual one, or if the
    *     sender is of an earlier version
    * @param founders a hash of the ids of the founding members; 0 if it is unknown
-   * @param machinesStopped whether the machines have failed or are outdated
+   * @param machinesStopped whether the machines have failed, hang or are outdated
    */
   public record GroupProgress(
       int group,

@@ -191,7 +191,7 @@ final class HeartbeatLoop {
               hosting(group, view),
               group.readOnly().hasFastFailover(),
               group.versions().report(),
-              group.machineStop().reason() != null));
+              group.machineStop().reason() != null || group.readOnly().hangs()));
       busy.add(group);
       raiser.changed(group);
     }
