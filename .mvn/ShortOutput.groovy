@@ -4,6 +4,7 @@
 import java.util.concurrent.atomic.LongAdder
 import java.util.regex.Matcher
 import org.apache.maven.execution.AbstractExecutionListener
+import org.apache.maven.execution.BuildSuccess
 import org.apache.maven.execution.ExecutionEvent
 import org.apache.maven.execution.MavenSession
 import org.apache.maven.plugin.logging.Log
@@ -15,11 +16,9 @@ class ModuleLines extends AbstractExecutionListener {
   private final LongAdder tests = new LongAdder()
   private final LongAdder failed = new LongAdder()
   private final LongAdder skipped = new LongAdder()
-  private final LongAdder modules = new LongAdder()
 
   @Override
   void projectSucceeded(ExecutionEvent event) {
-    modules.increment()
     report(event, 'ok')
   }
 
@@ -34,9 +33,10 @@ class ModuleLines extends AbstractExecutionListener {
   @Override
   void sessionEnded(ExecutionEvent event) {
     MavenSession session = event.session
+    int modules = session.projects.count { MavenProject each -> session.result.getBuildSummary(each) instanceof BuildSuccess }
     log.info(
         line(
-            "${modules.sum()} of ${session.projects.size()} modules",
+            "$modules of ${session.projects.size()} modules",
             session.result.hasExceptions() ? 'FAILED' : 'ok',
             System.currentTimeMillis() - session.startTime.time,
             tests.sum(), failed.sum(), skipped.sum()))

@@ -10,8 +10,7 @@ module io.github.skywalker.storage {
 
   exports io.github.skywalker.storage to
       io.github.skywalker.paxos,
-      io.github.skywalker.paxos.tool,
-      io.github.skywalker.testkit;
+      io.github.skywalker.paxos.tool;
   exports io.github.skywalker.storage.checkpoint to
       io.github.skywalker.paxos,
       io.github.skywalker.testkit;
