@@ -58,7 +58,7 @@ class RuleCitationsTest {
   void eachRuleIsCitedInTheMainSources() throws IOException {
     Set<String> missing = new TreeSet<>(rules());
     for (Path file : files()) {
-      if (ROOT.relativize(file).toString().contains("src/main/java")) {
+      if (ROOT.relativize(file).toString().contains(Path.of("src/main/java").toString())) {
         citationsIn(file).forEach(each -> missing.remove(each.rule()));
       }
     }

@@ -112,7 +112,7 @@ final class BadBackupTest {
         Files.delete(each);
       }
     }
-    assertRefused("groups/0/checkpoint-5/manifest does not exist");
+    assertRefused(Path.of("groups/0/checkpoint-5/manifest") + " does not exist");
   }
 
   @Test

@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The cleanup of a directory, and the messages about files that cannot be deleted. */
@@ -50,6 +52,7 @@ final class TargetDirectoryTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "replaces an open file")
   void aCompleteDirectoryIsNotReportedAsFailedIfItsLockFileRemains() throws IOException {
     Path path = directory.resolve("backup");
     try (LogLines lines = new LogLines(TargetDirectory.class)) {
@@ -61,6 +64,7 @@ final class TargetDirectoryTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "replaces an open file")
   void anIncompleteDirectoryIsToBeDeletedIfItsLockFileRemains() throws IOException {
     Path path = directory.resolve("backup");
     try (LogLines lines = new LogLines(TargetDirectory.class)) {

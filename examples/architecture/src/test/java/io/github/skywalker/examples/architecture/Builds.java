@@ -28,6 +28,7 @@ final class Builds {
           .results()
           .map(found -> ROOT.relativize(parent.resolve(found.group(1))).toString())
           .map(module -> module.replace('\\', '/'))
+          .map(module -> module.replace('\\', '/'))
           .filter(module -> Files.exists(ROOT.resolve(module).resolve("src/main")))
           .forEach(modules::add);
     }
