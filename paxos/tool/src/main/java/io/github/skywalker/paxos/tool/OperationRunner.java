@@ -95,6 +95,7 @@ public final class OperationRunner {
               .paramLabel(each.name().toUpperCase(Locale.ROOT))
               .description(each.help())
               .type(each.kind() == Parameter.Kind.NUMBER ? Integer.class : String.class)
+              .converters(word -> each.kind() == Parameter.Kind.NUMBER ? number(word) : word)
               .build());
     }
     if (operation.saves()) {
@@ -112,6 +113,7 @@ public final class OperationRunner {
         OptionSpec.builder(NODE)
             .paramLabel("ID")
             .type(Integer.class)
+            .converters(OperationRunner::number)
             .required(operation.scope() == Operation.Scope.NAMED_NODE)
             .description(
                 "the node that runs the command"
@@ -121,6 +123,18 @@ public final class OperationRunner {
                       case NAMED_NODE -> "";
                     })
             .build());
+  }
+
+  private static Integer number(String word) {
+    try {
+      return Integer.valueOf(word);
+    } catch (NumberFormatException other) {
+      throw new CommandLine.TypeConversionException(
+          "'"
+              + word
+              + "' is not a number. In a managed cluster, \"placement\" shows the numbers of"
+              + " groups, and \"zones\" the ids of nodes");
+    }
   }
 
   private static OptionSpec flag(String name, String help) {

@@ -195,6 +195,7 @@ class MainTest {
     expect(2, "remove-group 0 --yes", "--node");
     expect(1, "remove-group 0 --node 1 --yes", "node 1 is a member of the group");
     expect(2, "report --node 0", "Expected the id of a node; got 0");
+    expect(2, "move-master rock 1", "'rock' is not a number. In a managed cluster");
     expect(2, "backup --to x --rate 0", "--rate must be between");
     expect(2, "create-group a list 10", "Expected a number of replicas from 1 to 9; got 10");
     expect(2, "delete-group a\tb --yes", "the name of a group must have no control characters");
