@@ -17,15 +17,13 @@ import io.github.skywalker.examples.service.cluster.AdminPages;
 import io.github.skywalker.examples.service.cluster.ClusterPlan;
 import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.util.FreePorts;
-import java.io.BufferedReader;
+import io.github.skywalker.util.ServiceProcesses;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -43,8 +41,7 @@ final class LocalCluster implements AutoCloseable {
 
   private final ClusterPlan plan;
   private final @Nullable TlsOptions tls;
-  private final List<Process> processes = new ArrayList<>();
-  private final Map<Integer, ProcessHandle> nodes = new HashMap<>();
+  private final ServiceProcesses processes;
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
   private @Nullable Process cluster;
@@ -63,30 +60,17 @@ final class LocalCluster implements AutoCloseable {
             OptionalInt.of(freeBasePort()),
             false);
     this.tls = tls;
+    this.processes = new ServiceProcesses(plan::logOf);
   }
 
   /** Starts the cluster, and waits until each node knows all masters. */
   Process start() throws IOException, InterruptedException {
     List<String> words = new ArrayList<>(List.of("cluster", "--data", plan.data().toString()));
     words.addAll(TlsFlags.words(tls));
-    Process started = run(new ProcessBuilder(LaunchCommand.command(words)));
-    cluster = started;
-    StringBuilder said = new StringBuilder();
-    BufferedReader lines = started.inputReader();
-    for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-      said.append(line).append('\n');
-      String[] parts = line.trim().split(" +", 0);
-      if (parts.length > 2 && parts[0].matches("\\d") && parts[1].matches("\\d+")) {
-        nodes.put(
-            Integer.parseInt(parts[0]), ProcessHandle.of(Long.parseLong(parts[1])).orElseThrow());
-      }
-      if (line.startsWith("Every group has a master")) {
-        assertEquals(NODES, nodes.size(), said.toString());
-        awaitAllNodes();
-        return started;
-      }
-    }
-    throw new AssertionError("The cluster did not start: " + said + logs());
+    cluster = processes.launch(command(words));
+    assertEquals(NODES, nodes().size());
+    awaitAllNodes();
+    return cluster;
   }
 
   /** The cluster is ready as soon as a majority has started, but tests ask single nodes. */
@@ -111,7 +95,7 @@ final class LocalCluster implements AutoCloseable {
 
   /** Waits until the log of a node contains a text. */
   void awaitLogged(int node, String text) throws IOException, InterruptedException {
-    while (!Files.readString(plan.logOf(node)).contains(text)) {
+    while (!processes.log(node).contains(text)) {
       pause();
     }
   }
@@ -119,17 +103,17 @@ final class LocalCluster implements AutoCloseable {
   /** Waits before a condition is checked again. Fails if the cluster has exited. */
   private void pause() throws InterruptedException {
     assertFalse(
-        cluster.waitFor(50, TimeUnit.MILLISECONDS), () -> "the cluster has exited" + logs());
+        cluster.waitFor(50, TimeUnit.MILLISECONDS),
+        () -> "the cluster has exited" + processes.logs());
   }
 
   /** Returns the processes of the nodes, by node id. */
   Map<Integer, ProcessHandle> nodes() {
-    return nodes;
+    return processes.launched();
   }
 
   void kill(int node) throws Exception {
-    nodes.get(node).destroyForcibly();
-    nodes.get(node).onExit().get(60, TimeUnit.SECONDS);
+    processes.kill(node).get(60, TimeUnit.SECONDS);
   }
 
   /**
@@ -140,19 +124,16 @@ final class LocalCluster implements AutoCloseable {
     List<String> words = new ArrayList<>(JourneyCluster.requiredArguments(plan, node));
     words.addAll(TlsFlags.words(tls));
     words.add(ServerLifetime.STOP_AT_END_OF_INPUT);
-    return run(
-        new ProcessBuilder(LaunchCommand.command(words))
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(plan.logOf(node).toFile())));
+    return processes.start(node, command(words));
   }
 
-  private Process run(ProcessBuilder builder) throws IOException {
+  private static ProcessBuilder command(List<String> words) {
+    ProcessBuilder builder = new ProcessBuilder(LaunchCommand.command(words));
     if (!Boolean.getBoolean("long")) {
       // The processes are short-lived. The nodes of the cluster inherit the variable.
       builder.environment().put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1");
     }
-    Process process = builder.redirectErrorStream(true).start();
-    processes.add(process);
-    return process;
+    return builder;
   }
 
   ClusterPlan plan() {
@@ -223,20 +204,8 @@ final class LocalCluster implements AutoCloseable {
     PrintWriter toErr = new PrintWriter(err);
     Router router = new Router(servers, System::nanoTime, Thread::sleep);
     Shell shell = new Shell(new ShellCommands(servers, router, toOut, toErr), toOut, toErr);
-    assertEquals(0, shell.execute(List.of(words)), () -> err + logs());
+    assertEquals(0, shell.execute(List.of(words)), () -> err + processes.logs());
     return out.toString().trim();
-  }
-
-  private String logs() {
-    StringBuilder logs = new StringBuilder("\n");
-    for (int node = 1; node <= NODES; node++) {
-      try {
-        logs.append(Files.readString(plan.logOf(node)));
-      } catch (IOException none) {
-        logs.append("no log of node ").append(node).append('\n');
-      }
-    }
-    return logs.toString();
   }
 
   /** Finds free ports for the nodes, their clients and their pages. */
@@ -251,13 +220,8 @@ final class LocalCluster implements AutoCloseable {
     return FreePorts.findBase(offsets);
   }
 
-  /** Ends the nodes first, because an orphan may never be reported as ended. */
   @Override
   public void close() {
-    nodes.values().forEach(ProcessHandle::destroyForcibly);
-    if (cluster != null && cluster.isAlive()) {
-      nodes.values().forEach(node -> node.onExit().join());
-    }
-    processes.forEach(process -> process.destroyForcibly().onExit().join());
+    processes.close();
   }
 }

@@ -1,23 +1,21 @@
 package io.github.skywalker.examples.journey;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.github.skywalker.api.Member;
 import io.github.skywalker.examples.service.cli.ServerLifetime;
 import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.util.Await;
 import io.github.skywalker.util.FreePorts;
 import io.github.skywalker.util.Jvm;
+import io.github.skywalker.util.ServiceProcesses;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
 import org.awaitility.core.ConditionTimeoutException;
 
@@ -32,12 +30,13 @@ final class ServerProcesses implements AutoCloseable {
   private static final int CHECKPOINT_INSTANCES = 300;
 
   private final Path directory;
-  private final SortedMap<Integer, Process> processes = new TreeMap<>();
+  private final ServiceProcesses processes;
   private final SortedMap<Integer, Member> members = new TreeMap<>();
 
   /** Finds a free address for each node, with a free port for its clients. */
   ServerProcesses(Path directory, int nodes) throws IOException {
     this.directory = directory;
+    this.processes = new ServiceProcesses(node -> directory.resolve("node-" + node + ".log"));
     for (int node = 1; node <= nodes; node++) {
       members.put(
           node, new Member(node, "127.0.0.1", FreePorts.findBase(0, Addresses.CLIENT_PORT_OFFSET)));
@@ -62,24 +61,21 @@ final class ServerProcesses implements AutoCloseable {
     words.addAll(List.of("--checkpoint-instances", Integer.toString(CHECKPOINT_INSTANCES)));
     words.addAll(List.of("--kept-instances", "0"));
     words.add(ServerLifetime.STOP_AT_END_OF_INPUT);
-    processes.put(
+    processes.start(
         node,
         Jvm.of(Main.class)
             .arguments(words)
             .options("-Xmx2g", "-XX:+UseSerialGC")
-            .classPath(classPath)
-            .start(logFile(node)));
+            .classPath(classPath));
   }
 
   /** Stops a server normally, and waits until it has exited. */
   void stop(int node) throws InterruptedException {
-    processes.get(node).destroy();
-    assertTrue(
-        processes.get(node).waitFor(30, TimeUnit.SECONDS), "node " + node + " does not stop");
+    processes.stop(node, 30);
   }
 
-  void kill(int node) throws InterruptedException {
-    processes.get(node).destroyForcibly().waitFor();
+  void kill(int node) throws ExecutionException, InterruptedException {
+    processes.kill(node).get();
   }
 
   Member member(int node) {
@@ -106,22 +102,9 @@ final class ServerProcesses implements AutoCloseable {
     return directory.resolve("node-" + node);
   }
 
-  private Path logFile(int node) {
-    return directory.resolve("node-" + node + ".log");
-  }
-
   /** Returns the logs of all servers. */
   String logs() {
-    StringBuilder logs = new StringBuilder();
-    for (int node : processes.keySet()) {
-      logs.append("\nnode ").append(node).append('\n');
-      try {
-        logs.append(Files.readString(logFile(node)));
-      } catch (IOException none) {
-        logs.append("cannot read the log: ").append(none);
-      }
-    }
-    return logs.toString();
+    return processes.logs();
   }
 
   /**
@@ -139,6 +122,6 @@ final class ServerProcesses implements AutoCloseable {
 
   @Override
   public void close() {
-    processes.values().forEach(process -> process.destroyForcibly().onExit().join());
+    processes.close();
   }
 }

@@ -1,13 +1,12 @@
 package io.github.skywalker.examples.journey.libraries;
 
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-
 import io.github.skywalker.examples.journey.server.Conditions;
 import io.github.skywalker.examples.journey.server.RawClient;
 import io.github.skywalker.examples.service.cli.LaunchCommand;
 import io.github.skywalker.examples.service.cluster.AdminPages;
 import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.util.FreePorts;
+import io.github.skywalker.util.ServiceProcesses;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -16,10 +15,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -28,9 +24,6 @@ final class RunningCluster implements AutoCloseable {
 
   static final String HOST = "127.0.0.1";
 
-  private static final Pattern NODE_LINE = Pattern.compile(" *([123]) +([0-9]+) .*");
-
-  private final Map<Integer, ProcessHandle> nodes = new TreeMap<>();
   private final int basePort =
       FreePorts.findBase(
           IntStream.range(0, 3)
@@ -38,7 +31,7 @@ final class RunningCluster implements AutoCloseable {
                   i ->
                       IntStream.of(i, i + Addresses.CLIENT_PORT_OFFSET, i + AdminPages.PORT_OFFSET))
               .toArray());
-  private final Process launcher;
+  private final ServiceProcesses processes;
 
   /**
    * Starts the cluster, and waits until each group has a master.
@@ -63,29 +56,22 @@ final class RunningCluster implements AutoCloseable {
     words.addAll(flags);
     List<String> command = LaunchCommand.command(words);
     command.set(command.indexOf("-cp") + 1, classPath);
-    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().put("JAVA_TOOL_OPTIONS", javaOptions);
     if (classPath.equals(System.getProperty("java.class.path"))) {
       builder.environment().putAll(Programs.LAUNCHER_VARIABLES);
     }
-    launcher = builder.start();
-    StringBuilder output = new StringBuilder();
-    while (output.indexOf("Every group has a master") < 0) {
-      String line = launcher.inputReader().readLine();
-      assertNotNull(line, () -> "The cluster did not start: " + output);
-      output.append(line).append('\n');
-      Matcher node = NODE_LINE.matcher(line);
-      if (node.matches()) {
-        nodes.put(
-            basePort + Addresses.CLIENT_PORT_OFFSET + Integer.parseInt(node.group(1)) - 1,
-            ProcessHandle.of(Long.parseLong(node.group(2))).orElseThrow());
-      }
-    }
+    processes = new ServiceProcesses(node -> directory.resolve("node-" + node + ".log"));
+    processes.launch(builder);
+  }
+
+  private int portOf(int node) {
+    return basePort + Addresses.CLIENT_PORT_OFFSET + node - 1;
   }
 
   /** Returns the client ports. */
   List<Integer> ports() {
-    return List.copyOf(nodes.keySet());
+    return processes.launched().keySet().stream().map(this::portOf).toList();
   }
 
   /** Returns the client port of the master of each group, when all nodes have their share. */
@@ -125,14 +111,11 @@ final class RunningCluster implements AutoCloseable {
 
   /** Kills the server with this client port. */
   void kill(int port) {
-    nodes.get(port).destroyForcibly();
-    nodes.get(port).onExit().join();
+    processes.kill(port - portOf(1) + 1).join();
   }
 
   @Override
   public void close() {
-    nodes.values().forEach(ProcessHandle::destroyForcibly);
-    nodes.values().forEach(node -> node.onExit().join());
-    launcher.destroyForcibly().onExit().join();
+    processes.close();
   }
 }

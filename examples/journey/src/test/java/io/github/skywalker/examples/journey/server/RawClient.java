@@ -4,18 +4,27 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.github.skywalker.examples.journey.commands.Blocking;
+import io.github.skywalker.examples.journey.commands.CommandSpec;
+import io.github.skywalker.examples.journey.commands.DataCommands;
+import io.github.skywalker.examples.journey.keyspace.Bytes;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** A client that sends bytes to a server, and compares the bytes of the answer. */
+/**
+ * The client of the tests. It sends any bytes to a server, and reads the answer as bytes, as a
+ * line, or as a {@link Resp}.
+ */
 public final class RawClient implements AutoCloseable {
 
   private static final int TIMEOUT_MILLIS = 20_000;
@@ -34,6 +43,15 @@ public final class RawClient implements AutoCloseable {
     socket.connect(address, TIMEOUT_MILLIS);
     socket.setSoTimeout((int) patience.toMillis());
     input = new BufferedInputStream(socket.getInputStream());
+  }
+
+  /** Connects to a port of this machine, for many short calls. Waits a minute for each answer. */
+  public static RawClient local(int port) throws IOException {
+    RawClient client =
+        new RawClient(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), port), Duration.ofMinutes(1));
+    client.socket.setTcpNoDelay(true);
+    return client;
   }
 
   public void send(String text) throws IOException {
@@ -112,6 +130,33 @@ public final class RawClient implements AutoCloseable {
       reply.append(' ').append(read());
     }
     return reply.toString();
+  }
+
+  /** Sends a command as an array, and reads one reply. */
+  public Resp ask(String... words) throws IOException {
+    sendWords(words);
+    return readResp();
+  }
+
+  /** Like {@link #ask}. A blocking command goes into a transaction, where it does not wait. */
+  public Resp askWithoutWaiting(String... words) throws IOException {
+    byte[][] bytes = Stream.of(words).map(Bytes::of).toArray(byte[][]::new);
+    CommandSpec command = DataCommands.find(bytes[0]);
+    if (Blocking.of(command, bytes) == null || !command.accepts(words.length)) {
+      return ask(words);
+    }
+    ask("multi");
+    ask(words);
+    return ask("exec").elements().get(0);
+  }
+
+  /** Reads a reply in RESP2 or RESP3. */
+  public Resp readResp() throws IOException {
+    return Resp.read(input);
+  }
+
+  public boolean hasReply() throws IOException {
+    return input.available() > 0;
   }
 
   /** Returns a number from INFO. */

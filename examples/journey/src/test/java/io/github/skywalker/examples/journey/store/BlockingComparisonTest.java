@@ -6,6 +6,8 @@ import com.google.common.base.Splitter;
 import com.google.common.io.Closer;
 import io.github.skywalker.examples.journey.server.Conditions;
 import io.github.skywalker.examples.journey.server.FakeNode;
+import io.github.skywalker.examples.journey.server.RawClient;
+import io.github.skywalker.examples.journey.server.Resp;
 import io.github.skywalker.examples.journey.server.Server;
 import io.github.skywalker.examples.journey.server.ServerOptions;
 import io.github.skywalker.util.FreePorts;
@@ -80,7 +82,7 @@ class BlockingComparisonTest {
           "xadd new N-1 f N;rename new K");
 
   /** The connections to redis-server and to journey that get the same commands. */
-  private record Pair(RespConnection redis, RespConnection journey) {}
+  private record Pair(RawClient redis, RawClient journey) {}
 
   @TempDir Path directory;
   private final Closer closer = Closer.create();
@@ -134,11 +136,10 @@ class BlockingComparisonTest {
 
     for (int i = 0; i <= CLIENTS; i++) {
       Pair pair =
-          new Pair(
-              new RespConnection(redis.port), new RespConnection(server.clientAddress().getPort()));
-      for (RespConnection connection : List.of(pair.redis(), pair.journey())) {
+          new Pair(RawClient.local(redis.port), RawClient.local(server.clientAddress().getPort()));
+      for (RawClient connection : List.of(pair.redis(), pair.journey())) {
         closer.register(connection::close);
-        connection.call("hello", "" + protocol, "setname", "client" + i);
+        connection.ask("hello", "" + protocol, "setname", "client" + i);
       }
       clients.add(pair);
     }
@@ -157,14 +158,14 @@ class BlockingComparisonTest {
     }
     history.add(client + "> " + String.join(" ", words));
     Pair pair = clients.get(client);
-    pair.redis().send(words);
-    pair.journey().send(words);
+    pair.redis().sendWords(words);
+    pair.journey().sendWords(words);
     Conditions.await(
         "redis-server", () -> pair.redis().hasReply() || blockedInRedis().contains(client));
     if (blockedInRedis().contains(client)) {
       waiting.put(client, template);
     } else {
-      compare(pair.redis().read(), pair.journey().read());
+      compare(pair.redis().readResp(), pair.journey().readResp());
     }
   }
 
@@ -191,7 +192,7 @@ class BlockingComparisonTest {
 
   private void write(String... words) throws IOException {
     history.add(String.join(" ", words));
-    compare(writer.redis().call(words), writer.journey().call(words));
+    compare(writer.redis().ask(words), writer.journey().ask(words));
   }
 
   private void compareReplies() throws Exception {
@@ -199,31 +200,31 @@ class BlockingComparisonTest {
     for (int client : List.copyOf(waiting.keySet())) {
       if (!blocked.contains(client)) {
         history.add(client + "> is served");
-        compare(clients.get(client).redis().read(), clients.get(client).journey().read());
+        compare(clients.get(client).redis().readResp(), clients.get(client).journey().readResp());
         neverServed.remove(waiting.remove(client));
       }
     }
     String expected = "blocked_clients:" + waiting.size() + "\r";
     Conditions.await(
         expected.strip() + " after " + lastSteps(),
-        () -> writer.journey().call("info", "clients").body().contains(expected));
+        () -> writer.journey().ask("info", "clients").body().contains(expected));
   }
 
   private void compareValue(String key) throws IOException {
     String read =
-        switch (writer.redis().call("type", key).toString()) {
+        switch (writer.redis().ask("type", key).toString()) {
           case "list" -> "lrange K 0 -1";
           case "zset" -> "zrange K 0 -1";
           case "stream" -> "xinfo groups K";
           default -> "type K";
         };
     String[] words = expand(read, key);
-    compare(writer.redis().call(words), writer.journey().call(words));
+    compare(writer.redis().ask(words), writer.journey().ask(words));
   }
 
   private Set<Integer> blockedInRedis() throws IOException {
     return BLOCKED
-        .matcher(writer.redis().call("client", "list").body())
+        .matcher(writer.redis().ask("client", "list").body())
         .results()
         .map(found -> Integer.valueOf(found.group(1)))
         .collect(Collectors.toSet());

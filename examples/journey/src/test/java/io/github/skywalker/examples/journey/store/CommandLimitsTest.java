@@ -13,6 +13,7 @@ import io.github.skywalker.examples.journey.keyspace.ListValue;
 import io.github.skywalker.examples.journey.keyspace.MemberTable;
 import io.github.skywalker.examples.journey.keyspace.ValueType;
 import io.github.skywalker.examples.journey.keyspace.Workspace;
+import io.github.skywalker.examples.journey.server.Resp;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

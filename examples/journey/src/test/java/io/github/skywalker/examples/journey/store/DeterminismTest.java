@@ -9,6 +9,7 @@ import io.github.skywalker.examples.journey.commands.DataCommands;
 import io.github.skywalker.examples.journey.commands.Replies;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
+import io.github.skywalker.examples.journey.server.Resp;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

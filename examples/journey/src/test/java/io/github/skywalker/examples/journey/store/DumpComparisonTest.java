@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.github.skywalker.examples.journey.libraries.Contents;
 import io.github.skywalker.examples.journey.libraries.Sample;
 import io.github.skywalker.examples.journey.rdb.Payloads;
+import io.github.skywalker.examples.journey.server.RawClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ class DumpComparisonTest {
   @TempDir Path directory;
 
   private RedisProcess process;
-  private RespConnection connection;
+  private RawClient connection;
   private Replica replica;
   private Contents.Caller redis;
   private Contents.Caller journey;
@@ -34,10 +35,10 @@ class DumpComparisonTest {
   void start() throws Exception {
     String options = " --sanitize-dump-payload yes --enable-debug-command yes";
     process = new RedisProcess(directory, (Sample.DEFAULT_ENCODINGS + options).split(" ", 0));
-    connection = new RespConnection(process.port);
+    connection = RawClient.local(process.port);
     replica = new Replica(directory.resolve("0"), 50 * Replica.TINY_CACHE);
     replica.time = System.currentTimeMillis();
-    redis = words -> DumpRestoreTest.flatten(connection.callWithoutWaiting(words));
+    redis = words -> DumpRestoreTest.flatten(connection.askWithoutWaiting(words));
     journey = DumpRestoreTest.caller(replica);
   }
 
@@ -68,8 +69,8 @@ class DumpComparisonTest {
         "debug quicklist-packed-threshold 100"
       })
   void theEncodingsOfRedisGoToJourneyAndBack(String setting) throws IOException {
-    assertEquals("OK", connection.call(setting.split(" ", 0)).toString());
-    Sample.fill(words -> DumpRestoreTest.flatten(connection.call(words)));
+    assertEquals("OK", connection.ask(setting.split(" ", 0)).toString());
+    Sample.fill(words -> DumpRestoreTest.flatten(connection.ask(words)));
     copy(redis, journey);
     copy(journey, redis);
   }

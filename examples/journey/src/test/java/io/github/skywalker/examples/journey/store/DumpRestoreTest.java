@@ -7,6 +7,7 @@ import com.google.common.primitives.Ints;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.libraries.Contents;
 import io.github.skywalker.examples.journey.rdb.Payloads;
+import io.github.skywalker.examples.journey.server.Resp;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.common.io.Closer;
 import io.github.skywalker.examples.journey.rdb.Payloads;
 import io.github.skywalker.examples.journey.server.FakeNode;
+import io.github.skywalker.examples.journey.server.RawClient;
+import io.github.skywalker.examples.journey.server.Resp;
 import io.github.skywalker.examples.journey.server.Server;
 import io.github.skywalker.examples.journey.server.ServerOptions;
 import io.github.skywalker.util.FreePorts;
@@ -69,31 +71,31 @@ class EventsComparisonTest {
 
   /** The connections to one server. */
   private final class Side {
-    final List<RespConnection> clients = new ArrayList<>();
-    final RespConnection publisher;
-    final RespConnection subscriber;
+    final List<RawClient> clients = new ArrayList<>();
+    final RawClient publisher;
+    final RawClient subscriber;
 
     Side(int port) throws IOException {
       clients.add(connect(port));
       clients.add(connect(port));
       publisher = connect(port);
       subscriber = connect(port);
-      subscriber.call("psubscribe", "[_e]*");
+      subscriber.ask("psubscribe", "[_e]*");
     }
 
-    private RespConnection connect(int port) throws IOException {
-      RespConnection connection = new RespConnection(port);
+    private RawClient connect(int port) throws IOException {
+      RawClient connection = RawClient.local(port);
       closer.register(connection::close);
       return connection;
     }
 
     /** Returns the messages since the last call. */
     List<String> events() throws IOException {
-      publisher.call("publish", "end", "");
+      publisher.ask("publish", "end", "");
       List<String> events = new ArrayList<>();
-      for (List<Resp> message = subscriber.read().elements();
+      for (List<Resp> message = subscriber.readResp().elements();
           !message.get(2).toString().equals("end");
-          message = subscriber.read().elements()) {
+          message = subscriber.readResp().elements()) {
         events.add(message.get(2) + " " + message.get(3));
       }
       return events;
@@ -281,10 +283,10 @@ class EventsComparisonTest {
   }
 
   private void compare(int client, boolean isPlain, String... words) throws IOException {
-    RespConnection one = redis.clients.get(client);
-    RespConnection other = journey.clients.get(client);
-    Resp expected = isPlain ? one.call(words) : one.callWithoutWaiting(words);
-    Resp actual = isPlain ? other.call(words) : other.callWithoutWaiting(words);
+    RawClient one = redis.clients.get(client);
+    RawClient other = journey.clients.get(client);
+    Resp expected = isPlain ? one.ask(words) : one.askWithoutWaiting(words);
+    Resp actual = isPlain ? other.ask(words) : other.askWithoutWaiting(words);
     List<String> expectedEvents = redis.events();
     List<String> actualEvents = journey.events();
     if (expected.head().startsWith("-")) { // journey looks for missing keys before it parses.

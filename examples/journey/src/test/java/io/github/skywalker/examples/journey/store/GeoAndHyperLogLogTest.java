@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Ascii;
+import io.github.skywalker.examples.journey.server.RawClient;
+import io.github.skywalker.examples.journey.server.Resp;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,13 +30,13 @@ class GeoAndHyperLogLogTest {
   @TempDir Path directory;
   private final Random random = new Random(SEED);
   private RedisProcess process;
-  private RespConnection redis;
+  private RawClient redis;
   private Replica replica;
 
   @BeforeEach
   void start() throws IOException {
     process = new RedisProcess(directory);
-    redis = new RespConnection(process.port);
+    redis = RawClient.local(process.port);
     replica = new Replica(directory.resolve("0"), 50 * Replica.TINY_CACHE);
   }
 
@@ -46,7 +48,7 @@ class GeoAndHyperLogLogTest {
   }
 
   private String compare(String... words) throws IOException {
-    Resp expected = redis.call(words);
+    Resp expected = redis.ask(words);
     assertEquals(
         expected.bytes(),
         replica.raw(words),
@@ -61,7 +63,7 @@ class GeoAndHyperLogLogTest {
   @ParameterizedTest
   @ValueSource(ints = {2, 3})
   void generatedCommandsGetTheSameReplies(int protocol) throws IOException {
-    redis.call("hello", "" + protocol);
+    redis.ask("hello", "" + protocol);
     replica.resp3 = protocol == 3;
     CommandGenerator generator =
         new CommandGenerator(SEED * 10 + protocol, false, "geo-and-hyperloglog-templates.txt");
@@ -90,8 +92,8 @@ class GeoAndHyperLogLogTest {
       run("pfmerge all u0 u1");
       run("mget all merged" + random.nextInt(30));
     }
-    redis.call("pfcount", "all");
-    compare("set", "imported", redis.call("get", "all").toString());
+    redis.ask("pfcount", "all");
+    compare("set", "imported", redis.ask("get", "all").toString());
     assertTrue(Long.parseLong(run("pfcount imported")) > 10_000);
     run("pfadd imported" + repeat(1000, () -> " " + random.nextInt()));
     run("pfcount imported");
@@ -162,9 +164,9 @@ class GeoAndHyperLogLogTest {
 
   /** The sine of the C library can differ from that of StrictMath in the last bit. */
   private void compareStoredDistance() throws IOException {
-    for (Resp member : redis.call("zrange", "near", "0", "-1").elements()) {
+    for (Resp member : redis.ask("zrange", "near", "0", "-1").elements()) {
       double expected =
-          Double.parseDouble(redis.call("zscore", "near", member.toString()).toString());
+          Double.parseDouble(redis.ask("zscore", "near", member.toString()).toString());
       assertEquals(
           expected,
           Double.parseDouble(replica.call("zscore", "near", member.toString())),
@@ -174,7 +176,7 @@ class GeoAndHyperLogLogTest {
 
   @Test
   void encodingsChangeAtTheDefaultLimitsOfRedis() throws IOException {
-    redis.call(
+    redis.ask(
         "config set hash-max-listpack-entries 512 hash-max-listpack-value 64 zset-max-listpack-entries 128 zset-max-listpack-value 64"
             .split(" ", 0));
     for (int i = 1; i <= 513; i++) {

@@ -13,6 +13,7 @@ import io.github.skywalker.examples.journey.commands.Replies;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.Slots;
+import io.github.skywalker.examples.journey.server.Resp;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -7,6 +7,7 @@ import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.Distribution;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
+import io.github.skywalker.examples.journey.server.Resp;
 import io.github.skywalker.examples.journey.server.wire.Limits;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -7,6 +7,8 @@ import com.google.common.base.Ascii;
 import io.github.skywalker.examples.journey.commands.CommandSpec;
 import io.github.skywalker.examples.journey.commands.DataCommands;
 import io.github.skywalker.examples.journey.keyspace.StringValue;
+import io.github.skywalker.examples.journey.server.RawClient;
+import io.github.skywalker.examples.journey.server.Resp;
 import io.github.skywalker.examples.journey.server.Server;
 import io.github.skywalker.examples.journey.server.ServerOptions;
 import io.github.skywalker.paxos.PaxosNode;
@@ -51,7 +53,7 @@ class RedisComparisonTest {
 
   private final List<String> differences = new ArrayList<>();
   private RedisProcess process;
-  private RespConnection redis;
+  private RawClient redis;
 
   private interface Journey {
     Resp call(String... words) throws IOException;
@@ -60,7 +62,7 @@ class RedisComparisonTest {
   @BeforeEach
   void startRedis() throws IOException {
     process = new RedisProcess(directory, "--databases", "1");
-    redis = new RespConnection(process.port);
+    redis = RawClient.local(process.port);
   }
 
   @AfterEach
@@ -179,12 +181,12 @@ class RedisComparisonTest {
             FreePorts.find(),
             Duration.ofSeconds(10));
     try (Server server = Server.start(options, PaxosNode::start);
-        RespConnection journey = new RespConnection(server.clientAddress().getPort())) {
+        RawClient journey = RawClient.local(server.clientAddress().getPort())) {
       server.node().ready().join();
-      redis.call("hello", "" + protocol);
-      journey.call("hello", "" + protocol);
+      redis.ask("hello", "" + protocol);
+      journey.ask("hello", "" + protocol);
       compareGenerated(
-          journey::callWithoutWaiting,
+          journey::askWithoutWaiting,
           new CommandGenerator(-SEED * 10 - protocol)::next,
           COMMANDS / 2);
     }
@@ -193,7 +195,7 @@ class RedisComparisonTest {
   @Test
   void commandsHaveTheAritiesKeysAndFlagsOfRedis() throws IOException {
     for (CommandSpec command : DataCommands.all()) {
-      List<Resp> info = redis.call("command", "info", command.name()).elements().get(0).elements();
+      List<Resp> info = redis.ask("command", "info", command.name()).elements().get(0).elements();
       boolean isForData = command.flags().contains("write") || command.flags().contains("readonly");
       // Unlike Redis 7.0, journey lets scripts call all blocking commands.
       String expected = info.subList(0, 6).toString().replace("noscript, blocking", "blocking");
@@ -211,7 +213,7 @@ class RedisComparisonTest {
   }
 
   private Journey connect(Replica replica, int protocol) throws IOException {
-    redis.call("hello", "" + protocol);
+    redis.ask("hello", "" + protocol);
     replica.resp3 = protocol == 3;
     return words -> {
       replica.time = System.currentTimeMillis();
@@ -232,7 +234,7 @@ class RedisComparisonTest {
   }
 
   private boolean compare(Journey journey, String... words) throws IOException {
-    Resp expected = redis.callWithoutWaiting(words);
+    Resp expected = redis.askWithoutWaiting(words);
     Resp actual = journey.call(words);
     boolean agrees =
         !Collections.disjoint(List.of(words), List.of("xinfo", "xpending"))

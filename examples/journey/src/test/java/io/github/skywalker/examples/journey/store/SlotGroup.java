@@ -9,6 +9,7 @@ import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.examples.journey.commands.Replies;
 import io.github.skywalker.examples.journey.keyspace.SlotState;
 import io.github.skywalker.examples.journey.keyspace.StoredParts;
+import io.github.skywalker.examples.journey.server.Resp;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

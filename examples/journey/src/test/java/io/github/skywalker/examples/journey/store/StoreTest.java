@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Node;
+import io.github.skywalker.examples.journey.server.RawClient;
 import io.github.skywalker.examples.journey.server.Server;
 import io.github.skywalker.examples.journey.server.ServerOptions;
 import io.github.skywalker.paxos.PaxosNode;
@@ -61,8 +62,8 @@ class StoreTest {
 
   /** Repeats a command until its reply has a beginning. */
   private void await(int id, String expected, String... words) throws Exception {
-    try (RespConnection client = new RespConnection(servers.get(id).clientAddress().getPort())) {
-      while (!client.call(words).toString().startsWith(expected)) {
+    try (RawClient client = RawClient.local(servers.get(id).clientAddress().getPort())) {
+      while (!client.ask(words).toString().startsWith(expected)) {
         Thread.sleep(10);
       }
     }
@@ -108,15 +109,15 @@ class StoreTest {
     }
     preferred = 3;
     start(1);
-    try (RespConnection client = new RespConnection(servers.get(1).clientAddress().getPort())) {
-      String alone = client.call("incr", "n").toString();
+    try (RawClient client = RawClient.local(servers.get(1).clientAddress().getPort())) {
+      String alone = client.ask("incr", "n").toString();
       assertTrue(alone.contains("TRYAGAIN"), alone);
       start(2);
       servers.get(1).node().ready().get();
-      assertEquals("OK", client.call("set", "k", "v").toString());
-      assertEquals("1", client.call("incr", "n").toString());
-      assertEquals("OK", client.call("mset", "{a}1", "1", "{a}2", "2").toString());
-      assertTrue(client.call("journey", "reset-time").toString().contains("status=OK"));
+      assertEquals("OK", client.ask("set", "k", "v").toString());
+      assertEquals("1", client.ask("incr", "n").toString());
+      assertEquals("OK", client.ask("mset", "{a}1", "1", "{a}2", "2").toString());
+      assertTrue(client.ask("journey", "reset-time").toString().contains("status=OK"));
     }
     start(3);
     await(3, "v", "get", "k");

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.StoredParts;
+import io.github.skywalker.examples.journey.server.Resp;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

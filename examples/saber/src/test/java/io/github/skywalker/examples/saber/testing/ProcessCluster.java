@@ -1,6 +1,5 @@
 package io.github.skywalker.examples.saber.testing;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +8,7 @@ import io.github.skywalker.examples.saber.wire.Probe;
 import io.github.skywalker.util.FreePorts;
 import io.github.skywalker.util.Jvm;
 import io.github.skywalker.util.Platform;
+import io.github.skywalker.util.ServiceProcesses;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 
@@ -36,7 +35,8 @@ public final class ProcessCluster extends Ensemble {
   private final List<String> javaOptions;
   private final Class<?> main;
   private final List<String> program;
-  private final Map<Integer, Process> processes = new ConcurrentHashMap<>();
+  private final ServiceProcesses processes =
+      new ServiceProcesses(server -> home(server).resolve("log"));
   private final Map<List<Integer>, Relay> relays = new HashMap<>();
   private final List<Integer> peerPorts = new ArrayList<>();
 
@@ -46,8 +46,7 @@ public final class ProcessCluster extends Ensemble {
     this.javaOptions = javaOptions;
     this.main = main;
     this.program = List.of(program);
-    Runtime.getRuntime()
-        .addShutdownHook(new Thread(() -> processes.values().forEach(Process::destroyForcibly)));
+    Runtime.getRuntime().addShutdownHook(new Thread(processes::close));
   }
 
   public static ProcessCluster saber(
@@ -169,11 +168,11 @@ public final class ProcessCluster extends Ensemble {
   }
 
   public String log(int server) throws IOException {
-    return Files.readString(home(server).resolve("log"));
+    return processes.log(server);
   }
 
   public Process process(int server) {
-    return processes.get(server);
+    return processes.process(server);
   }
 
   /** Returns a program that logs as a server does. */
@@ -192,13 +191,13 @@ public final class ProcessCluster extends Ensemble {
       jvm.optimized();
     }
     jvm.options(javaOptions).classPath(classPath);
-    processes.put(server, jvm.start(home(server).resolve("log")));
+    processes.start(server, jvm);
   }
 
   public void begin(Fault fault, int server) throws Exception {
     switch (fault) {
-      case KILL -> process(server).destroyForcibly().waitFor();
-      case PAUSE -> signal("STOP", server);
+      case KILL -> processes.kill(server).get();
+      case PAUSE -> processes.signal(server, "STOP");
       case DISCONNECT -> block(server, true);
     }
   }
@@ -207,18 +206,10 @@ public final class ProcessCluster extends Ensemble {
   public void end(Fault fault, int server) throws Exception {
     switch (fault) {
       case KILL -> launch(server);
-      case PAUSE -> signal("CONT", server);
+      case PAUSE -> processes.signal(server, "CONT");
       case DISCONNECT -> block(server, false);
     }
     awaitServing(server);
-  }
-
-  private void signal(String name, int server) throws Exception {
-    assertEquals(
-        0,
-        new ProcessBuilder("sh", "-c", "kill -" + name + " " + process(server).pid())
-            .start()
-            .waitFor());
   }
 
   private void block(int server, boolean blocked) {
@@ -233,7 +224,7 @@ public final class ProcessCluster extends Ensemble {
 
   @Override
   void stopAll() throws IOException {
-    processes.values().forEach(process -> process.destroyForcibly().onExit().join());
+    processes.close();
     for (Relay relay : relays.values()) {
       relay.close();
     }

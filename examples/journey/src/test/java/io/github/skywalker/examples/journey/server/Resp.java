@@ -1,4 +1,4 @@
-package io.github.skywalker.examples.journey.store;
+package io.github.skywalker.examples.journey.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** A reply with its exact bytes: the first line, the bytes of a string, and its elements. */
-record Resp(String head, String body, List<Resp> elements) {
+public record Resp(String head, String body, List<Resp> elements) {
 
-  static Resp parse(String bytes) {
+  public static Resp parse(String bytes) {
     try {
       InputStream in = new ByteArrayInputStream(Bytes.of(bytes));
       Resp reply = read(in);
@@ -46,11 +46,11 @@ record Resp(String head, String body, List<Resp> elements) {
     return new Resp(line.toString(), "", elements);
   }
 
-  String bytes() {
+  public String bytes() {
     return head + body + elements.stream().map(Resp::bytes).collect(Collectors.joining());
   }
 
-  Resp sorted() {
+  public Resp sorted() {
     return new Resp(
         head,
         body,
