@@ -1,9 +1,8 @@
 package io.github.skywalker.examples.ledger;
 
-import io.github.skywalker.examples.service.cli.LaunchCommand;
-import io.github.skywalker.examples.service.cli.ServerLifetime;
 import io.github.skywalker.examples.service.cluster.AdminPages;
 import io.github.skywalker.examples.service.cluster.ClusterPlan;
+import io.github.skywalker.examples.service.cluster.NodeLauncher;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
@@ -12,8 +11,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -28,24 +25,22 @@ final class NodeProcesses implements AutoCloseable {
   private static final List<String> ZONES = List.of("a", "b", "c");
   private static final int READY_SECONDS = 120;
   private static final int DEPLOY_SECONDS = 60;
-  private static final int STOP_SECONDS = 15;
   private static final int POLL_MILLIS = 200;
   private static final int PROBE_MILLIS = 5_000;
 
   private final ClusterPlan plan;
   private final AdminPages pages;
   private final RolloutFlags rollout;
+  private final NodeLauncher launcher;
 
   /** The nodes that were given another release than that of the options. Guarded by this. */
   private final Map<Integer, Release> deployed = new HashMap<>();
-
-  /** The processes that were started, and are not meant to exit. */
-  private final SortedMap<Integer, Process> running = new ConcurrentSkipListMap<>();
 
   NodeProcesses(ClusterPlan plan, RolloutFlags rollout) throws IOException {
     this.rollout = rollout;
     this.plan = plan;
     this.pages = new AdminPages(plan);
+    this.launcher = new NodeLauncher(plan, Map.of());
   }
 
   private String addressOf(int node) {
@@ -54,7 +49,7 @@ final class NodeProcesses implements AutoCloseable {
 
   /** Starts a node. It joins the cluster if its directory is empty. */
   synchronized void start(int node) throws IOException {
-    if (runs(node)) {
+    if (launcher.runs(node)) {
       System.out.println("Node " + node + " runs already.");
       return;
     }
@@ -73,55 +68,34 @@ final class NodeProcesses implements AutoCloseable {
       words.add("--manual-raise");
     }
     words.addAll(pages.words(node));
-    // The input of the node ends when this process exits, even if it is killed.
-    words.add(ServerLifetime.STOP_AT_END_OF_INPUT);
-    Process process =
-        new ProcessBuilder(LaunchCommand.command(words))
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(plan.logOf(node).toFile()))
-            .start();
-    running.put(node, process);
+    var unused = launcher.start(node, words, ended -> reportExit(node, ended));
     System.out.println("Node " + node + " starts in zone " + zone + " at " + addressOf(node) + ".");
-    var unused =
-        process
-            .onExit()
-            .thenRun(
-                () -> {
-                  if (process.equals(running.get(node))) {
-                    System.out.println(
-                        "Node "
-                            + node
-                            + " has exited with code "
-                            + process.exitValue()
-                            + ". See "
-                            + plan.logOf(node)
-                            + ".");
-                  }
-                });
+  }
+
+  private void reportExit(int node, Process ended) {
+    System.out.println(
+        "Node "
+            + node
+            + " has exited with code "
+            + ended.exitValue()
+            + ". See "
+            + plan.logOf(node)
+            + ".");
   }
 
   /** Ends a node with SIGKILL. */
   synchronized void kill(int node) throws InterruptedException {
-    Process process = running.remove(node);
-    if (process == null || !process.isAlive()) {
-      System.out.println("Node " + node + " does not run.");
-    } else {
-      process.destroyForcibly().waitFor();
-      System.out.println("Node " + node + " is killed.");
-    }
+    System.out.println("Node " + node + (launcher.kill(node) ? " is killed." : " does not run."));
   }
 
   /** Takes one step of a rollout: restarts a node with a release, and waits until it is ready. */
   void deploy(int node, Release release) throws IOException, InterruptedException {
     synchronized (this) {
-      Process process = running.remove(node);
-      if (process != null) {
-        stop(List.of(process));
-      }
+      launcher.stop(node);
       deployed.put(node, release);
       start(node);
     }
-    if (becomesReady(node, deadlineIn(DEPLOY_SECONDS), () -> runs(node))) {
+    if (becomesReady(node, deadlineIn(DEPLOY_SECONDS), () -> launcher.runs(node))) {
       System.out.println("Node " + node + " is ready with release " + release + ".");
     } else {
       System.out.println(
@@ -136,7 +110,7 @@ final class NodeProcesses implements AutoCloseable {
    */
   void awaitReady() throws IOException, InterruptedException {
     long deadline = deadlineIn(READY_SECONDS);
-    for (int node : running.keySet()) {
+    for (int node : launcher.processes().keySet()) {
       if (!becomesReady(node, deadline, this::allRun)) {
         throw new IOException(
             allRun()
@@ -157,13 +131,8 @@ final class NodeProcesses implements AutoCloseable {
     return System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
   }
 
-  private boolean runs(int node) {
-    Process process = running.get(node);
-    return process != null && process.isAlive();
-  }
-
   private boolean allRun() {
-    return running.values().stream().allMatch(Process::isAlive);
+    return launcher.processes().values().stream().allMatch(Process::isAlive);
   }
 
   /**
@@ -204,22 +173,6 @@ final class NodeProcesses implements AutoCloseable {
   /** Stops all nodes at the same time, and waits until they have exited. */
   @Override
   public synchronized void close() {
-    List<Process> all = List.copyOf(running.values());
-    running.clear();
-    stop(all);
-  }
-
-  /** Lets nodes hand their groups over, and kills those that take too long. */
-  private static void stop(List<Process> all) {
-    all.forEach(Process::destroy);
-    for (Process process : all) {
-      process
-          .onExit()
-          .completeOnTimeout(process, STOP_SECONDS, TimeUnit.SECONDS)
-          .join()
-          .destroyForcibly()
-          .onExit()
-          .join();
-    }
+    launcher.close();
   }
 }

@@ -1,7 +1,6 @@
 package io.github.skywalker.examples.service.cluster;
 
 import io.github.skywalker.examples.service.cli.LaunchCommand;
-import io.github.skywalker.examples.service.cli.ServerLifetime;
 import io.github.skywalker.examples.service.files.DataLock;
 import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.paxos.DataPaths;
@@ -13,10 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -25,13 +21,11 @@ import java.util.stream.Stream;
  */
 public final class ClusterProcesses {
 
-  private static final int STOP_SECONDS = 15;
-
   private final ClusterPlan plan;
   private final ClusterService service;
   private final PrintStream out;
   private final AdminPages pages;
-  private final SortedMap<Integer, Process> processes = new TreeMap<>();
+  private final NodeLauncher launcher;
 
   /** One future for each node. It completes when the exit of the node has been reported. */
   private final List<CompletableFuture<Void>> exits = new ArrayList<>();
@@ -44,6 +38,7 @@ public final class ClusterProcesses {
     this.service = service;
     this.out = out;
     this.pages = new AdminPages(plan);
+    this.launcher = new NodeLauncher(plan, service.environment());
   }
 
   /**
@@ -78,19 +73,8 @@ public final class ClusterProcesses {
   }
 
   private void start(int node) throws IOException {
-    List<String> words = serverArguments(node);
-    // The standard input of the node is a pipe from this process. It ends when this process exits,
-    // even if it is killed. Then the node stops.
-    words.add(ServerLifetime.STOP_AT_END_OF_INPUT);
     DataPaths.create(plan.dataOf(node));
-    ProcessBuilder builder =
-        new ProcessBuilder(LaunchCommand.command(words))
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(plan.logOf(node).toFile()));
-    builder.environment().putAll(service.environment());
-    Process process = builder.start();
-    processes.put(node, process);
-    exits.add(process.onExit().thenAccept(ended -> reportExit(node, ended)));
+    exits.add(launcher.start(node, serverArguments(node), ended -> reportExit(node, ended)));
   }
 
   private List<String> serverArguments(int node) {
@@ -100,22 +84,20 @@ public final class ClusterProcesses {
   }
 
   private void reportExit(int node, Process ended) {
-    if (!stopping) {
-      out.printf(
-          "Node %d (process %d) has exited with code %d. The last line of its log %s:%n  %s%nThe"
-              + " cluster works as long as a majority of its nodes runs. To start the node again,"
-              + " run in another terminal:%n  %s%n",
-          node,
-          ended.pid(),
-          ended.exitValue(),
-          plan.logOf(node),
-          lastLine(plan.logOf(node)),
-          LaunchCommand.line(serverArguments(node)));
-      service
-          .environment()
-          .keySet()
-          .forEach(name -> out.printf("Set the environment variable %s for that command.%n", name));
-    }
+    out.printf(
+        "Node %d (process %d) has exited with code %d. The last line of its log %s:%n  %s%nThe"
+            + " cluster works as long as a majority of its nodes runs. To start the node again,"
+            + " run in another terminal:%n  %s%n",
+        node,
+        ended.pid(),
+        ended.exitValue(),
+        plan.logOf(node),
+        lastLine(plan.logOf(node)),
+        LaunchCommand.line(serverArguments(node)));
+    service
+        .environment()
+        .keySet()
+        .forEach(name -> out.printf("Set the environment variable %s for that command.%n", name));
   }
 
   private static String lastLine(Path log) {
@@ -127,20 +109,22 @@ public final class ClusterProcesses {
   }
 
   private boolean isAnyAlive() {
-    return processes.values().stream().anyMatch(Process::isAlive);
+    return launcher.processes().values().stream().anyMatch(Process::isAlive);
   }
 
   private void describe() {
     TextTable table = new TextTable("node", "process", "clients", "admin page", "data", "log");
-    processes.forEach(
-        (node, process) ->
-            table.add(
-                node,
-                process.pid(),
-                Addresses.show(plan.clientAddressOf(node)),
-                pages.show(node),
-                plan.dataOf(node),
-                plan.logOf(node)));
+    launcher
+        .processes()
+        .forEach(
+            (node, process) ->
+                table.add(
+                    node,
+                    process.pid(),
+                    Addresses.show(plan.clientAddressOf(node)),
+                    pages.show(node),
+                    plan.dataOf(node),
+                    plan.logOf(node)));
     out.print(table);
   }
 
@@ -152,17 +136,7 @@ public final class ClusterProcesses {
   /** Stops all nodes at the same time, and waits until they have exited. */
   private void stop() {
     stopping = true;
-    processes.values().forEach(Process::destroy);
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(STOP_SECONDS);
-    for (Process process : processes.values()) {
-      try {
-        if (!process.waitFor(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-          process.destroyForcibly();
-        }
-      } catch (InterruptedException interrupted) {
-        process.destroyForcibly();
-      }
-    }
+    launcher.close();
     out.println("All nodes have stopped.");
   }
 }
