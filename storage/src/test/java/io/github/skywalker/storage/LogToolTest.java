@@ -25,6 +25,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the command log-tool. */
@@ -151,6 +153,7 @@ class LogToolTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "leaves files open")
   void aLogWithoutItsEndMayAffectEveryGroup() throws IOException {
     RealNode.open(data).kill();
     Path newest = null;
@@ -169,6 +172,7 @@ class LogToolTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "leaves files open")
   void anIncompleteLastWriteIsNotDamage() throws IOException {
     RealNode node = RealNode.open(data);
     write(node.journal, value(2, 61, "last"));

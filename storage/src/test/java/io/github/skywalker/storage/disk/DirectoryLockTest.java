@@ -44,6 +44,7 @@ class DirectoryLockTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "leaves a file open")
   void openingTheLockFileByAnotherNameDoesNotReleaseTheLock() throws Exception {
     try (RealNode node = RealNode.open(data)) {
       Path link = Files.createLink(data.resolve("link"), data.resolve(NodeDirectory.LOCK));
