@@ -66,9 +66,8 @@ class EnvironmentsTest {
         Files.writeString(
             directory.resolve("module-info.java"),
             "module program { requires io.github.skywalker.paxos; }");
-    // The modules "oldest" and "relocated" run the tests of their parent folder.
-    Path sources = Path.of(Files.isDirectory(Path.of("src")) ? "." : "..", "src/test/java");
-    Path source = sources.resolve(ClusterProgram.class.getName().replace('.', '/') + ".java");
+    Path source =
+        Path.of("src/test/java", ClusterProgram.class.getName().replace('.', '/') + ".java");
     String[] compile = {
       "-proc:none",
       "-p",
