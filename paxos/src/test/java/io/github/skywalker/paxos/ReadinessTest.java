@@ -159,7 +159,7 @@ final class ReadinessTest {
       Health health = cluster.node(place).health();
       assertTrue(health.isReady() && System.nanoTime() - end < 0, health::toString);
       holds = condition.test(health) ? holds + 1 : 0;
-      Thread.yield();
+      Thread.onSpinWait();
     }
   }
 

@@ -45,6 +45,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Carries out the calls of an operator on this node. Thread: any. */
+@SuppressWarnings("InlineMeSuggester")
 public final class LocalControl implements NodeControl {
 
   private final Node node;

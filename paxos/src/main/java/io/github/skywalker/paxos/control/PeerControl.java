@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
  * Sends the calls of an operator to another node. The calls that version 0.2.0 knows have messages
  * of their own. All others are operations of the table {@link Operations}. Thread: any.
  */
+@SuppressWarnings("InlineMeSuggester")
 record PeerControl(ControlChannel channel, int node) implements NodeControl {
 
   /** The time limit for a change. The checkpoints of large machines take long. */

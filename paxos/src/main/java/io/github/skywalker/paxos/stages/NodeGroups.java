@@ -17,7 +17,6 @@ import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.group.ResultCounter;
 import io.github.skywalker.paxos.masters.ClockWatch;
 import io.github.skywalker.paxos.masters.MasterBalancer;
-import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.Quota;
 import io.github.skywalker.util.Clock;
@@ -60,7 +59,6 @@ public final class NodeGroups {
   public NodeGroups(NodeResources resources, NodePeers peers, Map<Integer, Group> open, Probe probe)
       throws IOException {
     NodeOptions options = resources.options();
-    Loops loops = resources.loops();
     Clock clock = resources.clock();
     Map<Integer, ReadOnlyGroup> readOnly = Maps.transformValues(open, Group::readOnly);
     this.resources = resources;

@@ -8,8 +8,6 @@ import java.util.Arrays;
  * is a letter for the type of the record.
  */
 public final class RecordKeys {
-  /** A key above those of all records. */
-  public static final byte[] END = {(byte) 0xff};
 
   private static final byte DATA = 'd';
 

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.primitives.Longs;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.DamageException;
-import io.github.skywalker.examples.journey.keyspace.RecordKeys;
 import io.github.skywalker.examples.journey.keyspace.Records.Row;
 import io.github.skywalker.examples.journey.store.RocksFailure.Kind;
 import java.io.IOException;
@@ -42,6 +41,10 @@ import org.slf4j.LoggerFactory;
  * process. Thread: any.
  */
 final class RocksFiles {
+
+  /** A key above those of all records. */
+  private static final byte[] END = {(byte) 0xff};
+
   private static final Logger log = LoggerFactory.getLogger(RocksFiles.class);
   private static final int PAGE_BYTES = 1 << 20;
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -132,7 +135,7 @@ final class RocksFiles {
   /** Returns the last stored instance; 0 for an empty database. */
   long storedInstance() throws IOException {
     byte[] record = get(APPLIED, null);
-    if (record == null && !page(Bytes.EMPTY, RecordKeys.END, 1, new Changes(), null).isEmpty()) {
+    if (record == null && !page(Bytes.EMPTY, END, 1, new Changes(), null).isEmpty()) {
       throw new DamageException("the record of its last instance is missing");
     }
     if (record != null && Longs.fromByteArray(record) == 0) {
