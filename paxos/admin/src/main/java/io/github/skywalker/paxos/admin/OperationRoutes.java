@@ -20,9 +20,20 @@ record OperationRoutes(Node node) {
 
   private static final String NODE = "node";
 
-  /** Describes all operations, for the page and for scripts. */
+  /** Describes all operations, for the page and for scripts. Released names keep their entries. */
   static Response table() {
-    return Response.json(Json.write(Operations.ALL.stream().map(OperationRoutes::json).toList()));
+    List<Map<String, Object>> entries = new ArrayList<>();
+    for (Operation operation : Operations.ALL) {
+      entries.add(json(operation));
+      if (!operation.wireName().equals(operation.name())) {
+        Map<String, Object> released = new LinkedHashMap<>(json(operation));
+        released.put("name", operation.wireName());
+        released.put("aliases", List.of());
+        released.put("renamedTo", operation.name());
+        entries.add(released);
+      }
+    }
+    return Response.json(Json.write(entries));
   }
 
   private static Map<String, Object> json(Operation operation) {

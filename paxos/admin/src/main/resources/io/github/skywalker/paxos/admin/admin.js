@@ -335,7 +335,7 @@ const selected = () => operations.find(each => each.name === $("operation").valu
 
 async function loadOperations() {
   operations = await (await fetch("/operations", { signal: AbortSignal.timeout(5000) })).json();
-  $("operation").replaceChildren(...operations.map(each => new Option(each.name)));
+  $("operation").replaceChildren(...operations.filter(each => !each.renamedTo).map(each => new Option(each.name)));
   showOperation();
 }
 

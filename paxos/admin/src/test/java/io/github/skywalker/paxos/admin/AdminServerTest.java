@@ -175,6 +175,9 @@ final class AdminServerTest {
     assertStatus(409, get("/operations/check-stop?id=1"));
     assertStatus(409, get("/operations/can-stop?id=1"));
     assertTrue(get("/operations").contains("\"aliases\":[\"can-stop\"]"));
+    for (String released : List.of("can-stop", "transfer-master", "balance")) {
+      assertTrue(get("/operations").contains("\"name\":\"" + released + '"'), released);
+    }
 
     for (Operation operation : Operations.ALL) {
       assertTrue(get("/operations").contains("\"name\":\"" + operation.name() + '"'));
