@@ -117,14 +117,14 @@ public final class NodePeers {
               clocks);
       heartbeats.setMasterPriority(options.masterPriority());
       admission.storeLater();
-      handle();
+      addHandlers();
     } catch (RuntimeException | Error failed) {
       network.close();
       throw failed;
     }
   }
 
-  private void handle() {
+  private void addHandlers() {
     router.handle(this::receivedHeartbeat, MessageCase.HEARTBEAT);
     router.handle(
         (node, boot, grant) -> admission.liveness().heard(node, grant.getGrant().getSentNanos()),
