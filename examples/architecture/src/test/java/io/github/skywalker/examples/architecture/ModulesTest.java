@@ -12,8 +12,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.github.skywalker.api.Node;
 import java.lang.module.ModuleDescriptor;
 import java.lang.module.ModuleFinder;
-import java.net.URISyntaxException;
-import java.nio.file.Files;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -35,7 +34,8 @@ class ModulesTest {
 
   @BeforeAll
   static void readJars() throws Exception {
-    assumeTrue(Files.isRegularFile(jarOf(Node.class)), "Maven makes no jars before \"package\"");
+    assumeTrue(
+        jarOf(Node.class).toString().endsWith(".jar"), "Maven makes no jars before \"package\"");
     ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);
     for (String module : Builds.modules()) {
       if (!module.startsWith("examples/")) {
@@ -44,7 +44,7 @@ class ModulesTest {
     }
   }
 
-  private static void read(String module) throws ReflectiveOperationException, URISyntaxException {
+  private static void read(String module) throws ReflectiveOperationException {
     JavaClasses classes = new ClassFileImporter().importPath(Builds.classes(module));
     Rules rules = new Rules(classes);
     for (JavaClass type : classes) {
@@ -56,7 +56,7 @@ class ModulesTest {
     }
   }
 
-  private static void check(ModuleDescriptor from, Class<?> used) throws URISyntaxException {
+  private static void check(ModuleDescriptor from, Class<?> used) {
     ModuleDescriptor to = moduleOf(used);
     if (to.equals(from)) {
       return;
@@ -77,15 +77,21 @@ class ModulesTest {
     }
   }
 
-  private static ModuleDescriptor moduleOf(Class<?> type) throws URISyntaxException {
+  private static ModuleDescriptor moduleOf(Class<?> type) {
     return type.getModule().isNamed()
         ? type.getModule().getDescriptor()
         : BY_JAR.computeIfAbsent(
             jarOf(type), jar -> ModuleFinder.of(jar).findAll().iterator().next().descriptor());
   }
 
-  private static Path jarOf(Class<?> type) throws URISyntaxException {
-    return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
+  /** Returns the jar of a class, or its file. Ignores the copies in the jars of the examples. */
+  private static Path jarOf(Class<?> type) {
+    return type.getClassLoader()
+        .resources(type.getName().replace('.', '/') + ".class")
+        .map(url -> Path.of(URI.create(url.toString().replaceAll("^jar:|!/.*", ""))))
+        .filter(jar -> !jar.startsWith(Builds.ROOT.resolve("examples")))
+        .findFirst()
+        .orElseThrow();
   }
 
   @Test
