@@ -33,7 +33,7 @@ public class MessageRouterStress {
     private final StringBuffer passed = new StringBuffer();
 
     private final MessageRouter router = new MessageRouter(NodeObserver.NONE);
-    private final HeldRoutes held = new HeldRoutes(router, NodeObserver.NONE, 1 << 20);
+    private final HeldHandlers held = new HeldHandlers(router, NodeObserver.NONE, 1 << 20);
 
     public OpenAndReceive() {
       held.handle(
