@@ -10,6 +10,8 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.github.skywalker.api.Node;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.module.ModuleDescriptor;
 import java.lang.module.ModuleFinder;
 import java.net.URI;
@@ -18,6 +20,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +28,7 @@ import org.junit.jupiter.api.Test;
 class ModulesTest {
 
   private static final Map<Path, ModuleDescriptor> BY_JAR = new HashMap<>();
+  private static final Map<Path, Boolean> IS_EXAMPLE = new HashMap<>();
   private static final Set<ModuleDescriptor> LIBRARY = new TreeSet<>();
 
   /** The packages that each module uses, as "package to module". */
@@ -89,9 +93,21 @@ class ModulesTest {
     return type.getClassLoader()
         .resources(type.getName().replace('.', '/') + ".class")
         .map(url -> Path.of(URI.create(url.toString().replaceAll("^jar:|!/.*", ""))))
-        .filter(jar -> !jar.startsWith(Builds.ROOT.resolve("examples")))
+        .filter(jar -> !IS_EXAMPLE.computeIfAbsent(jar, ModulesTest::containsAnExample))
         .findFirst()
         .orElseThrow();
+  }
+
+  private static boolean containsAnExample(Path jar) {
+    if (!jar.toString().endsWith(".jar")) {
+      return false;
+    }
+    try (ZipFile zip = new ZipFile(jar.toFile())) {
+      return zip.stream()
+          .anyMatch(entry -> entry.getName().startsWith("io/github/skywalker/examples/"));
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
   }
 
   @Test
