@@ -7,6 +7,7 @@ import com.google.common.io.RecursiveDeleteOption;
 import io.github.skywalker.examples.journey.keyspace.DamageException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.iq80.leveldb.DBFactory;
@@ -68,7 +69,7 @@ public final class Conversion {
     try {
       reader = new LevelDbReader(old, engine);
     } catch (IOException | RuntimeException unreadable) {
-      if (String.valueOf(unreadable.getMessage()).matches("(?s).*\\b[Ll]ock\\b.*")) {
+      if (isLocked(unreadable)) {
         throw new IOException(
             "The database " + old + " is in use; stop the other server", unreadable);
       }
@@ -92,6 +93,12 @@ public final class Conversion {
     } catch (RuntimeException unreadable) {
       throw new DamageException(unreadable.toString());
     }
+  }
+
+  /** The Java port has no message for a lock that its own process holds. */
+  private static boolean isLocked(Exception failure) {
+    return failure instanceof OverlappingFileLockException
+        || String.valueOf(failure.getMessage()).matches("(?s).*\\b[Ll]ock\\b.*");
   }
 
   private long size() throws IOException {

@@ -126,9 +126,11 @@ class ConversionTest {
     }
   }
 
-  @Test
-  void theConversionIsRefusedWhileTheEarlierVersionRuns() throws IOException {
-    DBFactory engine = LevelDbReader.bestEngine(directory.resolve("native"));
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theConversionIsRefusedWhileTheEarlierVersionRuns(boolean inJava) throws IOException {
+    DBFactory engine =
+        inJava ? Iq80DBFactory.factory : LevelDbReader.bestEngine(directory.resolve("native"));
     DB running = engine.open(old.toFile(), new Options());
     try (running;
         Replica replica = open("group-0")) {
