@@ -32,8 +32,11 @@ public final class OperationWords {
     return SHORT.getOrDefault(operation.wireName(), operation.wireName().toUpperCase(Locale.ROOT));
   }
 
-  /** Returns the operation of a word in capitals. */
+  /** Returns the operation of a word in capitals, or of its name or alias in capitals. */
   public static Optional<Operation> find(String word) {
-    return Operations.ALL.stream().filter(each -> of(each).equals(word)).findFirst();
+    return Operations.ALL.stream()
+        .filter(each -> of(each).equals(word))
+        .findFirst()
+        .or(() -> Operations.find(word.toLowerCase(Locale.ROOT)));
   }
 }

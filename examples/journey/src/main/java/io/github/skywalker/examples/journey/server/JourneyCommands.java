@@ -90,14 +90,14 @@ final class JourneyCommands {
         .handle(
             (rows, failure) ->
                 failure == null
-                    ? Reply.lines(rows.stream().map(row -> line(what, row)).toList())
+                    ? Reply.lines(rows.stream().map(row -> line(operation, row)).toList())
                     : Reply.error("ERR " + Request.reason(failure)));
   }
 
-  private String line(String what, Row row) {
+  private String line(Operation operation, Row row) {
     Fields fields = Fields.of(row);
-    return (what.equals("MASTER") ? fields.with("distribution", store.distribution()) : fields)
-        .toString();
+    boolean showsMasters = OperationWords.of(operation).equals("MASTER");
+    return (showsMasters ? fields.with("distribution", store.distribution()) : fields).toString();
   }
 
   private static IllegalArgumentException unknown() {
