@@ -77,6 +77,11 @@
         <artifactId>skywalker-metrics</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.github.skywalker</groupId>
+        <artifactId>skywalker-rocksdb</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

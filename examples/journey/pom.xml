@@ -19,7 +19,6 @@
     <main.class>io.github.skywalker.examples.journey.Main</main.class>
     <!-- This module is built last, so its tests have both processors. -->
     <test.forks>2</test.forks>
-    <rocksdb.version>11.8.1</rocksdb.version>
     <!-- The Redis clients of the tests. -->
     <jedis.version>8.0.2</jedis.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
@@ -59,9 +58,8 @@
       <version>3.0.1</version>
     </dependency>
     <dependency>
-      <groupId>org.rocksdb</groupId>
-      <artifactId>rocksdbjni</artifactId>
-      <version>${rocksdb.version}</version>
+      <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-rocksdb</artifactId>
     </dependency>
     <!-- LevelDB reads the databases of versions 0.1.0 and 0.2.0. -->
     <dependency>

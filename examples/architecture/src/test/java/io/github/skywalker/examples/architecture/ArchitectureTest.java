@@ -40,6 +40,8 @@ class ArchitectureTest {
       network       | io.github.skywalker.storage.LogStore field;
       network       | @picocli.CommandLine.Option(names = "-a") int annotated;
       machine       | io.github.skywalker.paxos.core.Replica field;
+      machine       | org.rocksdb.RocksDB field;
+      paxos         | io.github.skywalker.machine.rocksdb.Row field;
       paxos         | ch.qos.logback.classic.Logger field;
       paxos.core    | io.github.skywalker.paxos.PaxosNode field;
       paxos.core    | io.github.skywalker.api.Node field;

@@ -66,6 +66,7 @@ final class Rules {
           entry("network", "api util proto" + PROTOBUF + NETTY),
           entry("client", "api util proto network"),
           entry("machine", "api util proto storage" + PROTOBUF),
+          entry("machine.rocksdb", "api paxos org.rocksdb" + GUAVA),
           entry(
               "paxos",
               "api util proto storage network machine" + LEVELDB + GUAVA + PROTOBUF + NETTY),
@@ -181,6 +182,8 @@ final class Rules {
     return noClasses()
         .that()
         .resideInAnyPackage(CORE + "..", PEERS + "..", ROOT + "machine..")
+        .and()
+        .resideOutsideOfPackage(ROOT + "machine.rocksdb..")
         .should()
         .accessTargetWhere(isNamed(IMPURE));
   }

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.keyspace;
 
+import io.github.skywalker.machine.rocksdb.Row;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -45,7 +46,7 @@ public final class AllKeys {
     int end = slots == null ? Slots.COUNT : slots.owned.nextClearBit(ScanCursor.slotOf(cursor));
     long start = ScanCursor.startOf(keys.group);
     var scan =
-        new Predicate<Records.Row>() {
+        new Predicate<Row>() {
           long left = count;
           long last = -1;
           long next =
@@ -54,7 +55,7 @@ public final class AllKeys {
                   : ScanCursor.startOf(keys.group + 1);
 
           @Override
-          public boolean test(Records.Row row) {
+          public boolean test(Row row) {
             long position = Layout.numberOf(row.key());
             if (left-- <= 0 && position != last) {
               next = start + position;
@@ -207,7 +208,7 @@ public final class AllKeys {
         });
   }
 
-  private void visit(long from, long to, Predicate<Records.Row> visitor) {
+  private void visit(long from, long to, Predicate<Row> visitor) {
     requireConverted();
     space.records.beforeDiskAccess();
     keys.cache.writeBack();

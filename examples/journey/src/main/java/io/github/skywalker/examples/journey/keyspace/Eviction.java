@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.journey.keyspace;
 
 import com.google.common.hash.Hashing;
+import io.github.skywalker.machine.rocksdb.Row;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -119,7 +120,7 @@ public final class Eviction {
     Space space = databases.ofDatabase(database);
     byte[] cursor = Layout.numbered(Layout.ENTRY, space.evictionCursor, Bytes.EMPTY);
     var visitor =
-        new Predicate<Records.Row>() {
+        new Predicate<Row>() {
           int count;
           long bytes;
 
@@ -129,7 +130,7 @@ public final class Eviction {
           }
 
           @Override
-          public boolean test(Records.Row row) {
+          public boolean test(Row row) {
             KeyEntry entry = KeyEntry.decode(row);
             if (entry.expiry != Keyspace.NEVER || !databases.settings.policy.isVolatile()) {
               sample.add(new Candidate(database, entry.key, rank(entry)));

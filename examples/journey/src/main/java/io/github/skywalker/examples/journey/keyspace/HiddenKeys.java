@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.keyspace;
 
+import io.github.skywalker.machine.rocksdb.Row;
 import java.nio.ByteBuffer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -118,13 +119,13 @@ final class HiddenKeys {
   /** Deletes the first keys of a move. Returns whether none is left. */
   boolean deleteSome(SlotMove move, boolean withParts) {
     var visitor =
-        new Predicate<Records.Row>() {
+        new Predicate<Row>() {
           int count;
           long bytes;
           boolean hasMore;
 
           @Override
-          public boolean test(Records.Row row) {
+          public boolean test(Row row) {
             hasMore = count++ == STEP_KEYS || bytes > STEP_BYTES;
             if (!hasMore) {
               bytes += row.key().length + row.value().length;

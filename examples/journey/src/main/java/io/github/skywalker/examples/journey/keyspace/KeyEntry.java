@@ -3,6 +3,7 @@ package io.github.skywalker.examples.journey.keyspace;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.primitives.Longs;
+import io.github.skywalker.machine.rocksdb.Row;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +81,7 @@ final class KeyEntry {
     return entry;
   }
 
-  static KeyEntry decode(Records.Row row) {
+  static KeyEntry decode(Row row) {
     return decode(Layout.keyOf(row.key()), row.value());
   }
 

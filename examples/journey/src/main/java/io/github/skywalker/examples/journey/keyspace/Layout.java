@@ -78,19 +78,6 @@ public final class Layout {
     return ((long) Slots.of(key) << CHECKSUM_BITS) | (checksum(key) >>> (32 - CHECKSUM_BITS));
   }
 
-  /**
-   * Returns 32 bits that ascend with the keys of records, and tell most entries apart: the type,
-   * and the highest 24 bits of a {@link #position}.
-   */
-  public static long rank(byte[] record) {
-    long number = 0;
-    for (int i = 1; i <= Long.BYTES; i++) {
-      number = (number << 8) | (i < record.length ? record[i] & 0xff : 0);
-    }
-    long type = record.length == 0 ? 0 : record[0] & 0xff;
-    return (type << 24) | Math.min(number >>> (POSITION_BITS - 24), 0xffffff);
-  }
-
   static byte[] start(byte type) {
     return new byte[] {type};
   }

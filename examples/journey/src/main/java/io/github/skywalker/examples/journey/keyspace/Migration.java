@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.keyspace;
 
+import io.github.skywalker.machine.rocksdb.Row;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -40,7 +41,7 @@ public final class Migration {
       return;
     }
     byte[] end = Layout.end(Layout.OLD_STRING);
-    for (Records.Row row : records.page(state.cursor, end, STEP_RECORDS)) {
+    for (Row row : records.page(state.cursor, end, STEP_RECORDS)) {
       KeyEntry entry = KeyEntry.ofOldString(Layout.keyOf(row.key()), row.value());
       keys.cache.forget(entry);
       entry.isOld = false;
@@ -71,22 +72,22 @@ public final class Migration {
    * @param byGroup the records for each group; may be empty
    * @param end the argument of {@link #release}, once these groups have the records
    */
-  public record Export(Map<Integer, List<Records.Row>> byGroup, byte[] end) {}
+  public record Export(Map<Integer, List<Row>> byGroup, byte[] end) {}
 
   /** Reads the next records to move; null if all have moved. Changes nothing. */
   public @Nullable Export export() {
     if (state.distribution != Distribution.MOVING) {
       return null;
     }
-    Map<Integer, List<Records.Row>> byGroup = new TreeMap<>();
+    Map<Integer, List<Row>> byGroup = new TreeMap<>();
     var batch =
-        new Predicate<Records.Row>() {
+        new Predicate<Row>() {
           byte @Nullable [] end;
           long bytes;
           int count;
 
           @Override
-          public boolean test(Records.Row row) {
+          public boolean test(Row row) {
             bytes += row.key().length + row.value().length;
             if (end != null && bytes > STEP_BYTES) {
               return false;
@@ -103,7 +104,7 @@ public final class Migration {
   }
 
   /** Stores a record from another group. */
-  public void receive(Records.Row row) {
+  public void receive(Row row) {
     if (state.distribution != Distribution.MOVING) {
       return;
     }
@@ -163,7 +164,7 @@ public final class Migration {
     }
   }
 
-  private void delete(Records.Row row) {
+  private void delete(Row row) {
     KeyEntry entry = KeyEntry.decode(row);
     keys.cache.forget(entry);
     records.delete(row.key());
@@ -178,7 +179,7 @@ public final class Migration {
     state.movedKeys++;
   }
 
-  private int ownerOf(Records.Row row) {
+  private int ownerOf(Row row) {
     return Distribution.SLOTS.groupOf(Layout.keyOf(row.key()), keys.groups);
   }
 }

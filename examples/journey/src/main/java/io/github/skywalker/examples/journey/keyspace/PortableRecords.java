@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.journey.keyspace;
 
 import com.google.common.primitives.Longs;
+import io.github.skywalker.machine.rocksdb.Row;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -32,13 +33,13 @@ public final class PortableRecords {
   }
 
   /** Passes all records of a group to an action. The records must not change meanwhile. */
-  public static void read(Records records, int group, int groups, Consumer<Records.Row> action) {
+  public static void read(Records records, int group, int groups, Consumer<Row> action) {
     GroupMetadata state = GroupMetadata.read(records);
     Parts parts = new Parts(records, () -> CACHE_BYTES);
     for (int number = 1; number < Keyspace.DATABASES; number++) {
       PrefixedRecords space = Space.prefixed(number, records);
       new PortableRecords(space, parts, state.slots)
-          .forEach(row -> action.accept(new Records.Row(space.stored(row.key()), row.value())));
+          .forEach(row -> action.accept(new Row(space.stored(row.key()), row.value())));
     }
     new PortableRecords(records, parts, state.slots)
         .forEach(
@@ -49,7 +50,7 @@ public final class PortableRecords {
             });
   }
 
-  private void forEach(Consumer<Records.Row> action) {
+  private void forEach(Consumer<Row> action) {
     visit(
         Layout.start(Layout.OLD_STRING),
         Layout.start(Layout.PART),
@@ -69,7 +70,7 @@ public final class PortableRecords {
       this.target = new PortableRecords(records, new Parts(records, () -> cacheBytes));
     }
 
-    public void add(Records.Row row) {
+    public void add(Row row) {
       if (row.key()[0] == Layout.ENTRY) {
         target.assemble(KeyEntry.decode(row));
         keys++;
@@ -85,7 +86,7 @@ public final class PortableRecords {
   }
 
   /** Passes the records of a range to a visitor, until it returns false. */
-  void visit(byte[] from, byte[] to, Predicate<Records.Row> visitor) {
+  void visit(byte[] from, byte[] to, Predicate<Row> visitor) {
     records.visit(
         Layout.bodyAt(from),
         to,
@@ -95,13 +96,13 @@ public final class PortableRecords {
           }
           byte[] key = Layout.keyOf(row.key());
           if (slots != null && !slots.owns(Slots.of(key))) {
-            return visitor.test(new Records.Row(row.key(), Bytes.EMPTY));
+            return visitor.test(new Row(row.key(), Bytes.EMPTY));
           }
           return Container.decode(parts, row.value())
               .visit(
                   Layout.firstPosition(row.key(), from),
                   (position, record) ->
-                      visitor.test(new Records.Row(Layout.element(key, position), record)));
+                      visitor.test(new Row(Layout.element(key, position), record)));
         });
   }
 

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.keyspace;
 
+import io.github.skywalker.machine.rocksdb.Row;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -11,9 +12,6 @@ import org.jspecify.annotations.Nullable;
  * java.io.UncheckedIOException} if the disk fails.
  */
 public interface Records {
-
-  /** One record. */
-  record Row(byte[] key, byte[] value) {}
 
   byte @Nullable [] get(byte[] key);
 

@@ -3,6 +3,7 @@ package io.github.skywalker.examples.journey.keyspace;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.primitives.Ints;
+import io.github.skywalker.machine.rocksdb.Row;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -108,13 +109,13 @@ public final class SlotExport implements Records.Observer {
             slots.plan.rangeOf(first).last() + 1,
             slots.owned.nextClearBit(first));
     var visitor =
-        new Predicate<Records.Row>() {
+        new Predicate<Row>() {
           int last = Math.max(first, end - 1);
           int count;
           long bytes;
 
           @Override
-          public boolean test(Records.Row row) {
+          public boolean test(Row row) {
             bytes += row.value().length;
             boolean fits = ++count <= RANGE_KEYS && bytes <= RANGE_BYTES;
             last = fits ? last : Math.max(first, HiddenKeys.slotOf(row.key()) - 1);
@@ -271,7 +272,7 @@ public final class SlotExport implements Records.Observer {
 
   /** Sends records while the batch has room. Returns the next cursor; null at the end. */
   private byte @Nullable [] send(
-      Records records, byte @Nullable [] cursor, byte[] end, Consumer<Records.Row> sender) {
+      Records records, byte @Nullable [] cursor, byte[] end, Consumer<Row> sender) {
     if (cursor == null || room <= 0) {
       return cursor;
     }

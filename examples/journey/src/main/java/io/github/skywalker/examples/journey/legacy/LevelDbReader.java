@@ -1,9 +1,9 @@
 package io.github.skywalker.examples.journey.legacy;
 
 import io.github.skywalker.examples.journey.keyspace.Bytes;
-import io.github.skywalker.examples.journey.keyspace.DamageException;
 import io.github.skywalker.examples.journey.keyspace.RecordKeys;
-import io.github.skywalker.examples.journey.keyspace.Records;
+import io.github.skywalker.machine.rocksdb.DamageException;
+import io.github.skywalker.machine.rocksdb.Row;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -67,7 +67,7 @@ public final class LevelDbReader implements AutoCloseable {
       if (!records.hasNext()) {
         return 0;
       }
-      Records.Row first = decode(records.next());
+      Row first = decode(records.next());
       ByteBuffer applied = ByteBuffer.wrap(first.value());
       if (!Arrays.equals(first.key(), APPLIED)
           || applied.remaining() != APPLIED_BYTES
@@ -100,7 +100,7 @@ public final class LevelDbReader implements AutoCloseable {
   }
 
   /** Passes the portable records to a receiver, in their order. */
-  public void read(Consumer<Records.Row> to) throws IOException {
+  public void read(Consumer<Row> to) throws IOException {
     try (DBIterator records = iterator()) {
       records.seek(RecordKeys.data(Bytes.EMPTY));
       while (records.hasNext()) {
@@ -116,7 +116,7 @@ public final class LevelDbReader implements AutoCloseable {
     return db.iterator(new ReadOptions().verifyChecksums(true).fillCache(false));
   }
 
-  private static Records.Row decode(Map.Entry<byte[], byte[]> record) throws DamageException {
+  private static Row decode(Map.Entry<byte[], byte[]> record) throws DamageException {
     byte[] key = record.getKey();
     byte[] stored = record.getValue();
     if (stored.length >= Integer.BYTES) {
@@ -125,7 +125,7 @@ public final class LevelDbReader implements AutoCloseable {
       crc.update(RecordKeys.isData(key) ? RecordKeys.keyOf(key) : key);
       crc.update(value);
       if ((int) crc.getValue() == ByteBuffer.wrap(stored).getInt()) {
-        return new Records.Row(key, value);
+        return new Row(key, value);
       }
     }
     throw new DamageException("a record of " + stored.length + " bytes has a wrong checksum");

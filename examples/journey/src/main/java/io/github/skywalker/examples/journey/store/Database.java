@@ -9,7 +9,6 @@ import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.examples.journey.commands.CommandSpec;
 import io.github.skywalker.examples.journey.commands.Replies;
 import io.github.skywalker.examples.journey.keyspace.AllKeys;
-import io.github.skywalker.examples.journey.keyspace.DamageException;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.Distribution;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
@@ -19,6 +18,8 @@ import io.github.skywalker.examples.journey.keyspace.Settings;
 import io.github.skywalker.examples.journey.keyspace.Usage;
 import io.github.skywalker.examples.journey.keyspace.Watches;
 import io.github.skywalker.examples.journey.keyspace.Workspace;
+import io.github.skywalker.machine.rocksdb.DamageException;
+import io.github.skywalker.machine.rocksdb.RocksDatabase;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -29,7 +30,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.Snapshot;
 
 /**
  * The state machine of one group on one node: keys and values in RocksDB, behind a cache.
@@ -49,11 +49,10 @@ public final class Database implements StateMachine, AutoCloseable {
 
   private final DatabaseLock lock = new DatabaseLock();
   private final Workspace workspace = lock.workspace;
-  private final DatabaseFiles files;
   private final int group;
   private final int groups;
   private final CacheSize cache;
-  private volatile RocksRecords records;
+  private volatile StoredRecords records;
   private volatile Keyspace keys;
   private Interpreter interpreter;
   private KeyspaceListener listener = new KeyspaceListener() {};
@@ -62,16 +61,15 @@ public final class Database implements StateMachine, AutoCloseable {
 
   /** Opens a database with a cache of the given size. */
   Database(Path directory, int group, int groups, long cacheBytes) throws IOException {
-    this.files = new DatabaseFiles(directory, Rocks.shared(null), groups);
     this.group = group;
     this.groups = groups;
     this.cache = new CacheSize(cacheBytes);
-    this.records = recordsOf(files.open());
+    this.records = recordsOf(SharedEngine.get(null).open(directory));
     Keyspace opened;
     try {
       opened = openKeys();
     } catch (UncheckedIOException unreadable) {
-      records.close();
+      disk().close();
       throw unwrap(unreadable);
     }
     use(opened);
@@ -103,8 +101,12 @@ public final class Database implements StateMachine, AutoCloseable {
     }
   }
 
-  private RocksRecords recordsOf(RocksFiles db) throws IOException {
-    return new RocksRecords(files, db, workspace, cache::maxPendingBytes);
+  private StoredRecords recordsOf(RocksDatabase disk) {
+    return new StoredRecords(disk, workspace, cache::maxPendingBytes);
+  }
+
+  private RocksDatabase disk() {
+    return records.disk();
   }
 
   private Keyspace openKeys() {
@@ -116,7 +118,7 @@ public final class Database implements StateMachine, AutoCloseable {
     keys.listen(listener);
     interpreter = new Interpreter(keys, records);
     summary = keys.summary();
-    executedUpTo = records.committedInstance();
+    executedUpTo = disk().committedInstance();
   }
 
   /** Sets the receiver of the events that clients wait for. */
@@ -148,7 +150,7 @@ public final class Database implements StateMachine, AutoCloseable {
           "Instance "
               + instance
               + " was executed before: "
-              + files
+              + this
               + " is at instance "
               + executedUpTo);
     }
@@ -270,7 +272,7 @@ public final class Database implements StateMachine, AutoCloseable {
 
   /** Like {@link #withKeys}, for ranges. It waits for a write in progress without the lock. */
   <T> T withRanges(Function<Keyspace, T> function) throws IOException {
-    records.awaitReadable();
+    disk().awaitReadable();
     return withKeys(function);
   }
 
@@ -286,7 +288,7 @@ public final class Database implements StateMachine, AutoCloseable {
     if (bytes != cache.bytes()) {
       change(
           () -> {
-            if (!records.isWriting()) {
+            if (!disk().isWriting()) {
               cache.approach(bytes);
               commitIfDue();
               keys.resizeCache(cache.bytes());
@@ -300,7 +302,7 @@ public final class Database implements StateMachine, AutoCloseable {
   }
 
   boolean isUsable() {
-    return records.isUsable();
+    return disk().isUsable();
   }
 
   /** Returns a batch of the keys that are expired by the local clock. */
@@ -315,26 +317,25 @@ public final class Database implements StateMachine, AutoCloseable {
 
   private void store() {
     commit();
-    var unused =
-        records.afterCommit(
-            db -> {
-              db.startFlush();
-              return true;
-            });
+    disk().startFlush();
   }
 
   private void commitIfDue() {
-    long unwritten = keys.dirtyBytes() + records.pendingBytes();
-    if (records.isIncomplete() || cache.isCommitDue(unwritten, keys.slots(), records.isWriting())) {
+    long unwritten = keys.dirtyBytes() + disk().pendingBytes();
+    if (disk().isIncomplete() || cache.isCommitDue(unwritten, keys.slots(), disk().isWriting())) {
       commit();
     }
   }
 
   private void commit() {
     if (executedUpTo > 0
-        && (records.committedInstance() != executedUpTo || records.pendingBytes() > 0)) {
+        && (disk().committedInstance() != executedUpTo || disk().pendingBytes() > 0)) {
       keys.writeBack();
-      records.commit(executedUpTo, records.isIncomplete());
+      if (disk().isIncomplete()) {
+        disk().commit(executedUpTo);
+      } else {
+        disk().commitInBackground(executedUpTo);
+      }
     }
   }
 
@@ -344,25 +345,26 @@ public final class Database implements StateMachine, AutoCloseable {
         new Checkpoint() {
           @Override
           public Snapshot capture() throws IOException {
-            Path links = files.newLinks();
             return query(
                 () -> {
                   store();
                   return keys.limits() == DataLimits.FORMAT_2
                       ? portableSnapshot()
-                      : new FileSnapshot(records, links);
+                      : disk().capture();
                 });
           }
 
           @Override
           public void restore(long instance, Path directory) throws IOException {
-            Path copied = FileSnapshot.filesIn(directory);
             change(
-                () ->
-                    replace(
-                        instance,
-                        copied,
-                        copied == null ? to -> PortableSnapshot.read(directory, to) : to -> {}));
+                () -> {
+                  if (RocksDatabase.isCheckpoint(directory)) {
+                    records = recordsOf(disk().restore(directory));
+                    continueAt(instance);
+                  } else {
+                    load(instance, to -> PortableSnapshot.read(directory, to));
+                  }
+                });
           }
         });
   }
@@ -375,7 +377,7 @@ public final class Database implements StateMachine, AutoCloseable {
   private PortableSnapshot portableSnapshot() {
     commit();
     return new PortableSnapshot(
-        records, group, groups, keys.distribution() == Distribution.FORMAT_1);
+        disk(), group, groups, keys.distribution() == Distribution.FORMAT_1);
   }
 
   /**
@@ -385,32 +387,31 @@ public final class Database implements StateMachine, AutoCloseable {
    */
   void importRecords(long instance, RecordSource source) throws IOException {
     try {
-      if (replace(instance, null, source) != 0) {
+      if (load(instance, source) != 0) {
         throw new DamageException("it lacks keys that it has counted");
       }
-      records.db().flush();
+      disk().flush();
     } catch (IOException | RuntimeException failure) {
-      reopen(null);
+      records = recordsOf(disk().clear());
       use(openKeys());
       throw failure;
     }
   }
 
-  /** Replaces the state with copied files and the records of a source. Returns its missing keys. */
-  private long replace(long instance, @Nullable Path copied, RecordSource source)
-      throws IOException {
-    reopen(copied);
-    long missing = copied == null ? source.loadInto(records, cache.bytes() / 8, files) : 0;
-    records.commit(instance, true);
-    records.db().startFlush();
-    use(openKeys());
-    listener.restored();
+  /** Replaces the state with the records of a source. Returns the number of its missing keys. */
+  private long load(long instance, RecordSource source) throws IOException {
+    records = recordsOf(disk().clear());
+    long missing = source.loadInto(records, cache.bytes() / 8);
+    continueAt(instance);
     return missing;
   }
 
-  private void reopen(@Nullable Path copied) throws IOException {
-    records.close();
-    records = recordsOf(files.replace(copied));
+  /** Begins to use records that have replaced the state. */
+  private void continueAt(long instance) {
+    disk().commit(instance);
+    disk().startFlush();
+    use(openKeys());
+    listener.restored();
   }
 
   private <T> T query(Supplier<T> function) throws IOException {
@@ -420,18 +421,18 @@ public final class Database implements StateMachine, AutoCloseable {
   private <T> T query(int database, Supplier<T> function) throws IOException {
     lock.lock();
     try {
-      records.requireUsable();
+      disk().requireUsable();
       keys.beginRead();
       keys.select(database);
       T result = function.get();
-      if (records.isIncomplete()) {
+      if (disk().isIncomplete()) {
         commit(); // The read has needed temporary records.
       }
       return result;
     } catch (UncheckedIOException failure) {
       throw unwrap(failure);
     } catch (Error failure) {
-      records.abandon(failure); // It may have interrupted the writing of cached changes.
+      disk().abandon(failure); // It may have interrupted the writing of cached changes.
       throw failure;
     } finally {
       lock.unlock();
@@ -449,14 +450,14 @@ public final class Database implements StateMachine, AutoCloseable {
   private void change(Modification modification) throws IOException {
     lock.lock();
     try {
-      records.requireUsable();
+      disk().requireUsable();
       modification.run();
       summary = keys.summary();
     } catch (UncheckedIOException failure) {
-      records.abandon(failure);
+      disk().abandon(failure);
       throw unwrap(failure);
     } catch (IOException | RuntimeException | Error failure) {
-      records.abandon(failure);
+      disk().abandon(failure);
       throw failure;
     } finally {
       lock.unlock();
@@ -469,7 +470,7 @@ public final class Database implements StateMachine, AutoCloseable {
 
   /** Ends digests and the waiting for disk space, so that the node can close. */
   public void beginStop() {
-    records.db().beginStop();
+    disk().beginStop();
   }
 
   /** Writes all changes, and closes the files. A second call does nothing. */
@@ -478,17 +479,17 @@ public final class Database implements StateMachine, AutoCloseable {
     beginStop();
     lock.lock();
     try {
-      if (records.isUsable()) {
+      if (disk().isUsable()) {
         change(this::commit);
       }
     } finally {
-      records.close();
+      disk().close();
       lock.unlock();
     }
   }
 
   @Override
   public String toString() {
-    return files.toString();
+    return disk().toString();
   }
 }

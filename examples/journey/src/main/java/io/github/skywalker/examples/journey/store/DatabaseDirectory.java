@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.store;
 
 import io.github.skywalker.examples.journey.legacy.Conversion;
 import io.github.skywalker.examples.journey.legacy.LevelDbReader;
+import io.github.skywalker.machine.rocksdb.RocksEngine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ public final class DatabaseDirectory {
   /** Opens the database of a group, and converts that of an earlier version if there is one. */
   public Database open(int group) throws IOException {
     Path libraries = directory.resolve("native");
-    var unused = Rocks.shared(libraries.resolve("rocksdb"));
+    var unused = SharedEngine.get(libraries.resolve("rocksdb"));
     Database database = Database.open(directory.resolve("group-" + group), group, groups);
     try {
       if (conversion(group).isNeeded()) {
@@ -57,13 +58,13 @@ public final class DatabaseDirectory {
 
   /** Opens the database of a managed group, which records its slots itself. */
   Database openManaged(int id, long cacheBytes) throws IOException {
-    var unused = Rocks.shared(directory.resolve("native").resolve("rocksdb"));
+    var unused = SharedEngine.get(directory.resolve("native").resolve("rocksdb"));
     return Database.open(directory.resolve("group-" + id), 0, 1, cacheBytes);
   }
 
   /** Deletes the files of a closed database, if there are any. */
   public void delete(int id) throws IOException {
-    DatabaseFiles.deleteAll(directory.resolve("group-" + id));
+    RocksEngine.delete(directory.resolve("group-" + id));
   }
 
   /** Deletes the databases of earlier versions. The upgrade must be finalized. */

@@ -7,7 +7,7 @@ import io.github.skywalker.examples.journey.keyspace.Distribution;
 import io.github.skywalker.examples.journey.keyspace.Eviction;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.Migration;
-import io.github.skywalker.examples.journey.keyspace.Records;
+import io.github.skywalker.machine.rocksdb.Row;
 import java.util.Arrays;
 import java.util.List;
 
@@ -72,7 +72,7 @@ public final class Maintenance {
         }
       }
       case BEGIN_MOVE -> migration.beginMove();
-      case RECEIVE -> migration.receive(new Records.Row(words[0], words[1]));
+      case RECEIVE -> migration.receive(new Row(words[0], words[1]));
       case RELEASE -> migration.release(words[0]);
       case END_MOVE -> migration.endMove();
       case EXPIRE -> {

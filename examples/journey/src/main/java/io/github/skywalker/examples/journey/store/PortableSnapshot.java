@@ -6,20 +6,19 @@ import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.StateDigest;
-import io.github.skywalker.examples.journey.keyspace.DamageException;
 import io.github.skywalker.examples.journey.keyspace.PortableRecords;
 import io.github.skywalker.examples.journey.keyspace.RecordKeys;
 import io.github.skywalker.examples.journey.keyspace.Records;
-import io.github.skywalker.examples.journey.keyspace.Records.Row;
 import io.github.skywalker.examples.service.files.CheckpointFile;
+import io.github.skywalker.machine.rocksdb.RocksDatabase;
+import io.github.skywalker.machine.rocksdb.RocksSnapshot;
+import io.github.skywalker.machine.rocksdb.Row;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,29 +30,26 @@ import org.jspecify.annotations.Nullable;
 final class PortableSnapshot implements Checkpoint.Snapshot, StateDigest {
   private static final String FORMAT_2_DIRECTORY = "format-2";
 
-  private final RocksRecords records;
-  private final CompletableFuture<org.rocksdb.Snapshot> moment;
+  private final RocksSnapshot snapshot;
   private final int group;
   private final int groups;
   private final boolean isFormat1;
 
   /** Captures the records after their last commit. */
-  PortableSnapshot(RocksRecords records, int group, int groups, boolean isFormat1) {
-    this.records = records;
-    this.moment = records.afterCommit(RocksFiles::snapshot);
+  PortableSnapshot(RocksDatabase disk, int group, int groups, boolean isFormat1) {
+    this.snapshot = disk.snapshot();
     this.group = group;
     this.groups = groups;
     this.isFormat1 = isFormat1;
   }
 
   /** Passes the records of a checkpoint to a receiver. */
-  static void read(Path directory, Consumer<Records.Row> to) throws IOException {
+  static void read(Path directory, Consumer<Row> to) throws IOException {
     Path format2 = directory.resolve(FORMAT_2_DIRECTORY);
     boolean isFormat1 = !Files.exists(format2);
     try (CheckpointFile.Reader in = new CheckpointFile.Reader(isFormat1 ? directory : format2)) {
       for (CheckpointFile.Pair pair = in.next(); pair != null; pair = in.next()) {
-        to.accept(
-            new Records.Row(isFormat1 ? RecordKeys.data(pair.key()) : pair.key(), pair.value()));
+        to.accept(new Row(isFormat1 ? RecordKeys.data(pair.key()) : pair.key(), pair.value()));
       }
     }
   }
@@ -87,7 +83,7 @@ final class PortableSnapshot implements Checkpoint.Snapshot, StateDigest {
   private void visit(Receiver to) throws IOException {
     try {
       PortableRecords.read(
-          new View(moment.join()),
+          new View(),
           group,
           groups,
           row -> {
@@ -97,46 +93,26 @@ final class PortableSnapshot implements Checkpoint.Snapshot, StateDigest {
               throw new UncheckedIOException(failure);
             }
           });
-    } catch (UncheckedIOException | CompletionException failed) {
+    } catch (UncheckedIOException failed) {
       throw new IOException(requireNonNull(failed.getCause()).getMessage(), failed);
     }
   }
 
   @Override
   public void close() {
-    var unused = moment.thenAccept(records.db()::release);
+    snapshot.close();
   }
 
   /** The records at the captured moment, which cannot be changed. */
   private final class View implements Records {
-    private final org.rocksdb.Snapshot snapshot;
-
-    View(org.rocksdb.Snapshot snapshot) {
-      this.snapshot = snapshot;
-    }
-
     @Override
     public byte @Nullable [] get(byte[] key) {
-      try {
-        return records.db().get(key, snapshot);
-      } catch (IOException failure) {
-        throw failed(failure);
-      }
+      return snapshot.get(key);
     }
 
     @Override
     public List<Row> page(byte[] from, byte[] to, int limit) {
-      try {
-        return records.db().page(from, to, limit, new Changes(), snapshot);
-      } catch (IOException failure) {
-        throw failed(failure);
-      }
-    }
-
-    private UncheckedIOException failed(IOException failure) {
-      return failure instanceof DamageException
-          ? records.fail(failure)
-          : new UncheckedIOException(failure);
+      return snapshot.page(from, to, limit);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.github.skywalker.examples.journey.store;
 
 import io.github.skywalker.examples.journey.keyspace.PortableRecords;
-import io.github.skywalker.examples.journey.keyspace.Records;
+import io.github.skywalker.machine.rocksdb.Row;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -11,14 +11,14 @@ import org.slf4j.LoggerFactory;
 interface RecordSource {
   long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  void read(Consumer<Records.Row> to) throws IOException;
+  void read(Consumer<Row> to) throws IOException;
 
   /**
    * Fills an empty database, and logs the progress.
    *
    * @return the number of keys that the source has counted and does not contain
    */
-  default long loadInto(Records records, long cacheBytes, DatabaseFiles files) throws IOException {
+  default long loadInto(StoredRecords records, long cacheBytes) throws IOException {
     PortableRecords.Loader loader = new PortableRecords.Loader(records, cacheBytes);
     long[] bytes = {0};
     long[] reportedAt = {System.nanoTime()};
@@ -29,7 +29,7 @@ interface RecordSource {
           if (System.nanoTime() - reportedAt[0] > PROGRESS_NANOS) {
             reportedAt[0] = System.nanoTime();
             LoggerFactory.getLogger(RecordSource.class)
-                .info("{} has loaded {} MiB so far", files, bytes[0] >> 20);
+                .info("{} has loaded {} MiB so far", records.disk(), bytes[0] >> 20);
           }
         });
     return loader.finish();

@@ -14,6 +14,7 @@ import io.github.skywalker.examples.journey.keyspace.MemberTable;
 import io.github.skywalker.examples.journey.keyspace.ValueType;
 import io.github.skywalker.examples.journey.keyspace.Workspace;
 import io.github.skywalker.examples.journey.server.Resp;
+import io.github.skywalker.machine.rocksdb.RocksDatabase;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,22 +33,22 @@ class CommandLimitsTest {
   private static final int MEBIBYTE = 1 << 20;
 
   @TempDir Path directory;
-  private RocksRecords records;
+  private StoredRecords records;
   private Keyspace keys;
   private CommandRunner runner;
 
   @BeforeEach
   void open() throws IOException {
     Workspace workspace = new Workspace(new Semaphore(1));
-    DatabaseFiles files = new DatabaseFiles(directory.resolve("0"), Rocks.shared(null), 1);
-    records = new RocksRecords(files, files.open(), workspace, () -> Long.MAX_VALUE);
+    RocksDatabase disk = SharedEngine.get(null).open(directory.resolve("0"));
+    records = new StoredRecords(disk, workspace, () -> Long.MAX_VALUE);
     keys = new Keyspace(records, workspace, 0, 1, Replica.LARGE_CACHE);
     runner = new CommandRunner(keys);
   }
 
   @AfterEach
   void close() {
-    records.close();
+    records.disk().close();
   }
 
   private String run(String line) {

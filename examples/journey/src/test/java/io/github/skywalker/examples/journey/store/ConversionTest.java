@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.examples.journey.keyspace.Workspace;
 import io.github.skywalker.examples.journey.legacy.Conversion;
 import io.github.skywalker.examples.journey.legacy.LevelDbReader;
+import io.github.skywalker.machine.rocksdb.RocksDatabase;
 import io.github.skywalker.util.Releases;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,7 +43,7 @@ class ConversionTest {
     databases = directory.resolve("data/journey");
     old = databases.resolve("0");
     Path copy = Files.createDirectory(directory.resolve("copy"));
-    DatabaseFiles.copy(old, copy);
+    TestFiles.copy(old, copy);
     try (Replica expected = open("expected")) {
       DatabaseDirectory.convert(
           new Conversion(copy),
@@ -67,7 +68,7 @@ class ConversionTest {
   void theEngineInJavaGivesTheSameResultAndAKillLosesNothingOfIt() throws IOException {
     try (Replica replica = open("group-0")) {
       DatabaseDirectory.convert(new Conversion(old), Iq80DBFactory.factory, replica.database);
-      DatabaseFiles.copy(
+      TestFiles.copy(
           databases.resolve("group-0"), Files.createDirectory(databases.resolve("killed")));
     }
     try (Replica killed = open("killed")) {
@@ -78,12 +79,12 @@ class ConversionTest {
   @Test
   void aDatabaseThatWasStoredInTheMiddleOfTheConversionIsConvertedAgain() throws IOException {
     try (LevelDbReader reader = new LevelDbReader(old, Iq80DBFactory.factory)) {
-      DatabaseFiles files = new DatabaseFiles(databases.resolve("group-0"), Rocks.shared(null), 2);
-      RocksRecords records =
-          new RocksRecords(files, files.open(), new Workspace(new Semaphore(1)), () -> 10_000);
-      ((RecordSource) reader::read).loadInto(records, 1000, files);
-      assertTrue(records.isIncomplete());
-      records.close();
+      RocksDatabase disk = SharedEngine.get(null).open(databases.resolve("group-0"));
+      StoredRecords records =
+          new StoredRecords(disk, new Workspace(new Semaphore(1)), () -> 10_000);
+      ((RecordSource) reader::read).loadInto(records, 1000);
+      assertTrue(disk.isIncomplete());
+      records.disk().close();
     }
     try (Replica replica = open("group-0")) {
       assertEquals(0, replica.database.executedUpTo());

@@ -109,7 +109,7 @@ class DatabaseCrashTest {
 
   private Path copyOfLive(String name) throws IOException {
     Path copy = Files.createDirectory(directory.resolve(name));
-    DatabaseFiles.copy(directory.resolve("live"), copy);
+    TestFiles.copy(directory.resolve("live"), copy);
     return copy;
   }
 

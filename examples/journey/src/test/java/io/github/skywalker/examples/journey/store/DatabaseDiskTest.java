@@ -12,6 +12,7 @@ import io.github.skywalker.storage.disk.SmallMount;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Random;
@@ -106,8 +107,7 @@ class DatabaseDiskTest {
                 return count;
               });
       new Thread(writes).start();
-      Conditions.await(
-          "a write that waits for space", () -> writes.isDone() || RocksFilesTest.isWaiting());
+      Conditions.await("a write that waits for space", () -> writes.isDone() || isWaiting());
       isFull.set(false);
       Files.delete(filler);
       int count = writes.get();
@@ -115,5 +115,11 @@ class DatabaseDiskTest {
       assertEquals(count, replica.database.executedUpTo());
       assertEquals("" + count, replica.call("lrem", "list", "0", element));
     }
+  }
+
+  /** Returns whether a thread waits to repeat a call of RocksDB. */
+  private static boolean isWaiting() {
+    return Thread.getAllStackTraces().values().stream()
+        .anyMatch(stack -> Arrays.toString(stack).matches(".*parkNanos[^,]*, [^,]*RocksFiles.*"));
   }
 }

@@ -16,6 +16,7 @@ import io.github.skywalker.examples.journey.keyspace.StreamValue;
 import io.github.skywalker.examples.journey.keyspace.ValueType;
 import io.github.skywalker.examples.journey.keyspace.Workspace;
 import io.github.skywalker.examples.journey.libraries.Sample;
+import io.github.skywalker.machine.rocksdb.RocksDatabase;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,15 +36,15 @@ class ElementLimitsTest {
   private static final int SCANNED = 5_000_000;
 
   @TempDir Path directory;
-  private RocksRecords records;
+  private StoredRecords records;
   private Keyspace keys;
   private CommandRunner runner;
 
   @BeforeEach
   void open() throws IOException {
     Workspace workspace = new Workspace(new Semaphore(1));
-    DatabaseFiles files = new DatabaseFiles(directory.resolve("0"), Rocks.shared(null), 1);
-    records = new RocksRecords(files, files.open(), workspace, () -> 16 << 20);
+    RocksDatabase disk = SharedEngine.get(null).open(directory.resolve("0"));
+    records = new StoredRecords(disk, workspace, () -> 16 << 20);
     keys = new Keyspace(records, workspace, 0, 1, Replica.LARGE_CACHE);
     keys.useFormat3();
     keys.beginProposal(1000);
@@ -52,7 +53,7 @@ class ElementLimitsTest {
 
   @AfterEach
   void close() {
-    records.close();
+    records.disk().close();
   }
 
   /** Returns the beginning of the reply, with blanks for its line ends. */

@@ -3,6 +3,7 @@ package io.github.skywalker.examples.journey.store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.github.skywalker.examples.journey.keyspace.Bytes;
+import io.github.skywalker.machine.rocksdb.RocksEngine;
 import io.github.skywalker.util.Jvm;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,7 +58,7 @@ class LargeWritesTest {
       instance = source.database.executedUpTo();
       digest = source.digest();
     }
-    DatabaseFiles.delete(directory.resolve("source"));
+    RocksEngine.delete(directory.resolve("source"));
     Path output = directory.resolve("output");
     Process process =
         Jvm.of(WithSmallHeap.class, directory, instance, digest, elements)
@@ -101,7 +102,7 @@ class LargeWritesTest {
         assertEquals(instance, converted.database.executedUpTo());
         assertEquals(digest, converted.digest());
       }
-      DatabaseFiles.delete(directory.resolve("group-0"));
+      RocksEngine.delete(directory.resolve("group-0"));
     }
 
     private void loadCheckpoint(Replica replica) throws IOException {

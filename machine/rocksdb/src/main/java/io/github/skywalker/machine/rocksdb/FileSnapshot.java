@@ -1,10 +1,9 @@
-package io.github.skywalker.examples.journey.store;
+package io.github.skywalker.machine.rocksdb;
 
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Throwables;
 import io.github.skywalker.api.Checkpoint;
-import io.github.skywalker.examples.journey.keyspace.DamageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,30 +14,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files of a database at one moment, for a checkpoint in format 3. The checkpoint gets copies,
- * because it must survive damage to the database. Thread: any.
+ * The files of a database at one moment, for a checkpoint. The checkpoint gets copies, because it
+ * must survive damage to the database. Thread: any.
  */
 final class FileSnapshot implements Checkpoint.Snapshot {
   private static final Logger log = LoggerFactory.getLogger(FileSnapshot.class);
+
+  /** The released checkpoints of journey have this name. */
   private static final String DIRECTORY = "format-3";
 
-  private final RocksRecords records;
+  private final RocksDatabase database;
   private final Path links;
   private final CompletableFuture<Boolean> linked;
 
   /** Captures the files after the last commit, as hard links in a new directory. */
-  FileSnapshot(RocksRecords records, Path links) {
-    this.records = records;
+  FileSnapshot(RocksDatabase database, Path links) {
+    this.database = database;
     this.links = links;
     this.linked =
-        records.afterCommit(
+        database.afterCommit(
             db -> {
               db.link(links);
               return true;
             });
   }
 
-  /** Returns the directory with the database in a checkpoint; null if it has an older format. */
+  /** Returns the directory with the database in a checkpoint; null if it has none. */
   static @Nullable Path filesIn(Path checkpoint) {
     return Files.exists(checkpoint.resolve(DIRECTORY)) ? checkpoint.resolve(DIRECTORY) : null;
   }
@@ -49,9 +50,9 @@ final class FileSnapshot implements Checkpoint.Snapshot {
       linked.join();
       Path copy = Files.createDirectory(directory.resolve(DIRECTORY));
       DatabaseFiles.copy(links, copy);
-      records.db().verify(copy);
+      database.db().verify(copy);
     } catch (DamageException damage) {
-      throw requireNonNull(records.fail(damage).getCause());
+      throw requireNonNull(database.fail(damage).getCause());
     } catch (CompletionException failed) {
       throw new IOException(Throwables.getRootCause(failed).getMessage(), failed);
     }

@@ -1,4 +1,4 @@
-package io.github.skywalker.examples.journey.store;
+package io.github.skywalker.machine.rocksdb;
 
 import com.google.common.io.ByteStreams;
 import com.google.common.io.MoreFiles;
@@ -21,14 +21,12 @@ final class DatabaseFiles {
   private static final Logger log = LoggerFactory.getLogger(DatabaseFiles.class);
 
   private final Path directory;
-  private final Rocks rocks;
-  private final int groups;
+  private final Budget budget;
   private final AtomicLong links = new AtomicLong();
 
-  DatabaseFiles(Path directory, Rocks rocks, int groups) {
+  DatabaseFiles(Path directory, Budget budget) {
     this.directory = directory;
-    this.rocks = rocks;
-    this.groups = groups;
+    this.budget = budget;
   }
 
   /**
@@ -125,8 +123,9 @@ final class DatabaseFiles {
   }
 
   private RocksFiles load() throws IOException {
-    RocksFiles db = new RocksFiles(directory, rocks, groups);
+    RocksFiles db = new RocksFiles(directory, budget);
     try {
+      budget.add(db);
       db.requireAllFiles();
       var unused = db.storedInstance();
       return db;

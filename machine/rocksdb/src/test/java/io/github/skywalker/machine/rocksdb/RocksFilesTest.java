@@ -1,5 +1,6 @@
-package io.github.skywalker.examples.journey.store;
+package io.github.skywalker.machine.rocksdb;
 
+import static io.github.skywalker.machine.rocksdb.Texts.bytes;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -8,19 +9,22 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.primitives.Longs;
-import io.github.skywalker.examples.journey.keyspace.Bytes;
-import io.github.skywalker.examples.journey.server.Conditions;
 import io.github.skywalker.storage.disk.SmallMount;
+import io.github.skywalker.util.Await;
 import io.github.skywalker.util.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -49,12 +53,29 @@ class RocksFilesTest {
 
   private final Random random = new Random(1);
 
+  private Budget budget;
+
+  @BeforeEach
+  void createBudget() throws IOException {
+    NativeLibrary.load(null);
+    budget = new Budget(256 << 20, 2, 32);
+  }
+
+  @AfterEach
+  void closeBudget() {
+    budget.close();
+  }
+
+  private static void await(String name, Callable<Boolean> condition) {
+    Await.slowly(60, name).pollInterval(Duration.ofMillis(5)).until(condition);
+  }
+
   private Path database() {
     return directory.resolve("0");
   }
 
   private RocksFiles open() throws IOException {
-    return new DatabaseFiles(database(), Rocks.shared(null), 32).open();
+    return new DatabaseFiles(database(), budget).open();
   }
 
   private byte[] noise(int length) {
@@ -65,7 +86,7 @@ class RocksFilesTest {
 
   private Changes change(int length) {
     Changes changes = new Changes();
-    changes.put(Bytes.of("key"), noise(length));
+    changes.put(bytes("key"), noise(length));
     return changes;
   }
 
@@ -73,7 +94,7 @@ class RocksFilesTest {
   @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs symbolic links")
   void thePathMayHaveACharacterOutsideTheBasicPlane() throws Exception {
     Path data = Platform.resolveUnicode(directory, "𠮷");
-    DatabaseFiles files = new DatabaseFiles(data.resolve("0"), Rocks.shared(null), 32);
+    DatabaseFiles files = new DatabaseFiles(data.resolve("0"), budget);
     RocksFiles db = files.open();
     try {
       db.write(change(10), 7);
@@ -141,15 +162,15 @@ class RocksFilesTest {
   /** RocksDB itself opens only a few files at its start. */
   @Test
   void aDatabaseWithManyFilesIsRebuiltIfOneIsMissing() throws Exception {
-    try (Options options = Rocks.shared(null).options(1).setTargetFileSizeBase(1);
+    try (Options options = budget.options().setTargetFileSizeBase(1);
         RocksDB db = RocksDB.open(options, database().toString());
         CompactRangeOptions all =
             new CompactRangeOptions()
                 .setBottommostLevelCompaction(
                     CompactRangeOptions.BottommostLevelCompaction.kForce)) {
-      db.put(Bytes.of("a"), Longs.toByteArray(1));
+      db.put(bytes("a"), Longs.toByteArray(1));
       for (int i = 10; i < 150; i++) {
-        db.put(Bytes.of("key" + i), noise(10_000));
+        db.put(bytes("key" + i), noise(10_000));
       }
       db.compactRange(db.getDefaultColumnFamily(), null, null, all);
     }
@@ -183,7 +204,7 @@ class RocksFilesTest {
         db -> {
           db.startFlush();
           Future<?> write = start(() -> db.write(change(1), 2));
-          Conditions.await("a write that waits", () -> write.isDone() || isWaiting());
+          await("a write that waits", () -> write.isDone() || isWaiting());
           assertFalse(write.isDone());
           db.beginStop();
           assertFails(write);
@@ -215,14 +236,14 @@ class RocksFilesTest {
 
   @Test
   @Tag("extended")
-  void theFlushOfAConversionWaitsWhileTheDiskIsFull() throws Exception {
+  void aDurableFlushWaitsWhileTheDiskIsFull() throws Exception {
     try (SmallMount disk = SmallMount.at(directory, 160)) {
       RocksFiles db = open();
       try {
         db.write(change(1 << 20), 1);
         Path filler = disk.fill(100 << 10);
         Future<?> flush = start(db::flush);
-        Conditions.await("a flush that waits", () -> flush.isDone() || isWaiting());
+        await("a flush that waits", () -> flush.isDone() || isWaiting());
         for (int i = 0; i < 200; i++) {
           db.startFlush(); // If RocksDB queued these, each would delay its recovery by a second.
         }
@@ -232,8 +253,8 @@ class RocksFilesTest {
       } finally {
         db.close();
       }
-      try (Replica killed = new Replica(directory.resolve("killed"), Replica.TINY_CACHE)) {
-        assertEquals(1, killed.database.executedUpTo());
+      try (RocksEngine engine = RocksEngine.builder().build()) {
+        assertEquals(1, engine.open(directory.resolve("killed")).committedInstance());
       }
     }
   }
@@ -249,21 +270,21 @@ class RocksFilesTest {
 
   /** Writes 80 MiB to files whose keys overlap, so that one compaction needs all of them. */
   private void writeLevel0(int files) throws IOException, RocksDBException {
-    try (Options options = Rocks.shared(null).options(1).setDisableAutoCompactions(true);
+    try (Options options = budget.options().setDisableAutoCompactions(true);
         RocksDB db = RocksDB.open(options, database().toString());
         WriteOptions writes = new WriteOptions().setDisableWAL(true);
         FlushOptions flush = new FlushOptions()) {
       byte[] value = noise((80 << 20) / files);
       for (int i = 0; i < files; i++) {
-        db.put(writes, Bytes.of("a"), Longs.toByteArray(1));
-        db.put(writes, Bytes.of("key" + i), value);
+        db.put(writes, bytes("a"), Longs.toByteArray(1));
+        db.put(writes, bytes("key" + i), value);
         db.flush(flush);
       }
     }
   }
 
   private void awaitFailedCompaction() throws Exception {
-    Conditions.await(
+    await(
         "a failed compaction and the deletion of its output",
         () ->
             Files.readString(database().resolve("LOG")).contains("Compaction too large")
@@ -292,7 +313,7 @@ class RocksFilesTest {
   }
 
   /** Returns whether a thread waits to repeat a call of {@link RocksFiles}. */
-  static boolean isWaiting() {
+  private static boolean isWaiting() {
     return Thread.getAllStackTraces().values().stream()
         .anyMatch(stack -> Arrays.toString(stack).matches(".*parkNanos[^,]*, [^,]*RocksFiles.*"));
   }

@@ -1,18 +1,12 @@
-package io.github.skywalker.examples.journey.store;
-
-import static java.util.Objects.requireNonNull;
+package io.github.skywalker.machine.rocksdb;
 
 import com.google.common.primitives.Longs;
-import io.github.skywalker.examples.journey.keyspace.Bytes;
-import io.github.skywalker.examples.journey.keyspace.DamageException;
-import io.github.skywalker.examples.journey.keyspace.Records.Row;
-import io.github.skywalker.examples.journey.store.RocksFailure.Kind;
+import io.github.skywalker.machine.rocksdb.PageReader.Page;
+import io.github.skywalker.machine.rocksdb.RocksFailure.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -23,16 +17,19 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.MutableDBOptions;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
-import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,34 +39,54 @@ import org.slf4j.LoggerFactory;
  */
 final class RocksFiles {
 
-  /** A key above those of all records. */
-  private static final byte[] END = {(byte) 0xff};
-
   private static final Logger log = LoggerFactory.getLogger(RocksFiles.class);
-  private static final int PAGE_BYTES = 1 << 20;
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /** The key of the last instance whose changes are stored; 0 in the middle of a large change. */
   private static final byte[] APPLIED = {'a'};
 
+  /**
+   * Writes skip the log of RocksDB, because the log of the group makes them durable. They fail
+   * instead of stalling, because a stall on a full disk could be neither reported nor ended.
+   */
+  private static final WriteOptions WRITES =
+      new WriteOptions().setDisableWAL(true).setNoSlowdown(true);
+
+  private static final FlushOptions BACKGROUND_FLUSH =
+      new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true);
+
+  /** Without the permission to stall writes, a flush would first wait for compactions. */
+  private static final FlushOptions WAITING_FLUSH =
+      new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true);
+
   private final Path directory;
   private final NativePath nativePath;
-  private final Rocks rocks;
+  private final Budget budget;
   private final Options options;
   private final RocksDB db;
+  private final Tombstones tombstones;
+  private final CompactRangeOptions compacting;
 
   /** Each use of RocksDB holds the read lock. */
   private final ReadWriteLock open = new ReentrantReadWriteLock();
 
   private final Set<Snapshot> snapshots = ConcurrentHashMap.newKeySet();
   private volatile boolean isStopping;
+  private volatile int fileLimit;
   private boolean closed;
 
-  RocksFiles(Path directory, Rocks rocks, int groups) throws IOException {
+  RocksFiles(Path directory, Budget budget) throws IOException {
     this.directory = directory;
-    this.nativePath = NativePath.of(directory);
-    this.rocks = rocks;
-    this.options = rocks.options(groups);
+    this.budget = budget;
+    this.tombstones = new Tombstones(budget.compactions);
+    this.options = budget.options();
+    this.fileLimit = options.maxOpenFiles();
+    try {
+      this.nativePath = NativePath.of(directory);
+    } catch (IOException unreachable) {
+      options.close();
+      throw unreachable;
+    }
     try {
       this.db = RocksDB.open(options, nativePath.toString());
     } catch (RocksDBException failure) {
@@ -77,6 +94,18 @@ final class RocksFiles {
       nativePath.close();
       throw RocksFailure.translate(failure);
     }
+    this.compacting =
+        new CompactRangeOptions()
+            .setExclusiveManualCompaction(false)
+            .setAllowWriteStall(true)
+            // Otherwise a file can move to the last level together with its tombstones.
+            .setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized)
+            .setCanceled(false);
+  }
+
+  /** Returns whether a key is that of the last instance. */
+  static boolean isReserved(byte[] key) {
+    return Arrays.equals(key, APPLIED);
   }
 
   private interface Use<T extends @Nullable Object> {
@@ -135,13 +164,24 @@ final class RocksFiles {
   /** Returns the last stored instance; 0 for an empty database. */
   long storedInstance() throws IOException {
     byte[] record = get(APPLIED, null);
-    if (record == null && !page(Bytes.EMPTY, END, 1, new Changes(), null).isEmpty()) {
+    if (record == null && !isEmpty()) {
       throw new DamageException("the record of its last instance is missing");
     }
     if (record != null && Longs.fromByteArray(record) == 0) {
-      throw new DamageException("the server has stopped in the middle of a large change");
+      throw new DamageException("the node has stopped in the middle of a large change");
     }
     return record == null ? 0 : Longs.fromByteArray(record);
+  }
+
+  private boolean isEmpty() throws IOException {
+    return use(
+        () -> {
+          try (RocksIterator disk = db.newIterator()) {
+            disk.seekToFirst();
+            disk.status();
+            return !disk.isValid();
+          }
+        });
   }
 
   byte @Nullable [] get(byte[] key, @Nullable Snapshot snapshot) throws IOException {
@@ -156,70 +196,60 @@ final class RocksFiles {
         });
   }
 
-  /** Like {@link Records#page}, for the stored records with some changes. */
-  List<Row> page(byte[] from, byte[] to, int limit, Changes changes, @Nullable Snapshot snapshot)
-      throws IOException {
-    if (snapshot != null && isStopping) {
-      throw new IOException("the server is stopping");
+  /** Like {@link RocksDatabase#page}, for the records of a snapshot. */
+  List<Row> page(byte[] from, byte[] to, int limit, Snapshot snapshot) throws IOException {
+    if (isStopping()) {
+      throw new IOException("the node is stopping");
     }
-    if (Arrays.compareUnsigned(from, to) >= 0) {
+    if (limit <= 0 || !Keys.isBefore(from, to)) {
       return List.of();
     }
     return use(
         () -> {
-          try (Slice end = new Slice(to);
-              ReadOptions reading =
-                  new ReadOptions()
-                      .setIterateUpperBound(end)
-                      .setSnapshot(snapshot)
-                      .setFillCache(snapshot == null);
-              RocksIterator disk = db.newIterator(reading)) {
-            disk.seek(from);
-            return merge(disk, changes, changes.between(from, to).iterator(), limit);
+          try (ReadOptions reading = new ReadOptions().setSnapshot(snapshot).setFillCache(false)) {
+            return new PageReader(from, to, limit, new Changes()).read(db, reading).rows();
           }
         });
   }
 
-  private static List<Row> merge(
-      RocksIterator disk, Changes changes, Iterator<Changes.Change> newer, int limit)
-      throws RocksDBException {
-    List<Row> page = new ArrayList<>();
-    byte[] stored = nextKey(disk, changes);
-    Changes.Change changed = newer.hasNext() ? newer.next() : null;
-    long bytes = 0;
-    while ((stored != null || changed != null) && page.size() < limit && bytes < PAGE_BYTES) {
-      int order =
-          stored == null ? 1 : changed == null ? -1 : Arrays.compareUnsigned(stored, changed.key);
-      byte[] key = order < 0 ? requireNonNull(stored) : requireNonNull(changed).key;
-      byte[] value = order < 0 ? disk.value() : requireNonNull(changed).value;
-      if (value != null) {
-        page.add(new Row(key, value));
-        bytes += key.length + value.length;
-      }
-      if (order <= 0) {
-        disk.next();
-        stored = nextKey(disk, changes);
-      }
-      if (order >= 0) {
-        changed = newer.hasNext() ? newer.next() : null;
-      }
+  /** Like {@link RocksDatabase#page}, for the stored records with some changes. */
+  List<Row> page(byte[] from, byte[] to, int limit, Changes changes) throws IOException {
+    if (limit <= 0 || !Keys.isBefore(from, to)) {
+      return List.of();
     }
-    return page;
+    PageReader reader = new PageReader(from, to, limit, changes);
+    return use(
+        () -> {
+          try (ReadOptions reading =
+              new ReadOptions().setMaxSkippableInternalKeys(Tombstones.TOLERATED)) {
+            return reader.read(db, reading).rows();
+          } catch (RocksDBException failure) {
+            Status status = failure.getStatus();
+            if (status == null || status.getCode() != Status.Code.Incomplete) {
+              throw failure;
+            }
+            return readOverTombstones(reader);
+          }
+        });
   }
 
-  /** Moves an iterator out of deleted ranges, and returns its key; null at the end. */
-  private static byte @Nullable [] nextKey(RocksIterator disk, Changes changes)
-      throws RocksDBException {
-    while (disk.isValid()) {
-      byte[] key = disk.key();
-      Changes.Range deleted = changes.rangeOf(key);
-      if (deleted == null) {
-        return key;
-      }
-      disk.seek(deleted.to());
+  private List<Row> readOverTombstones(PageReader reader) throws RocksDBException {
+    long began = System.nanoTime();
+    try (ReadOptions reading = new ReadOptions()) {
+      Page page = reader.read(db, reading);
+      byte[] from = reader.from();
+      byte[] end = page.end();
+      tombstones.onSlowRead(System.nanoTime() - began, () -> compact(from, end));
+      return page.rows();
     }
-    disk.status();
-    return null;
+  }
+
+  private void compact(byte[] from, byte[] to) throws IOException {
+    call(
+        () -> {
+          requireNoBackgroundError(); // The compaction begins with a flush.
+          db.compactRange(db.getDefaultColumnFamily(), from, to, compacting);
+        });
   }
 
   /** Writes changes and their last instance atomically. While the disk is full, the call waits. */
@@ -227,7 +257,8 @@ final class RocksFiles {
     try (WriteBatch batch = new WriteBatch()) {
       changes.addTo(batch);
       batch.put(APPLIED, Longs.toByteArray(instance));
-      repeat(() -> db.write(rocks.writes, batch), OnFullDisk.WAIT);
+      repeat(() -> db.write(WRITES, batch), OnFullDisk.WAIT);
+      budget.onWritten(changes.bytes());
     } catch (RocksDBException failure) {
       throw RocksFailure.translate(failure);
     }
@@ -261,7 +292,7 @@ final class RocksFiles {
         long errors = use(() -> db.getLongProperty("rocksdb.background-errors"));
         firstErrors = Math.min(firstErrors, errors);
         boolean isFull = kind == Kind.DISK_FULL || errors > firstErrors;
-        if (isFull && (onFullDisk == OnFullDisk.FAIL || isStopping)) {
+        if (isFull && (onFullDisk == OnFullDisk.FAIL || isStopping())) {
           throw new RocksFailure(Kind.DISK_FULL, "the disk is full", failure);
         }
         if (isFull && !wasFull) {
@@ -280,6 +311,56 @@ final class RocksFiles {
     isStopping = true;
   }
 
+  private boolean isStopping() {
+    return isStopping || budget.isStopping();
+  }
+
+  /** Returns the memory of the buffer that receives writes. */
+  long bufferBytes() {
+    return forBudget(
+        "report its memory", () -> db.getLongProperty("rocksdb.cur-size-active-mem-table"), 0L);
+  }
+
+  /** Starts to write that buffer to a file, unless RocksDB is busy with earlier ones. */
+  void releaseBuffer() {
+    var unused =
+        forBudget(
+            "flush its buffer",
+            () -> {
+              flushBuffers(BACKGROUND_FLUSH);
+              return true;
+            },
+            false);
+  }
+
+  /** Applies the present share of open files. After a failure, the next call tries again. */
+  void adoptFileLimit() {
+    int limit = budget.filesPerDatabase();
+    if (limit != fileLimit) {
+      fileLimit =
+          forBudget(
+              "change its limit of open files",
+              () -> {
+                db.setDBOptions(MutableDBOptions.builder().setMaxOpenFiles(limit).build());
+                return limit;
+              },
+              fileLimit);
+    }
+  }
+
+  /**
+   * Runs an action on the thread of another database, which a failure here must not affect. A
+   * lasting error also fails the next write of this database, which reports it.
+   */
+  private <T> T forBudget(String purpose, Use<T> action, T fallback) {
+    try {
+      return use(action);
+    } catch (IOException failure) {
+      log.debug("The database {} cannot {}", directory, purpose, failure);
+      return fallback;
+    }
+  }
+
   /**
    * Starts to write the buffers to files. On a full disk, RocksDB does so when there is space.
    * While writes are stopped, RocksDB accepts only a flush that waits for its end.
@@ -287,7 +368,7 @@ final class RocksFiles {
   void startFlush() throws IOException {
     try {
       if (!tryToStartFlush()) {
-        repeat(() -> flushBuffers(rocks.waitingFlush), OnFullDisk.FAIL);
+        repeat(() -> flushBuffers(WAITING_FLUSH), OnFullDisk.FAIL);
       }
     } catch (RocksFailure failure) {
       if (RocksFailure.kindOf(failure) != Kind.DISK_FULL) {
@@ -298,7 +379,7 @@ final class RocksFiles {
 
   private boolean tryToStartFlush() throws IOException {
     try {
-      call(() -> flushBuffers(rocks.backgroundFlush));
+      call(() -> flushBuffers(BACKGROUND_FLUSH));
       return true;
     } catch (RocksFailure failure) {
       if (RocksFailure.kindOf(failure) != Kind.BUSY) {
@@ -308,25 +389,29 @@ final class RocksFiles {
     }
   }
 
-  /**
-   * Flushes, unless an error has stopped RocksDB. It would queue the flush even then, and each
-   * queued flush would hold up its recovery and the flushes of all databases for a second. An empty
-   * write reports such an error without that effect.
-   */
   private void flushBuffers(FlushOptions how) throws RocksDBException {
+    requireNoBackgroundError();
+    db.flush(how);
+  }
+
+  /**
+   * Fails if an error has stopped RocksDB. It would queue a flush even then, and each queued flush
+   * would hold up its recovery and the flushes of all databases for a second. An empty write
+   * reports such an error without that effect.
+   */
+  private void requireNoBackgroundError() throws RocksDBException {
     try (WriteBatch empty = new WriteBatch()) {
-      db.write(rocks.writes, empty);
+      db.write(WRITES, empty);
     } catch (RocksDBException refused) {
       if (RocksFailure.kindOf(RocksFailure.translate(refused)) != Kind.BUSY) {
         throw refused;
       }
     }
-    db.flush(how);
   }
 
   /** Writes the buffers to files, and waits until they are durable, also on a full disk. */
   void flush() throws IOException {
-    repeat(() -> flushBuffers(rocks.waitingFlush), OnFullDisk.WAIT);
+    repeat(() -> flushBuffers(WAITING_FLUSH), OnFullDisk.WAIT);
   }
 
   /**
@@ -337,7 +422,7 @@ final class RocksFiles {
     try (NativePath target = NativePath.of(links)) {
       repeat(
           () -> {
-            flushBuffers(rocks.waitingFlush);
+            flushBuffers(WAITING_FLUSH);
             requireNoCompactionBacklog();
             try (Checkpoint checkpoint = Checkpoint.create(db)) {
               checkpoint.createCheckpoint(target.toString());
@@ -364,7 +449,7 @@ final class RocksFiles {
   /** Verifies all checksums in a directory that {@link #link} has created. */
   void verify(Path links) throws IOException {
     try (NativePath source = NativePath.of(links);
-        Options reading = rocks.options(1);
+        Options reading = budget.options();
         RocksDB copy = RocksDB.openReadOnly(reading, source.toString())) {
       copy.verifyChecksum();
     } catch (RocksDBException failure) {
@@ -393,16 +478,20 @@ final class RocksFiles {
   }
 
   /** Writes the buffers to files if possible, and closes RocksDB. A second call does nothing. */
-  void close() {
+  synchronized void close() {
+    if (closed) {
+      return;
+    }
+    budget.remove(this);
+    compacting.setCanceled(true);
     open.writeLock().lock();
     try {
-      if (!closed) {
-        closed = true;
-        List.copyOf(snapshots).forEach(this::release);
-        flushAndClose();
-        options.close();
-        nativePath.close();
-      }
+      closed = true;
+      List.copyOf(snapshots).forEach(this::release);
+      flushAndClose();
+      compacting.close();
+      options.close();
+      nativePath.close();
     } finally {
       open.writeLock().unlock();
     }
@@ -410,7 +499,7 @@ final class RocksFiles {
 
   private void flushAndClose() {
     try {
-      flushBuffers(rocks.waitingFlush);
+      flushBuffers(WAITING_FLUSH);
       db.closeE();
     } catch (RocksDBException failure) {
       log.warn(

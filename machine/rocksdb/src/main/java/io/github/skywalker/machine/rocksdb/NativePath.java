@@ -1,4 +1,4 @@
-package io.github.skywalker.examples.journey.store;
+package io.github.skywalker.machine.rocksdb;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,7 +55,7 @@ final class NativePath implements AutoCloseable {
 
   /** Creates the link in a directory of its own, which other users cannot change. */
   private static Path linkTo(Path target) throws IOException {
-    Path own = Files.createTempDirectory("journey-").toAbsolutePath();
+    Path own = Files.createTempDirectory("rocksdb-").toAbsolutePath();
     try {
       if (!isUsable(own)) {
         throw new IOException(own + " has such a character too");

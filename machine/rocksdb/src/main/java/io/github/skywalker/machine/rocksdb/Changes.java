@@ -1,7 +1,5 @@
-package io.github.skywalker.examples.journey.store;
+package io.github.skywalker.machine.rocksdb;
 
-import io.github.skywalker.examples.journey.keyspace.Bytes;
-import io.github.skywalker.examples.journey.keyspace.Layout;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -38,7 +36,25 @@ final class Changes {
     }
   }
 
-  private final Map<Bytes, Change> byKey = new HashMap<>();
+  /** It is comparable, so that a HashMap stays fast when hash codes collide. */
+  private record Key(byte[] bytes) implements Comparable<Key> {
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Key key && Arrays.equals(bytes, key.bytes);
+    }
+
+    @Override
+    public int hashCode() {
+      return Arrays.hashCode(bytes);
+    }
+
+    @Override
+    public int compareTo(Key other) {
+      return Arrays.compareUnsigned(bytes, other.bytes);
+    }
+  }
+
+  private final Map<Key, Change> byKey = new HashMap<>();
   private final List<Range> ranges = new ArrayList<>();
 
   /** The same changes. They are sorted only when a read needs them. */
@@ -54,7 +70,7 @@ final class Changes {
   /** Sets a record, or deletes it if the value is null. */
   void put(byte[] key, byte @Nullable [] value) {
     Change added = new Change(key);
-    Change change = byKey.putIfAbsent(new Bytes(key), added);
+    Change change = byKey.putIfAbsent(new Key(key), added);
     if (change == null) {
       change = added;
       unsorted.add(added);
@@ -66,7 +82,7 @@ final class Changes {
 
   void deleteRange(byte[] from, byte[] to) {
     Collection<Change> covered = between(from, to);
-    covered.forEach(change -> byKey.remove(new Bytes(change.key)));
+    covered.forEach(change -> byKey.remove(new Key(change.key)));
     covered.clear();
     ranges.add(new Range(from, to));
     bytes += RANGE_BYTES;
@@ -74,7 +90,7 @@ final class Changes {
 
   /** Returns the change of a record; null if it is unchanged. */
   @Nullable Change find(byte[] key) {
-    Change change = byKey.get(new Bytes(key));
+    Change change = byKey.get(new Key(key));
     return change == null && rangeOf(key) != null ? new Change(key) : change;
   }
 
@@ -102,34 +118,14 @@ final class Changes {
     }
     List<Change> all = new ArrayList<>(sorted.values());
     all.addAll(unsorted);
-    for (Change change : inKeyOrder(all)) {
+    Change[] ordered = all.toArray(new Change[0]);
+    KeySort.sort(ordered); // RocksDB inserts them faster in order.
+    for (Change change : ordered) {
       if (change.value == null) {
         batch.delete(change.key);
       } else {
         batch.put(change.key, change.value);
       }
     }
-  }
-
-  /**
-   * Sorts changes, because RocksDB inserts them faster in order. Comparing keys all over the heap
-   * is slow, so an array of their ranks is sorted first.
-   */
-  private static Change[] inKeyOrder(List<Change> changes) {
-    long[] ranks = new long[changes.size()];
-    for (int i = 0; i < ranks.length; i++) {
-      ranks[i] = (Layout.rank(changes.get(i).key) << 31) | i;
-    }
-    Arrays.sort(ranks);
-    Change[] ordered = new Change[ranks.length];
-    int start = 0;
-    for (int i = 0; i < ranks.length; i++) {
-      ordered[i] = changes.get((int) (ranks[i] & Integer.MAX_VALUE));
-      if (i + 1 == ranks.length || ranks[i + 1] >>> 31 != ranks[i] >>> 31) {
-        Arrays.sort(ordered, start, i + 1, (a, b) -> Arrays.compareUnsigned(a.key, b.key));
-        start = i + 1;
-      }
-    }
-    return ordered;
   }
 }

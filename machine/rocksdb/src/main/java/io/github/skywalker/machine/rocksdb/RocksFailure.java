@@ -1,8 +1,8 @@
-package io.github.skywalker.examples.journey.store;
+package io.github.skywalker.machine.rocksdb;
 
-import io.github.skywalker.examples.journey.keyspace.DamageException;
 import java.io.IOException;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
@@ -22,7 +22,7 @@ final class RocksFailure extends IOException {
     DISK_FULL,
     /** The database is open elsewhere. */
     IN_USE,
-    /** RocksDB cannot use the path of the database. The files may be intact. */
+    /** The path of the database or its engine cannot be used. The files may be intact. */
     UNREACHABLE,
     /** The database must be opened again. */
     OTHER
@@ -30,7 +30,7 @@ final class RocksFailure extends IOException {
 
   private final Kind kind;
 
-  RocksFailure(Kind kind, String message, Exception cause) {
+  RocksFailure(Kind kind, String message, @Nullable Exception cause) {
     super(message, cause);
     this.kind = kind;
   }

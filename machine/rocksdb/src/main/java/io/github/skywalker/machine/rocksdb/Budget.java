@@ -1,0 +1,219 @@
+package io.github.skywalker.machine.rocksdb;
+
+import com.google.common.primitives.Ints;
+import com.google.common.primitives.Longs;
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.Cache;
+import org.rocksdb.CompressionType;
+import org.rocksdb.Filter;
+import org.rocksdb.IndexType;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
+import org.rocksdb.Options;
+import org.rocksdb.WriteBufferManager;
+
+/**
+ * The memory, threads and open files that the databases of an engine share, and the options of
+ * RocksDB that follow from them. One block cache also accounts for all indexes, filters and write
+ * buffers. Thread: any.
+ */
+final class Budget {
+
+  /** RocksDB raises a lower limit of open files to this number. */
+  static final int MIN_FILES_PER_DATABASE = 20;
+
+  private static final int MAX_FILES_PER_DATABASE = 1024;
+  private static final int MAX_WRITERS = 16;
+  private static final int IDLE_THREAD_SECONDS = 2;
+
+  /**
+   * The write buffers of this many databases have a filter and large blocks. Both take memory even
+   * in a buffer with one record.
+   */
+  private static final int FAST_DATABASES = 16;
+
+  private static final int LARGE_BLOCK_BYTES = 256 << 10;
+  private static final int SMALL_BLOCK_BYTES = 4 << 10;
+
+  /**
+   * Runs writes and flushes in the background. If all threads are busy, the caller runs its task,
+   * so that a database never waits for another one.
+   */
+  final Executor writers =
+      new ThreadPoolExecutor(
+          0,
+          MAX_WRITERS,
+          IDLE_THREAD_SECONDS,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          daemons("rocksdb-writer-%d"),
+          new ThreadPoolExecutor.CallerRunsPolicy());
+
+  /** Waits for the compactions of {@link Tombstones}. It queues at most one for each database. */
+  final Executor compactions =
+      new ThreadPoolExecutor(
+          0,
+          1,
+          IDLE_THREAD_SECONDS,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          daemons("rocksdb-compaction-%d"));
+
+  private final long memoryBytes;
+  private final int threads;
+  private final int openFiles;
+  private final Cache cache;
+  private final Filter filter = new BloomFilter(10);
+  private final WriteBufferManager buffers;
+  private final Set<RocksFiles> databases = ConcurrentHashMap.newKeySet();
+  private final AtomicLong writtenSinceCheck = new AtomicLong();
+  private volatile int filesPerDatabase;
+  private volatile boolean isStopping;
+
+  /** Guarded by {@code this}. */
+  private boolean closed;
+
+  /** The native library must be loaded. */
+  Budget(long memoryBytes, int threads, int openFiles) {
+    this.memoryBytes = memoryBytes;
+    this.threads = threads;
+    this.openFiles = openFiles;
+    this.cache = new LRUCache(memoryBytes, 2, false, 0.5);
+    // It must not stall writes: with several databases, a stall can last forever.
+    this.buffers = new WriteBufferManager(memoryBytes / 2, cache, false);
+    this.filesPerDatabase = shareOfFiles(1);
+  }
+
+  private static ThreadFactory daemons(String names) {
+    return new ThreadFactoryBuilder().setDaemon(true).setNameFormat(names).build();
+  }
+
+  /** Returns the options for one more database. The caller closes them. */
+  synchronized Options options() throws IOException {
+    requireOpen();
+    BlockBasedTableConfig tables =
+        new BlockBasedTableConfig()
+            .setBlockCache(cache)
+            .setFilterPolicy(filter)
+            .setCacheIndexAndFilterBlocks(true)
+            .setCacheIndexAndFilterBlocksWithHighPriority(true)
+            .setPinL0FilterAndIndexBlocksInCache(true)
+            .setIndexType(IndexType.kTwoLevelIndexSearch)
+            .setPartitionFilters(true);
+    boolean isFast = databases.size() < FAST_DATABASES;
+    return new Options()
+        .setCreateIfMissing(true)
+        .setTableFormatConfig(tables)
+        .setCompressionType(CompressionType.LZ4_COMPRESSION)
+        .setWriteBufferManager(buffers)
+        .setWriteBufferSize(Longs.constrainToRange(memoryBytes / 4, 4 << 20, 64 << 20))
+        .setArenaBlockSize(isFast ? LARGE_BLOCK_BYTES : SMALL_BLOCK_BYTES)
+        .setMemtablePrefixBloomSizeRatio(isFast ? 0.02 : 0)
+        .setMemtableWholeKeyFiltering(true)
+        .setMemtableMaxRangeDeletions(256)
+        .setMaxBackgroundJobs(threads)
+        .setMaxOpenFiles(filesPerDatabase)
+        .setTableCacheNumshardbits(0) // Each shard would round its part of the limit up.
+        .setAllowFAllocate(false)
+        .setAvoidFlushDuringShutdown(true) // That flush would wait for compactions.
+        .setInfoLogLevel(InfoLogLevel.ERROR_LEVEL)
+        .setKeepLogFileNum(1)
+        .setMaxLogFileSize(1 << 20)
+        .setStatsDumpPeriodSec(0)
+        .setStatsPersistPeriodSec(0);
+  }
+
+  private void requireOpen() throws IOException {
+    if (closed) {
+      throw new RocksFailure(RocksFailure.Kind.UNREACHABLE, "its engine is closed", null);
+    }
+  }
+
+  /** Adds a database that has been opened, and divides the open files anew. */
+  void add(RocksFiles database) throws IOException {
+    synchronized (this) {
+      requireOpen();
+      databases.add(database);
+      int share = shareOfFiles(databases.size());
+      // A change writes a file in each database, so a share grows only in large steps.
+      if (share < filesPerDatabase || share >= 4 * filesPerDatabase) {
+        filesPerDatabase = share;
+      }
+    }
+    databases.forEach(RocksFiles::adoptFileLimit);
+  }
+
+  void remove(RocksFiles database) {
+    databases.remove(database);
+  }
+
+  /** The share changes only when the number of databases passes a power of two. */
+  private int shareOfFiles(int count) {
+    int share = openFiles / Integer.highestOneBit(2 * count - 1);
+    return Ints.constrainToRange(share, MIN_FILES_PER_DATABASE, MAX_FILES_PER_DATABASE);
+  }
+
+  int filesPerDatabase() {
+    return filesPerDatabase;
+  }
+
+  /** Counts a write, and checks the write buffers after each sixteenth of the memory. */
+  void onWritten(long bytes) {
+    long written = writtenSinceCheck.addAndGet(Math.max(bytes, SMALL_BLOCK_BYTES));
+    if (written > memoryBytes / 16 && writtenSinceCheck.compareAndSet(written, 0)) {
+      flushLargestBuffers();
+    }
+  }
+
+  /**
+   * Keeps the write buffers below seven sixteenths of the memory. Above that, RocksDB flushes each
+   * database that receives a write, however small its buffer is, and idle databases keep theirs.
+   */
+  private void flushLargestBuffers() {
+    record Buffer(RocksFiles database, long bytes) {}
+    List<Buffer> largestFirst =
+        databases.stream()
+            .map(database -> new Buffer(database, database.bufferBytes()))
+            .sorted(Comparator.comparingLong(Buffer::bytes).reversed())
+            .toList();
+    long excess = largestFirst.stream().mapToLong(Buffer::bytes).sum() - memoryBytes / 16 * 5;
+    for (int i = 0; excess > 0; i++) {
+      largestFirst.get(i).database().releaseBuffer();
+      excess -= largestFirst.get(i).bytes();
+    }
+  }
+
+  void beginStop() {
+    isStopping = true;
+  }
+
+  boolean isStopping() {
+    return isStopping;
+  }
+
+  /** Closes the databases that are still open, and frees the memory. */
+  void close() {
+    beginStop();
+    synchronized (this) {
+      closed = true;
+    }
+    databases.forEach(RocksFiles::close);
+    buffers.close();
+    filter.close();
+    cache.close();
+  }
+}

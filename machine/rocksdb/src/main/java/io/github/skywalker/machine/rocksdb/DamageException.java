@@ -1,0 +1,14 @@
+package io.github.skywalker.machine.rocksdb;
+
+import java.io.IOException;
+
+/** A database is damaged. It is the cause of the failure that a {@link RocksDatabase} reports. */
+public final class DamageException extends IOException {
+
+  private static final long serialVersionUID = 1L;
+
+  /** Creates an exception whose message describes the damage. */
+  public DamageException(String message) {
+    super(message);
+  }
+}

@@ -1,0 +1,74 @@
+package io.github.skywalker.machine.rocksdb;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+
+/** Reads the first records of a range: those in RocksDB, merged with unwritten changes. */
+record PageReader(byte[] from, byte[] to, int limit, Changes changes) {
+  private static final int PAGE_BYTES = 1 << 20;
+
+  /** The records, and the key at which the reading of RocksDB has ended. */
+  record Page(List<Row> rows, byte[] end) {}
+
+  Page read(RocksDB db, ReadOptions reading) throws RocksDBException {
+    try (Slice end = new Slice(to);
+        RocksIterator disk = db.newIterator(reading.setIterateUpperBound(end))) {
+      disk.seek(from);
+      List<Row> rows = merge(disk, changes.between(from, to).iterator());
+      return new Page(rows, disk.isValid() ? disk.key() : to);
+    }
+  }
+
+  private List<Row> merge(RocksIterator disk, Iterator<Changes.Change> newer)
+      throws RocksDBException {
+    List<Row> page = new ArrayList<>();
+    byte[] stored = nextKey(disk);
+    Changes.Change changed = newer.hasNext() ? newer.next() : null;
+    long bytes = 0;
+    while (stored != null || changed != null) {
+      int order =
+          stored == null ? 1 : changed == null ? -1 : Arrays.compareUnsigned(stored, changed.key);
+      byte[] key = order < 0 ? requireNonNull(stored) : requireNonNull(changed).key;
+      byte[] value = order < 0 ? disk.value() : requireNonNull(changed).value;
+      if (value != null && !RocksFiles.isReserved(key)) {
+        page.add(new Row(key, value));
+        bytes += key.length + value.length;
+      }
+      if (page.size() >= limit || bytes >= PAGE_BYTES) {
+        break; // The next step could lead over many tombstones.
+      }
+      if (order <= 0) {
+        disk.next();
+        stored = nextKey(disk);
+      }
+      if (order >= 0) {
+        changed = newer.hasNext() ? newer.next() : null;
+      }
+    }
+    return page;
+  }
+
+  /** Moves an iterator out of deleted ranges, and returns its key; null at the end. */
+  private byte @Nullable [] nextKey(RocksIterator disk) throws RocksDBException {
+    while (disk.isValid()) {
+      byte[] key = disk.key();
+      Changes.Range deleted = changes.rangeOf(key);
+      if (deleted == null) {
+        return key;
+      }
+      disk.seek(deleted.to());
+    }
+    disk.status();
+    return null;
+  }
+}

@@ -1,0 +1,404 @@
+package io.github.skywalker.machine.rocksdb;
+
+import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.Objects.requireNonNull;
+
+import io.github.skywalker.api.Checkpoint;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The records of one replica in RocksDB, sorted by the unsigned bytes of their keys. Changes stay
+ * in memory until {@link #commit} writes them in one batch, together with the number of their last
+ * instance. After a crash, the database has the batches up to its last flush.
+ *
+ * <p>Reads see all earlier changes. An array must not be modified after it has been passed or
+ * returned. The key that consists of the single byte {@code 'a'} is reserved for the instance.
+ *
+ * <p>Reads and writes throw {@link UncheckedIOException} if the disk fails. The database is
+ * unusable from then on. If it is damaged, the next {@link RocksEngine#open} replaces it by an
+ * empty one. While the disk is full, writes wait.
+ *
+ * <p>Thread: one at a time, unless a method states otherwise.
+ */
+public final class RocksDatabase implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(RocksDatabase.class);
+
+  /**
+   * A range up to these sizes is deleted record by record, because deleted ranges slow down reads.
+   */
+  private static final int SINGLE_DELETIONS = 1000;
+
+  private static final int SINGLE_DELETION_BYTES = 256 << 10;
+
+  private final DatabaseFiles files;
+  private final RocksFiles db;
+  private final Executor writers;
+
+  private Changes pending = new Changes();
+
+  /** The changes that another thread is writing. */
+  private volatile @Nullable Changes unwritten;
+
+  /** Completes when the last commit is written. */
+  private volatile CompletableFuture<?> lastWrite = CompletableFuture.completedFuture(true);
+
+  /** Completes after that, when the steps of {@link #afterCommit} have run too. */
+  private CompletableFuture<?> writing = lastWrite;
+
+  private long committedInstance;
+  private boolean isIncomplete;
+  private volatile boolean closed;
+  private volatile @Nullable String broken;
+
+  RocksDatabase(DatabaseFiles files, RocksFiles db, Executor writers) throws IOException {
+    this.files = files;
+    this.db = db;
+    this.writers = writers;
+    try {
+      this.committedInstance = db.storedInstance();
+    } catch (IOException unreadable) {
+      db.close();
+      throw unreadable;
+    }
+  }
+
+  /** Thread: any. */
+  RocksFiles db() {
+    return db;
+  }
+
+  /* Records. */
+
+  /** Returns the value of a key; null if it has none. */
+  public byte @Nullable [] get(byte[] key) {
+    Changes older = unwritten;
+    Changes.Change change = pending.find(key);
+    if (change == null && older != null) {
+      change = older.find(key);
+    }
+    if (change != null || RocksFiles.isReserved(key)) {
+      return change == null ? null : change.value;
+    }
+    requireUsable();
+    try {
+      return db.get(key, null);
+    } catch (IOException error) {
+      throw fail(error);
+    }
+  }
+
+  /**
+   * Returns the first records from one key up to another, which is excluded. The page ends early
+   * when it has about a megabyte. It is empty only if the range is empty, or the limit is 0.
+   */
+  public List<Row> page(byte[] from, byte[] to, int limit) {
+    await(lastWrite);
+    try {
+      return db.page(from, to, limit, pending);
+    } catch (IOException error) {
+      throw fail(error);
+    }
+  }
+
+  /** Sets the value of a key. */
+  public void put(byte[] key, byte[] value) {
+    change(key, requireNonNull(value, "value"));
+  }
+
+  /** Deletes a key, if it exists. */
+  public void delete(byte[] key) {
+    change(key, null);
+  }
+
+  private void change(byte[] key, byte @Nullable [] value) {
+    checkArgument(!RocksFiles.isReserved(key), "The key \"a\" is reserved; use another one");
+    pending.put(key, value);
+  }
+
+  /**
+   * Deletes the records from one key up to another, which is excluded.
+   *
+   * @return the deleted records; empty if the range was too large to read them
+   */
+  public Optional<List<Row>> deleteRange(byte[] from, byte[] to) {
+    List<Row> first = page(from, to, SINGLE_DELETIONS);
+    if (first.size() == SINGLE_DELETIONS
+        || first.stream().mapToLong(row -> (long) row.key().length + row.value().length).sum()
+            > SINGLE_DELETION_BYTES) {
+      pending.deleteRange(from, to);
+      return Optional.empty();
+    }
+    first.forEach(row -> delete(row.key()));
+    return Optional.of(first);
+  }
+
+  /* Commits. */
+
+  /** Returns the instance of the last commit; 0 if there is none, or {@link #isIncomplete}. */
+  public long committedInstance() {
+    return committedInstance;
+  }
+
+  /** Returns an estimate of the heap that the changes since the last commit take. */
+  public long pendingBytes() {
+    return pending.bytes();
+  }
+
+  /**
+   * Writes all changes atomically.
+   *
+   * @param instance the last instance whose effects the changes include; positive
+   */
+  public void commit(long instance) {
+    takeChanges(requirePositive(instance)).run();
+  }
+
+  /** Like {@link #commit}, but another thread writes. A failure appears in a later call. */
+  public void commitInBackground(long instance) {
+    lastWrite = CompletableFuture.runAsync(takeChanges(requirePositive(instance)), writers);
+    writing = lastWrite;
+  }
+
+  private static long requirePositive(long instance) {
+    checkArgument(instance > 0, "The instance of a commit must be positive; got %s", instance);
+    return instance;
+  }
+
+  /**
+   * Writes the changes in the middle of an instance, because they are too large for memory. If the
+   * process ends before the next commit, the next {@link RocksEngine#open} may return an empty
+   * database.
+   */
+  public void writeEarly() {
+    takeChanges(0).run();
+  }
+
+  /** Returns whether changes were written early, so that a commit is urgent. */
+  public boolean isIncomplete() {
+    return isIncomplete;
+  }
+
+  /** Waits for the last commit, and returns the task that writes the next one. */
+  private Runnable takeChanges(long instance) {
+    await(writing);
+    Changes changes = pending;
+    boolean completes = isIncomplete && instance > 0;
+    unwritten = changes;
+    pending = new Changes();
+    committedInstance = instance;
+    isIncomplete = instance == 0;
+    return () -> {
+      try {
+        db.write(changes, instance);
+        unwritten = null;
+        if (completes) {
+          db.startFlush(); // The files may have the incomplete state.
+        }
+      } catch (IOException error) {
+        throw fail(error);
+      }
+    };
+  }
+
+  /** Returns whether a commit would have to wait for an earlier one. */
+  public boolean isWriting() {
+    return !writing.isDone();
+  }
+
+  /** Waits until {@link #page} need not wait. That method reports a failed write. Thread: any. */
+  public void awaitReadable() {
+    var unused = lastWrite.handle((written, failure) -> true).join();
+  }
+
+  /** Starts to write all commits to files, so that less of the log is executed after a crash. */
+  public void startFlush() {
+    var unused =
+        afterCommit(
+                open -> {
+                  open.startFlush();
+                  return true;
+                })
+            .exceptionally(
+                failure -> {
+                  log.warn("{} cannot be flushed: {}", files, failure.getMessage());
+                  return false;
+                });
+  }
+
+  /** Writes all commits to files, and waits until they are durable. */
+  public void flush() {
+    await(writing);
+    try {
+      db.flush();
+    } catch (IOException error) {
+      throw failIfDamaged(error);
+    }
+  }
+
+  /** An operation of {@link #afterCommit}. */
+  interface Step<T> {
+    T run(RocksFiles db) throws IOException;
+  }
+
+  /** Runs a step in the background, after the last commit is written and before the next one is. */
+  <T> CompletableFuture<T> afterCommit(Step<T> step) {
+    requireUsable();
+    CompletableFuture<?> written = writing;
+    CompletableFuture<T> result =
+        written.thenApplyAsync(
+            done -> {
+              try {
+                return step.run(db);
+              } catch (IOException failure) {
+                throw failIfDamaged(failure);
+              }
+            },
+            writers);
+    writing = result.handle((value, failure) -> true).thenCompose(done -> written);
+    return result;
+  }
+
+  private void await(CompletableFuture<?> write) {
+    try {
+      write.join();
+    } catch (CompletionException failed) {
+      abandon(requireNonNull(failed.getCause()));
+    }
+    requireUsable();
+  }
+
+  /* Checkpoints and digests. */
+
+  /** Captures the records of the last commit for reading. The caller closes the result. */
+  public RocksSnapshot snapshot() {
+    return new RocksSnapshot(this);
+  }
+
+  /** Captures the files of the last commit, as the result of {@link Checkpoint#capture}. */
+  public Checkpoint.Snapshot capture() {
+    try {
+      return new FileSnapshot(this, files.newLinks());
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
+
+  /** Returns whether a snapshot of {@link #capture} has written a directory. Thread: any. */
+  public static boolean isCheckpoint(Path directory) {
+    return FileSnapshot.filesIn(directory) != null;
+  }
+
+  /**
+   * Closes this database, and replaces it by a copy of a checkpoint.
+   *
+   * @param checkpoint a directory that a snapshot of {@link #capture} has written
+   * @return the new database
+   * @throws IOException if the directory is no such checkpoint, or cannot be copied
+   */
+  public RocksDatabase restore(Path checkpoint) throws IOException {
+    Path copied = FileSnapshot.filesIn(checkpoint);
+    if (copied == null) {
+      throw new IOException(
+          files
+              + " cannot load the checkpoint "
+              + checkpoint
+              + ", which has no files of RocksDB; start the node with the machine that wrote it");
+    }
+    return replace(copied);
+  }
+
+  /** Closes this database, replaces it by an empty one, and returns the new one. */
+  public RocksDatabase clear() throws IOException {
+    return replace(null);
+  }
+
+  private RocksDatabase replace(@Nullable Path copied) throws IOException {
+    close();
+    return new RocksDatabase(files, files.replace(copied), writers);
+  }
+
+  /* Failures and the end. */
+
+  /** Returns false after a failure, and after {@link #close}. Thread: any. */
+  public boolean isUsable() {
+    return !closed && broken == null;
+  }
+
+  /** Throws {@link UncheckedIOException} with the reason, unless {@link #isUsable}. Thread: any. */
+  public void requireUsable() {
+    if (!isUsable()) {
+      throw new UncheckedIOException(new IOException(closed ? files + " is closed" : broken));
+    }
+  }
+
+  /**
+   * Makes the database unusable, because a failure of the caller has left a change incomplete. The
+   * files keep the last commit. Thread: any.
+   */
+  public void abandon(Throwable cause) {
+    if (broken == null) {
+      broken = files + ": " + cause + "; correct this, and start the node again";
+    }
+  }
+
+  /** For the failure of a call that has changed nothing. Thread: any. */
+  UncheckedIOException failIfDamaged(IOException error) {
+    return error instanceof DamageException ? fail(error) : new UncheckedIOException(error);
+  }
+
+  /**
+   * Ends the use of RocksDB after its first error, because its state is unknown from then on.
+   * Damage also marks the database for a rebuild. Thread: any.
+   */
+  UncheckedIOException fail(IOException error) {
+    String remedy = "correct this, and start the node again";
+    if (error instanceof DamageException && !closed) {
+      remedy = "start the node again; the database will be rebuilt from the log";
+      try {
+        files.markForRebuild();
+      } catch (IOException notMarked) {
+        remedy = "stop the node, delete this directory, and start the node again";
+        error.addSuppressed(notMarked);
+      }
+    }
+    String sentence = files + ": " + error.getMessage() + "; " + remedy;
+    broken = sentence;
+    return new UncheckedIOException(new IOException(sentence, error));
+  }
+
+  /**
+   * From now on, a write fails instead of waiting for disk space, and a snapshot returns no pages.
+   * Thread: any.
+   */
+  public void beginStop() {
+    db.beginStop();
+  }
+
+  /**
+   * Writes all commits to files if possible, and closes them. Changes since the last commit are
+   * dropped. A second call does nothing.
+   */
+  @Override
+  public void close() {
+    db.beginStop();
+    var unused = writing.handle((written, failure) -> true).join();
+    closed = true;
+    db.close();
+  }
+
+  /** Returns "The database" and its directory, as the start of a message. */
+  @Override
+  public String toString() {
+    return files.toString();
+  }
+}

@@ -1,0 +1,133 @@
+package io.github.skywalker.machine.rocksdb;
+
+import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens databases, which share one budget of memory, threads and open files. Create one engine for
+ * all groups of a node, and close it after the node. Thread: any.
+ */
+public final class RocksEngine implements AutoCloseable {
+  private final Budget budget;
+
+  private RocksEngine(Budget budget) {
+    this.budget = budget;
+  }
+
+  /** Returns a builder with the default budget. */
+  public static Builder builder() {
+    return new Builder();
+  }
+
+  /**
+   * Opens the database in a directory. The database is empty if it is new, or was damaged.
+   *
+   * @param directory is created if necessary, and must hold nothing else, because a rebuild deletes
+   *     it. The database also uses this path with the suffixes {@code .damaged}, {@code .links},
+   *     {@code .new} and {@code .rebuild}.
+   * @throws IOException if the database is in use, its disk is full, or it cannot be created
+   */
+  public RocksDatabase open(Path directory) throws IOException {
+    DatabaseFiles files = new DatabaseFiles(directory, budget);
+    return new RocksDatabase(files, files.open(), budget.writers);
+  }
+
+  /** Deletes a closed database, if it exists. A crash leaves no part of it under its name. */
+  public static void delete(Path directory) throws IOException {
+    DatabaseFiles.deleteAll(directory);
+  }
+
+  /**
+   * Calls {@link RocksDatabase#beginStop} for all databases. Call it before the node is closed.
+   * Otherwise, the node waits for digests, and for executions that wait for disk space.
+   */
+  public void beginStop() {
+    budget.beginStop();
+  }
+
+  /**
+   * Frees the memory. Databases that are still open are closed, and their later reads and writes
+   * fail. A second call does nothing.
+   */
+  @Override
+  public void close() {
+    budget.close();
+  }
+
+  /** Collects the budget. Each method throws {@link IllegalArgumentException} for a bad value. */
+  public static final class Builder {
+    private static final long MIN_MEMORY_BYTES = 16L << 20;
+    private static final int MAX_THREADS = 256;
+
+    private long memoryBytes = 128L << 20;
+    private int threads = 2;
+    private int openFiles = 4096;
+    private @Nullable Path libraryDirectory;
+
+    private Builder() {}
+
+    /**
+     * Sets the memory for the block cache, indexes and write buffers of all databases, outside of
+     * the heap. At least 16 MiB. Default: 128 MiB.
+     */
+    public Builder memoryBytes(long bytes) {
+      checkArgument(
+          bytes >= MIN_MEMORY_BYTES, "memoryBytes must be at least 16 MiB; got %s", bytes);
+      this.memoryBytes = bytes;
+      return this;
+    }
+
+    /**
+     * Sets the number of threads that flush and compact, from 2 to 256. All engines of a process
+     * share these threads, and the highest number applies. Default: 2.
+     */
+    public Builder threads(int count) {
+      checkArgument(
+          count >= 2 && count <= MAX_THREADS,
+          "threads must be 2 to %s; got %s",
+          MAX_THREADS,
+          count);
+      this.threads = count;
+      return this;
+    }
+
+    /**
+     * Sets the number of files that all databases keep open. They get equal shares, but each at
+     * least 20 and at most 1,024. A small database uses less than its share. At least 20. Default:
+     * 4,096.
+     */
+    public Builder openFiles(int count) {
+      checkArgument(
+          count >= Budget.MIN_FILES_PER_DATABASE,
+          "openFiles must be at least %s; got %s",
+          Budget.MIN_FILES_PER_DATABASE,
+          count);
+      this.openFiles = count;
+      return this;
+    }
+
+    /**
+     * Sets a directory that keeps the native library of RocksDB between starts. Only the first
+     * engine of a process loads the library. Default: a temporary file, which a killed process
+     * leaves behind.
+     */
+    public Builder libraryDirectory(Path directory) {
+      this.libraryDirectory = requireNonNull(directory, "libraryDirectory");
+      return this;
+    }
+
+    /**
+     * Creates the engine.
+     *
+     * @throws IOException if the native library cannot be loaded
+     */
+    public RocksEngine build() throws IOException {
+      NativeLibrary.load(libraryDirectory);
+      return new RocksEngine(new Budget(memoryBytes, threads, openFiles));
+    }
+  }
+}

@@ -1,0 +1,235 @@
+package io.github.skywalker.machine.rocksdb;
+
+import static io.github.skywalker.machine.rocksdb.Texts.bytes;
+import static io.github.skywalker.machine.rocksdb.Texts.text;
+import static io.github.skywalker.machine.rocksdb.Texts.texts;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.io.MoreFiles;
+import io.github.skywalker.util.Await;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+
+/** Tests databases, and the budget that they share. */
+class RocksDatabaseTest {
+  private static final int MEMORY_BYTES = 16 << 20;
+  private static final int OPEN_FILES = 160;
+
+  @TempDir Path directory;
+
+  private final Random random = new Random(1);
+  private RocksEngine engine;
+
+  @BeforeEach
+  void createEngine() throws IOException {
+    engine = RocksEngine.builder().memoryBytes(MEMORY_BYTES).openFiles(OPEN_FILES).build();
+  }
+
+  @AfterEach
+  void closeEngine() {
+    engine.close();
+  }
+
+  private RocksDatabase open(int number) throws IOException {
+    return engine.open(directory.resolve(Integer.toString(number)));
+  }
+
+  private byte[] noise(int length) {
+    byte[] bytes = new byte[length];
+    random.nextBytes(bytes);
+    return bytes;
+  }
+
+  private List<Path> tables(int number) throws IOException {
+    return MoreFiles.listFiles(directory.resolve(Integer.toString(number))).stream()
+        .filter(file -> file.toString().endsWith(".sst"))
+        .toList();
+  }
+
+  @Test
+  void onlyCommittedChangesAreKeptAndTheInstanceIsNoRecord() throws IOException {
+    try (RocksDatabase database = open(0)) {
+      database.put(bytes("kept"), bytes("1"));
+      database.commitInBackground(7);
+      database.put(bytes("dropped"), bytes("2"));
+      assertThrows(IllegalArgumentException.class, () -> database.put(bytes("a"), bytes("3")));
+    }
+
+    RocksDatabase again = open(0);
+    assertEquals(7, again.committedInstance());
+    assertEquals(List.of("kept=1"), texts(again.page(bytes(""), bytes("z"), 10)));
+    assertNull(again.get(bytes("a")));
+  }
+
+  @Test
+  void aDatabaseThatEndsAfterAnEarlyWriteIsEmpty() throws IOException {
+    try (RocksDatabase database = open(0)) {
+      database.commit(1);
+      database.put(bytes("half"), bytes("1"));
+      database.writeEarly();
+    }
+
+    RocksDatabase again = open(0);
+    assertEquals(0, again.committedInstance());
+    assertNull(again.get(bytes("half")));
+  }
+
+  @Test
+  void afterTheEngineIsClosedCallsFailAndTheFilesStay() throws IOException {
+    RocksDatabase database = open(0);
+    database.put(bytes("key"), bytes("1"));
+    database.commit(1);
+    RocksSnapshot snapshot = database.snapshot();
+    assertEquals("1", text(snapshot.get(bytes("key"))));
+
+    engine.close();
+
+    assertThrows(UncheckedIOException.class, () -> snapshot.get(bytes("key")));
+    assertThrows(UncheckedIOException.class, () -> database.get(bytes("key")));
+    snapshot.close();
+    IOException refused = assertThrows(IOException.class, () -> open(0));
+    assertTrue(refused.getMessage().contains("engine is closed"), refused::getMessage);
+    createEngine();
+    assertEquals(1, open(0).committedInstance());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void slowReadsRemoveTheTombstonesInTheirRange(boolean isFlushed) throws Exception {
+    RocksDatabase database = open(0);
+    database.put(bytes("stays"), bytes("1"));
+    for (int i = 0; i < 5 * Tombstones.TOLERATED; i++) {
+      database.delete(bytes("session " + i));
+    }
+    database.commit(1);
+    if (isFlushed) {
+      database.flush();
+    }
+
+    Await.slowly(60, "a single small file")
+        .pollInterval(Duration.ofMillis(1))
+        .until(
+            () -> {
+              assertEquals(List.of("stays=1"), texts(database.page(bytes("s"), bytes("t"), 10)));
+              List<Path> tables = tables(0);
+              return tables.size() == 1 && tables.get(0).toFile().length() < 5000;
+            });
+  }
+
+  @Test
+  void theBuffersOfIdleDatabasesDoNotCauseSmallFilesInABusyOne() throws IOException {
+    List<RocksDatabase> idle = List.of(open(1), open(2), open(3));
+    for (RocksDatabase database : idle) {
+      database.put(bytes("key"), noise(MEMORY_BYTES / 7));
+      database.commit(1);
+    }
+    RocksDatabase busy = open(0);
+
+    for (int instance = 1; instance <= 50; instance++) {
+      busy.put(bytes("key " + instance), noise(10_000));
+      busy.commit(instance);
+    }
+
+    assertEquals(List.of(), tables(0));
+    assertTrue(busy.db().bufferBytes() > 500_000);
+    long held = idle.stream().mapToLong(database -> database.db().bufferBytes()).sum();
+    assertTrue(held < MEMORY_BYTES / 3, () -> held + " bytes");
+  }
+
+  @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "counts the files in /proc")
+  void aDatabaseGivesUpOpenFilesWhenOthersAreOpened() throws Exception {
+    int keys = 120;
+    writeManyTables(keys);
+    RocksDatabase first = open(0);
+    readAll(first, keys);
+    assertTrue(openTables() > 40, () -> openTables() + " files");
+
+    for (int number = 1; number < OPEN_FILES / Budget.MIN_FILES_PER_DATABASE; number++) {
+      open(number);
+    }
+    readAll(first, keys);
+
+    assertTrue(openTables() <= Budget.MIN_FILES_PER_DATABASE, () -> openTables() + " files");
+  }
+
+  private void writeManyTables(int keys) throws Exception {
+    try (RocksDatabase database = open(0)) {
+      for (int i = 0; i < keys; i++) {
+        database.put(bytes("key " + i), noise(10_000));
+      }
+      database.commit(1);
+    }
+    try (Options options = new Options().setTargetFileSizeBase(1);
+        RocksDB db = RocksDB.open(options, directory.resolve("0").toString());
+        CompactRangeOptions all =
+            new CompactRangeOptions()
+                .setBottommostLevelCompaction(BottommostLevelCompaction.kForce)) {
+      db.compactRange(db.getDefaultColumnFamily(), null, null, all);
+    }
+  }
+
+  private static void readAll(RocksDatabase database, int keys) {
+    for (int i = 0; i < keys; i++) {
+      assertEquals(10_000, database.get(bytes("key " + i)).length);
+    }
+  }
+
+  private long openTables() {
+    try {
+      String own = directory.toRealPath().toString();
+      long count = 0;
+      for (Path descriptor : MoreFiles.listFiles(Path.of("/proc/self/fd"))) {
+        String file = descriptor.toFile().getCanonicalPath();
+        count += file.startsWith(own) && file.endsWith(".sst") ? 1 : 0;
+      }
+      return count;
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
+
+  @Test
+  void changesAreSortedWhateverPrefixesTheirKeysShare() {
+    Changes changes = new Changes();
+    for (int i = 0; i < 5000; i++) {
+      byte[] key = new byte[random.nextInt(24)];
+      for (int j = 0; j < key.length; j++) {
+        key[j] = (byte) (random.nextInt(8) == 0 ? random.nextInt(3) * 127 : 0);
+      }
+      changes.put(key, null);
+    }
+    Changes.Change[] expected =
+        changes.between(bytes(""), bytes("\u00ff")).toArray(new Changes.Change[0]);
+    List<Changes.Change> shuffled = new ArrayList<>(Arrays.asList(expected));
+    Collections.shuffle(shuffled, random);
+    Changes.Change[] sorted = shuffled.toArray(new Changes.Change[0]);
+
+    KeySort.sort(sorted);
+
+    assertArrayEquals(expected, sorted);
+  }
+}
