@@ -32,6 +32,7 @@
     <module>paxos/testkit</module>
     <module>paxos/tool</module>
     <module>api/metrics</module>
+    <module>api/typed</module>
     <module>machine/rocksdb</module>
     <module>examples</module>
   </modules>

@@ -82,6 +82,11 @@
         <artifactId>skywalker-rocksdb</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.github.skywalker</groupId>
+        <artifactId>skywalker-typed</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

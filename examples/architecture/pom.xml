@@ -43,6 +43,12 @@
     </dependency>
     <dependency>
       <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-typed</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.github.skywalker</groupId>
       <artifactId>skywalker-tool</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

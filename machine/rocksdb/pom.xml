@@ -28,6 +28,10 @@
     </dependency>
     <dependency>
       <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-typed</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.github.skywalker</groupId>
       <artifactId>skywalker-paxos</artifactId>
     </dependency>
     <dependency>
@@ -42,6 +46,11 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-testkit</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.github.skywalker</groupId>

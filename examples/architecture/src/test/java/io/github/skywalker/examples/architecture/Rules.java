@@ -58,6 +58,7 @@ final class Rules {
       Map.ofEntries(
           entry("api", ""),
           entry("api.metrics", "api io.micrometer io.prometheus"),
+          entry("api.typed", "api" + PROTOBUF),
           entry("paxos.admin", "api api.metrics paxos io.micrometer" + NETTY),
           entry("paxos.tool", "api storage paxos picocli com.google.gson ch.qos.logback"),
           entry("util", GUAVA),
@@ -66,7 +67,7 @@ final class Rules {
           entry("network", "api util proto" + PROTOBUF + NETTY),
           entry("client", "api util proto network"),
           entry("machine", "api util proto storage" + PROTOBUF),
-          entry("machine.rocksdb", "api paxos org.rocksdb" + GUAVA),
+          entry("machine.rocksdb", "api api.typed paxos org.rocksdb" + GUAVA),
           entry(
               "paxos",
               "api util proto storage network machine" + LEVELDB + GUAVA + PROTOBUF + NETTY),

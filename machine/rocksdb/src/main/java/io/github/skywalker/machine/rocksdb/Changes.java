@@ -111,6 +111,15 @@ final class Changes {
     return sorted.subMap(from, to).values();
   }
 
+  List<Range> ranges() {
+    return ranges;
+  }
+
+  /** Returns the changes of single records, in no order. */
+  Collection<Change> records() {
+    return byKey.values();
+  }
+
   /** Adds all changes to a batch. Other threads may call {@link #find} meanwhile. */
   void addTo(WriteBatch batch) throws RocksDBException {
     for (Range range : ranges) {

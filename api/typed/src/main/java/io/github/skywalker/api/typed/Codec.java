@@ -1,0 +1,35 @@
+package io.github.skywalker.api.typed;
+
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import java.io.IOException;
+
+/**
+ * Converts values to bytes and back. Both directions must be deterministic. Commands stay in the
+ * log, so later releases must decode the bytes of earlier ones. Thread: any.
+ *
+ * @param <T> the type of the values
+ */
+public interface Codec<T> {
+
+  /** Returns the bytes of a value. The codec must not change the array afterwards. */
+  byte[] encode(T value);
+
+  /**
+   * Returns the value of some bytes. They can come from any client, so check a length in them
+   * before allocating memory for it.
+   *
+   * @throws IOException if the bytes are invalid. A {@link RuntimeException} has the same effect.
+   */
+  T decode(byte[] bytes) throws IOException;
+
+  /** Returns the codec of a protobuf message, for example {@code protobuf(Deposit.parser())}. */
+  static <M extends MessageLite> Codec<M> protobuf(Parser<M> parser) {
+    return new ProtobufCodec<>(parser);
+  }
+
+  /** Returns the codec of text in UTF-8. It does not decode malformed bytes. */
+  static Codec<String> text() {
+    return new TextCodec();
+  }
+}

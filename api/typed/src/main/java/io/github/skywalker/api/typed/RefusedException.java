@@ -1,0 +1,21 @@
+package io.github.skywalker.api.typed;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * A machine has refused a command or a query. The machine throws it, and the caller receives it
+ * from {@link Codecs#result}, with the same message. The group continues.
+ */
+public final class RefusedException extends RuntimeException {
+
+  private static final long serialVersionUID = 1L;
+
+  /**
+   * Creates a refusal.
+   *
+   * @param reason what is wrong, and what the caller can do; equal on all replicas
+   */
+  public RefusedException(String reason) {
+    super(requireNonNull(reason, "reason"));
+  }
+}

@@ -1,0 +1,143 @@
+package io.github.skywalker.api.typed;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.Int64Value;
+import com.google.protobuf.Struct;
+import com.google.protobuf.Value;
+import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.Status;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+
+/** Tests a machine in memory together with the side of its callers. */
+class TypedMachineTest {
+  private static final Codec<Int64Value> NUMBERS = Codec.protobuf(Int64Value.parser());
+  private static final Codecs<Int64Value, String, Int64Value> CODECS =
+      new Codecs<>(NUMBERS, Codec.text(), NUMBERS);
+
+  /** Neither a protobuf message nor UTF-8. */
+  private static final byte[] GARBAGE = {(byte) 0xff};
+
+  private static final class Counter extends TypedMachine<Int64Value, String, Int64Value> {
+    private long total;
+
+    Counter(Codecs<Int64Value, String, Int64Value> codecs) {
+      super(codecs);
+    }
+
+    @Override
+    protected Int64Value apply(Int64Value amount, Execution execution) {
+      if (amount.getValue() < 0) {
+        throw new RefusedException("négative");
+      }
+      total = Math.addExact(total, amount.getValue());
+      return Int64Value.of(total);
+    }
+
+    @Override
+    protected Int64Value answer(String query) {
+      if (!query.equals("total")) {
+        throw new RefusedException("unknown: " + query);
+      }
+      return Int64Value.of(total);
+    }
+  }
+
+  private Counter counter = new Counter(CODECS);
+
+  private long propose(byte[] value) throws Exception {
+    byte[] output = counter.execute(new Execution(0, 1, 1, ByteBuffer.wrap(value)));
+    return CODECS.result(executed(output, true)).getValue();
+  }
+
+  private long add(long amount) throws Exception {
+    return propose(CODECS.command(Int64Value.of(amount)));
+  }
+
+  private long ask(byte[] question) throws Exception {
+    return CODECS.result(counter.query(question)).getValue();
+  }
+
+  private static ProposeResult executed(Object output, boolean isKnown) {
+    return new ProposeResult(Status.OK, 1, output, Optional.empty(), "", isKnown);
+  }
+
+  private static String refusal(Executable call) {
+    return assertThrows(RefusedException.class, call).getMessage();
+  }
+
+  @Test
+  void theCallerReceivesResultsAndRefusals() throws Exception {
+    assertEquals(0, add(0));
+    assertEquals(5, add(5));
+    assertEquals("négative", refusal(() -> add(-1)));
+    assertEquals("unknown: sum", refusal(() -> ask(CODECS.query("sum"))));
+    assertEquals(5, ask(CODECS.query("total")));
+  }
+
+  @Test
+  void bytesThatCannotBeDecodedAreRefused() {
+    assertTrue(refusal(() -> propose(GARBAGE)).contains("cannot decode the command of 1 bytes"));
+    assertTrue(refusal(() -> ask(GARBAGE)).contains("cannot decode the query of 1 bytes"));
+  }
+
+  @Test
+  void anUncheckedExceptionOfACodecIsARefusalToo() {
+    Codec<Int64Value> fixedLength =
+        new Codec<>() {
+          @Override
+          public byte[] encode(Int64Value number) {
+            return ByteBuffer.allocate(Long.BYTES).putLong(number.getValue()).array();
+          }
+
+          @Override
+          public Int64Value decode(byte[] bytes) {
+            return Int64Value.of(ByteBuffer.wrap(bytes).getLong());
+          }
+        };
+    counter = new Counter(new Codecs<>(fixedLength, Codec.text(), NUMBERS));
+
+    assertTrue(refusal(() -> propose(GARBAGE)).contains("cannot decode"));
+  }
+
+  @Test
+  void aFaultOfTheMachineIsNoRefusal() throws Exception {
+    assertEquals(Long.MAX_VALUE, add(Long.MAX_VALUE));
+
+    assertThrows(ArithmeticException.class, () -> add(1));
+  }
+
+  @Test
+  void aProposalWithoutAResultKeepsItsStatus() {
+    assertFails(Status.TIMEOUT, "TIMEOUT: slow", ProposeResult.of(Status.TIMEOUT, "slow"));
+    assertFails(Status.OK, "result is lost", executed(null, false));
+    assertFails(Status.OK, "not that of a TypedMachine", executed("text", true));
+    assertFails(Status.OK, "not that of a TypedMachine", executed(new byte[0], true));
+    assertFails(Status.OK, "not that of a TypedMachine", executed(GARBAGE, true));
+    assertFails(Status.OK, "cannot be decoded", executed(new byte[] {0, (byte) 0xff}, true));
+  }
+
+  private static void assertFails(Status status, String text, ProposeResult proposal) {
+    NodeException failure = assertThrows(NodeException.class, () -> CODECS.result(proposal));
+    assertEquals(status, failure.status());
+    assertTrue(failure.getMessage().contains(text), failure::getMessage);
+  }
+
+  @Test
+  void equalMessagesHaveEqualBytesInAnyOrderOfAMap() {
+    Codec<Struct> codec = Codec.protobuf(Struct.parser());
+    Value value = Value.getDefaultInstance();
+
+    assertArrayEquals(
+        codec.encode(Struct.newBuilder().putFields("a", value).putFields("b", value).build()),
+        codec.encode(Struct.newBuilder().putFields("b", value).putFields("a", value).build()));
+  }
+}

@@ -1,0 +1,204 @@
+package io.github.skywalker.machine.rocksdb;
+
+import static com.google.common.base.Preconditions.checkState;
+import static java.util.Objects.requireNonNull;
+
+import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.CloseableMachine;
+import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.QueryMachine;
+import io.github.skywalker.api.StateDigest;
+import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.api.typed.Codecs;
+import io.github.skywalker.api.typed.RefusedException;
+import io.github.skywalker.api.typed.TypedMachine;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A state machine whose whole state is in a {@link RocksDatabase}. A subclass has only commands and
+ * queries, and keeps no state in fields. This class stores the executed instance, writes and loads
+ * checkpoints, computes digests, and closes the database.
+ *
+ * <p>A subclass may override {@link #machineId}, {@link #version} and {@link #usesTime}. It has no
+ * wake-ups: propose a command for work that is due. Thread: apply loop.
+ *
+ * @param <C> the type of the commands
+ * @param <Q> the type of the queries
+ * @param <R> the type of the results of both
+ */
+public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMachine {
+
+  /** Above this size, the changes of earlier commands are written in the middle of an instance. */
+  private static final long MAX_PENDING_BYTES = 16 << 20;
+
+  private final TypedMachine<C, Q, R> typed;
+  private RocksDatabase database;
+
+  /**
+   * Creates a machine with the state that a database has.
+   *
+   * @param database belongs to the machine from now on
+   */
+  protected RocksMachine(RocksDatabase database, Codecs<C, Q, R> codecs) {
+    this.database = requireNonNull(database, "database");
+    this.typed = new Transactions(codecs);
+  }
+
+  /**
+   * Executes a command. It must be deterministic, as described for {@link StateMachine}.
+   *
+   * @param execution the instance, time and version of the command
+   * @throws RefusedException to refuse the command, and to drop its changes
+   * @throws Exception any other exception halts the group, as in {@link StateMachine#execute}
+   */
+  protected abstract R apply(C command, KeyValueStore state, Execution execution) throws Exception;
+
+  /**
+   * Answers a query. It delays the next command, so it must be fast.
+   *
+   * @throws RefusedException to refuse the query
+   * @throws Exception any other exception fails the query, as in {@link QueryMachine#query}
+   */
+  protected abstract R answer(Q query, KeyValueReader state) throws Exception;
+
+  /** Runs each decoded command and query in a transaction of its own. */
+  private final class Transactions extends TypedMachine<C, Q, R> {
+    Transactions(Codecs<C, Q, R> codecs) {
+      super(codecs);
+    }
+
+    @Override
+    protected R apply(C command, Execution execution) throws Exception {
+      Transaction state = new Transaction(database);
+      try {
+        R result = RocksMachine.this.apply(command, state, execution);
+        state.apply();
+        return result;
+      } finally {
+        state.end();
+      }
+    }
+
+    @Override
+    protected R answer(Q query) throws Exception {
+      Transaction state = new Transaction(database);
+      try {
+        return RocksMachine.this.answer(query, state);
+      } finally {
+        state.end();
+      }
+    }
+  }
+
+  /** Executes an instance that has a single command. */
+  @Override
+  public final byte[] execute(Execution execution) throws Exception {
+    return (byte[]) requireNonNull(executeAll(List.of(execution))[0]);
+  }
+
+  /** Executes all commands of an instance, and stores their changes with its number. */
+  @Override
+  @SuppressWarnings("NullAway") // does not see the annotation of the elements in another module
+  public final @Nullable Object[] executeAll(List<Execution> executions) throws Exception {
+    @Nullable Object[] outputs = new @Nullable Object[executions.size()];
+    if (outputs.length == 0) {
+      return outputs;
+    }
+    database.requireUsable();
+    long instance = executions.get(0).instance();
+    checkState(
+        instance > executedUpTo(),
+        "%s is at instance %s, and cannot execute instance %s",
+        database,
+        executedUpTo(),
+        instance);
+    try {
+      for (int i = 0; i < outputs.length; i++) {
+        if (database.pendingBytes() > MAX_PENDING_BYTES) {
+          database.writeEarly();
+        }
+        outputs[i] = typed.execute(executions.get(i));
+      }
+      database.commit(instance); // Also fails if a command has caught a failure of the disk.
+    } catch (Exception | Error failure) {
+      database.abandon(failure);
+      throw failure;
+    }
+    return outputs;
+  }
+
+  @Override
+  public final byte[] query(byte[] question) throws Exception {
+    database.requireUsable();
+    byte[] answer = typed.query(question);
+    database.requireUsable(); // The query may have caught a failure of the disk.
+    return answer;
+  }
+
+  @Override
+  public final long executedUpTo() {
+    return database.committedInstance();
+  }
+
+  @Override
+  public final boolean storesOwnState() {
+    return true;
+  }
+
+  @Override
+  public final Optional<Instant> wakeUpTime() {
+    return Optional.empty();
+  }
+
+  @Override
+  public final void wakeUp(Instant time) {
+    throw new UnsupportedOperationException("A RocksMachine has no wake-ups");
+  }
+
+  @Override
+  public final Optional<Checkpoint> checkpoint() {
+    return Optional.of(
+        new Checkpoint() {
+          @Override
+          public Snapshot capture() throws IOException {
+            return checked(database::capture);
+          }
+
+          @Override
+          public void restore(long instance, Path directory) throws IOException {
+            database = database.restore(directory);
+            try {
+              database.commit(instance); // Later instances may have had no command.
+              database.startFlush();
+            } catch (UncheckedIOException failure) {
+              throw requireNonNull(failure.getCause());
+            }
+          }
+        });
+  }
+
+  @Override
+  public final Optional<StateDigest> stateDigest() throws IOException {
+    return Optional.of(new RowDigest(checked(database::snapshot)));
+  }
+
+  private static <T> T checked(Supplier<T> call) throws IOException {
+    try {
+      return call.get();
+    } catch (UncheckedIOException failure) {
+      throw requireNonNull(failure.getCause());
+    }
+  }
+
+  @Override
+  public final void close() {
+    database.close();
+  }
+}

@@ -1,0 +1,39 @@
+package io.github.skywalker.machine.rocksdb;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+import io.github.skywalker.api.StateDigest;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+
+/** The SHA-256 of all rows of a {@link RocksMachine}. All releases must compute it alike. */
+record RowDigest(RocksSnapshot snapshot) implements StateDigest {
+  private static final int PAGE_ROWS = 4096;
+
+  @Override
+  public byte[] compute() throws IOException {
+    Hasher hash = Hashing.sha256().newHasher();
+    try {
+      List<Row> page = snapshot.page(Transaction.FIRST, Transaction.END, PAGE_ROWS);
+      while (!page.isEmpty()) {
+        for (Row row : page) {
+          hash.putInt(row.key().length).putInt(row.value().length);
+          hash.putBytes(row.key()).putBytes(row.value());
+        }
+        byte[] next = Keys.after(page.get(page.size() - 1).key());
+        page = snapshot.page(next, Transaction.END, PAGE_ROWS);
+      }
+    } catch (UncheckedIOException failure) {
+      throw requireNonNull(failure.getCause());
+    }
+    return hash.hash().asBytes();
+  }
+
+  @Override
+  public void close() {
+    snapshot.close();
+  }
+}

@@ -1,0 +1,175 @@
+package io.github.skywalker.machine.rocksdb;
+
+import static com.google.common.base.Preconditions.checkState;
+
+import io.github.skywalker.api.typed.RefusedException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The view of one command or query on a database. It keeps the changes apart until {@link #apply}.
+ * Stored keys have a prefix, so that the machine can use any key. Thread: apply loop.
+ */
+final class Transaction implements KeyValueStore {
+  private static final byte PREFIX = 'k';
+
+  /** The bounds of all stored keys. */
+  static final byte[] FIRST = {PREFIX};
+
+  static final byte[] END = {PREFIX + 1};
+
+  // These numbers decide which commands are refused, so all releases must agree on them.
+  private static final int MAX_BYTES = 16 << 20;
+  private static final int ROW_BYTES = 128;
+  private static final int DELETED_RANGE_BYTES = 256 << 10;
+
+  private static final int MAX_PAGE_ROWS = 4096;
+
+  private final RocksDatabase database;
+  private final Changes changes = new Changes();
+  private long changedBytes;
+  private boolean hasEnded;
+
+  Transaction(RocksDatabase database) {
+    this.database = database;
+  }
+
+  @Override
+  public byte @Nullable [] get(byte[] key) {
+    requireOpen();
+    byte[] stored = stored(key);
+    Changes.Change change = changes.find(stored);
+    byte[] value = change == null ? database.get(stored) : change.value;
+    return value == null ? null : value.clone();
+  }
+
+  @Override
+  public List<Row> range(byte[] from, byte @Nullable [] to, int limit) {
+    requireOpen();
+    if (limit < 0) {
+      throw new RefusedException("The limit of a range must not be negative; got " + limit);
+    }
+    List<Row> rows = new ArrayList<>();
+    long bytes = 0;
+    byte[] end = storedEnd(to);
+    byte[] next = stored(from);
+    int pageRows = Math.min(limit, MAX_PAGE_ROWS);
+    while (rows.size() < limit && Keys.isBefore(next, end)) {
+      Section section = read(next, end, pageRows);
+      for (Iterator<Row> each = section.rows().iterator();
+          each.hasNext() && rows.size() < limit; ) {
+        Row row = each.next();
+        byte[] key = Arrays.copyOfRange(row.key(), 1, row.key().length);
+        bytes += (long) ROW_BYTES + key.length + row.value().length;
+        if (bytes > MAX_BYTES) {
+          throw new RefusedException("The rows of a range exceed 16 MiB; use a lower limit");
+        }
+        rows.add(new Row(key, row.value().clone()));
+      }
+      next = section.end();
+      pageRows = Math.min(2 * pageRows, MAX_PAGE_ROWS); // The changes may hide many rows.
+    }
+    return rows;
+  }
+
+  /** All rows before a key, from the start of a read. */
+  private record Section(List<Row> rows, byte[] end) {}
+
+  /** Reads a first part of a range, from at most {@code count} stored rows and as many changes. */
+  private Section read(byte[] from, byte[] to, int count) {
+    Changes.Range deleted = changes.rangeOf(from);
+    List<Row> stored = deleted == null ? database.page(from, to, count) : List.of();
+    byte[] end = to;
+    if (!stored.isEmpty()) {
+      end = Keys.after(stored.get(stored.size() - 1).key());
+    } else if (deleted != null && Keys.isBefore(deleted.to(), to)) {
+      end = deleted.to();
+    }
+    NavigableMap<byte[], Row> rows = new TreeMap<>(Arrays::compareUnsigned);
+    for (Changes.Change change : changes.between(from, end)) {
+      if (rows.size() == count) {
+        end = change.key;
+        break;
+      }
+      if (change.value != null) {
+        rows.put(change.key, new Row(change.key, change.value));
+      }
+    }
+    for (Row row : stored) {
+      if (Keys.isBefore(row.key(), end) && changes.find(row.key()) == null) {
+        rows.put(row.key(), row);
+      }
+    }
+    return new Section(List.copyOf(rows.values()), end);
+  }
+
+  @Override
+  public void put(byte[] key, byte[] value) {
+    count((long) ROW_BYTES + key.length + value.length);
+    changes.put(stored(key), value.clone());
+  }
+
+  @Override
+  public void delete(byte[] key) {
+    count((long) ROW_BYTES + key.length);
+    changes.put(stored(key), null);
+  }
+
+  @Override
+  public void deleteRange(byte[] from, byte @Nullable [] to) {
+    count((long) DELETED_RANGE_BYTES + from.length + (to == null ? 0 : to.length));
+    byte[] first = stored(from);
+    byte[] end = storedEnd(to);
+    if (Keys.isBefore(first, end)) {
+      changes.deleteRange(first, end);
+    }
+  }
+
+  private void count(long bytes) {
+    requireOpen();
+    if (changedBytes + bytes > MAX_BYTES) {
+      throw new RefusedException(
+          "The changes of the command exceed 16 MiB; divide it into several commands");
+    }
+    changedBytes += bytes;
+  }
+
+  private void requireOpen() {
+    checkState(!hasEnded, "The state is valid only during the call that has received it");
+  }
+
+  /** Makes all later reads and changes fail. */
+  void end() {
+    hasEnded = true;
+  }
+
+  /** Passes the changes to the database. */
+  void apply() {
+    for (Changes.Range range : changes.ranges()) {
+      var unused = database.deleteRange(range.from(), range.to());
+    }
+    for (Changes.Change change : changes.records()) {
+      if (change.value == null) {
+        database.delete(change.key);
+      } else {
+        database.put(change.key, change.value);
+      }
+    }
+  }
+
+  private static byte[] stored(byte[] key) {
+    byte[] stored = new byte[1 + key.length];
+    stored[0] = PREFIX;
+    System.arraycopy(key, 0, stored, 1, key.length);
+    return stored;
+  }
+
+  private static byte[] storedEnd(byte @Nullable [] to) {
+    return to == null ? END : stored(to);
+  }
+}

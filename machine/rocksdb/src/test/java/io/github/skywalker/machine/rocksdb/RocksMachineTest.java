@@ -1,0 +1,319 @@
+package io.github.skywalker.machine.rocksdb;
+
+import static io.github.skywalker.machine.rocksdb.Texts.bytes;
+import static io.github.skywalker.machine.rocksdb.Texts.text;
+import static io.github.skywalker.machine.rocksdb.Texts.texts;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.io.MoreFiles;
+import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.StateDigest;
+import io.github.skywalker.api.typed.Codec;
+import io.github.skywalker.api.typed.Codecs;
+import io.github.skywalker.api.typed.RefusedException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the view of commands, and the duties that a machine takes from its subclass. */
+class RocksMachineTest {
+  private static final Codecs<String, String, String> CODECS =
+      new Codecs<>(Codec.text(), Codec.text(), Codec.text());
+
+  /** A command is the index of a function. The answer to each query is the whole state. */
+  private static final class Scripted extends RocksMachine<String, String, String> {
+    private List<Consumer<KeyValueStore>> functions = List.of();
+
+    Scripted(RocksDatabase database) {
+      super(database, CODECS);
+    }
+
+    @Override
+    protected String apply(String index, KeyValueStore state, Execution execution) {
+      functions.get(Integer.parseInt(index)).accept(state);
+      return "done";
+    }
+
+    @Override
+    protected String answer(String query, KeyValueReader state) {
+      return texts(state.range(new byte[0], null, Integer.MAX_VALUE)).toString();
+    }
+
+    /** Executes the next instance, and returns the output of its last command. */
+    Object runAll(List<Consumer<KeyValueStore>> commands) throws Exception {
+      functions = commands;
+      List<Execution> executions = new ArrayList<>();
+      for (int i = 0; i < commands.size(); i++) {
+        ByteBuffer value = ByteBuffer.wrap(CODECS.command(Integer.toString(i)));
+        executions.add(new Execution(0, executedUpTo() + 1, 1, value));
+      }
+      return executeAll(executions)[commands.size() - 1];
+    }
+
+    void run(Consumer<KeyValueStore> command) throws Exception {
+      assertEquals("done", CODECS.result((byte[]) runAll(List.of(command))));
+    }
+
+    String refusal(Consumer<KeyValueStore> command) {
+      return assertThrows(RefusedException.class, () -> run(command)).getMessage();
+    }
+
+    String state() throws Exception {
+      return CODECS.result(query(CODECS.query("")));
+    }
+
+    String digest() throws IOException {
+      try (StateDigest digest = stateDigest().orElseThrow()) {
+        return HexFormat.of().formatHex(digest.compute());
+      }
+    }
+  }
+
+  @TempDir Path directory;
+
+  private final Random random = new Random(1);
+  private RocksEngine engine;
+  private Scripted machine;
+
+  @BeforeEach
+  void open() throws IOException {
+    engine = RocksEngine.builder().build();
+    machine = open("first");
+  }
+
+  private Scripted open(String name) throws IOException {
+    return new Scripted(engine.open(directory.resolve(name)));
+  }
+
+  private void restart() throws IOException {
+    machine.close();
+    machine = open("first");
+  }
+
+  @AfterEach
+  void close() {
+    engine.close();
+  }
+
+  private static Consumer<KeyValueStore> put(String key, String value) {
+    return state -> state.put(bytes(key), bytes(value));
+  }
+
+  @Test
+  void randomCommandsSeeTheSameRowsAsInASortedMap() throws Exception {
+    NavigableMap<String, String> model = new TreeMap<>();
+    for (int instance = 1; instance <= 300; instance++) {
+      Consumer<KeyValueStore> command =
+          state -> {
+            NavigableMap<String, String> changed = new TreeMap<>(model);
+            for (int steps = random.nextInt(30); steps > 0; steps--) {
+              step(state, changed);
+            }
+            if (random.nextInt(3) == 0) {
+              throw new RefusedException("by chance");
+            }
+            model.clear();
+            model.putAll(changed);
+          };
+      machine.runAll(List.of(command, command, command));
+      if (instance % 100 == 0) {
+        restart();
+      }
+      assertEquals(instance, machine.executedUpTo());
+      assertEquals(model.entrySet().toString(), machine.state());
+    }
+  }
+
+  private void step(KeyValueStore state, NavigableMap<String, String> model) {
+    String key = key();
+    String to = random.nextInt(8) == 0 ? null : key();
+    NavigableMap<String, String> range =
+        to == null
+            ? model.tailMap(key, true)
+            : model.subMap(key, true, key.compareTo(to) < 0 ? to : key, false);
+    byte[] end = to == null ? null : bytes(to);
+    int kind = random.nextInt(40);
+    if (kind == 0) {
+      state.deleteRange(bytes(key), end);
+      range.clear();
+    } else if (kind < 8) {
+      state.delete(bytes(key));
+      model.remove(key);
+    } else if (kind < 24) {
+      String value = "v".repeat(random.nextInt(3)) + (kind == 8 ? "" : random.nextInt(100));
+      state.put(bytes(key), bytes(value));
+      model.put(key, value);
+    } else if (kind < 28) {
+      assertEquals(model.get(key), text(state.get(bytes(key))));
+    } else {
+      int limit = random.nextInt(12);
+      assertEquals(
+          range.entrySet().stream().limit(limit).map(Object::toString).toList(),
+          texts(state.range(bytes(key), end, limit)));
+    }
+  }
+
+  /** Includes the empty key, the reserved key of a database, and the lowest and highest byte. */
+  private String key() {
+    StringBuilder key = new StringBuilder();
+    for (int length = random.nextInt(4); length > 0; length--) {
+      key.append("\0ak\u00ff".charAt(random.nextInt(4)));
+    }
+    return key.toString();
+  }
+
+  @Test
+  void aLargeRangeIsReadAndDeletedWhole() throws Exception {
+    machine.run(
+        state -> {
+          for (int i = 10_000; i < 20_000; i++) {
+            state.put(bytes("n" + i), new byte[300]);
+          }
+        });
+    machine.run(state -> assertEquals(9999, state.range(bytes("n"), null, 9999).size()));
+
+    machine.runAll(
+        List.of(
+            state -> {
+              state.deleteRange(bytes("n"), null);
+              state.put(bytes("n15000"), bytes("again"));
+            },
+            state -> assertEquals(1, state.range(bytes(""), null, 5).size())));
+
+    restart();
+    assertEquals("[n15000=again]", machine.state());
+  }
+
+  @Test
+  void aCommandThatExceedsALimitIsRefused() throws Exception {
+    byte[] large = new byte[9 << 20];
+    Consumer<KeyValueStore> first = state -> state.put(bytes("1"), large);
+    Consumer<KeyValueStore> second = state -> state.put(bytes("2"), large);
+    assertTrue(machine.refusal(first.andThen(second)).contains("changes of the command exceed"));
+    assertEquals("[]", machine.state());
+
+    machine.runAll(List.of(first, second, put("3", "after an early write")));
+    restart();
+
+    assertEquals(2, machine.executedUpTo());
+    assertTrue(machine.refusal(state -> state.range(bytes(""), null, 2)).contains("lower limit"));
+    assertTrue(machine.refusal(state -> state.range(bytes(""), null, -1)).contains("negative"));
+  }
+
+  @Test
+  void arraysOfTheCommandAreNotSharedWithTheState() throws Exception {
+    byte[] buffer = bytes("x");
+    machine.run(
+        state -> {
+          state.put(buffer, buffer);
+          buffer[0] = 'y';
+          state.get(bytes("x"))[0] = 'z';
+          state.range(bytes(""), null, 1).get(0).value()[0] = 'z';
+        });
+
+    assertEquals("[x=x]", machine.state());
+  }
+
+  @Test
+  void theStateCannotBeUsedAfterItsCommand() throws Exception {
+    List<KeyValueStore> kept = new ArrayList<>();
+    machine.run(kept::add);
+
+    assertThrows(IllegalStateException.class, () -> put("k", "v").accept(kept.get(0)));
+  }
+
+  @Test
+  void aFaultDropsItsWholeInstance() throws Exception {
+    machine.run(put("k", "1"));
+    Consumer<KeyValueStore> faulty =
+        state -> {
+          throw new ArithmeticException();
+        };
+
+    assertThrows(ArithmeticException.class, () -> machine.runAll(List.of(put("k", "2"), faulty)));
+
+    assertThrows(UncheckedIOException.class, machine::state);
+    restart();
+    assertEquals(1, machine.executedUpTo());
+    assertEquals("[k=1]", machine.state());
+  }
+
+  @Test
+  void aCheckpointAndADigestHaveTheStateOfTheirCapture() throws Exception {
+    machine.run(put("k", "1"));
+    Path files = Files.createDirectory(directory.resolve("checkpoint"));
+    String captured;
+    try (Checkpoint.Snapshot snapshot = machine.checkpoint().orElseThrow().capture();
+        StateDigest digest = machine.stateDigest().orElseThrow()) {
+      machine.run(put("k", "2"));
+      snapshot.writeTo(files);
+      captured = HexFormat.of().formatHex(digest.compute());
+    }
+    Scripted other = open("other");
+    other.run(put("replaced", "1"));
+
+    other.checkpoint().orElseThrow().restore(40, files);
+
+    assertEquals("[k=1]", other.state());
+    assertEquals(captured, other.digest());
+    assertNotEquals(captured, machine.digest());
+    // Nodes of different releases compare their digests.
+    assertEquals("f34e57dc5fa12c637257b12f9eb9d291ef711f39880a01fc035849a214c65ff7", captured);
+    other.close();
+    assertEquals(40, open("other").executedUpTo());
+  }
+
+  @Test
+  void theCheckpointOfAnotherKindOfMachineReplacesNothing() throws Exception {
+    machine.run(put("k", "1"));
+    Path files = Files.createDirectory(directory.resolve("checkpoint"));
+
+    assertThrows(IOException.class, () -> machine.checkpoint().orElseThrow().restore(5, files));
+
+    assertEquals("[k=1]", machine.state());
+  }
+
+  @Test
+  void damageHaltsEvenACommandThatCatchesItAndTheNextStartIsEmpty() throws Exception {
+    byte[] noise = new byte[100_000];
+    random.nextBytes(noise);
+    machine.run(put("first", "v".repeat(10_000)).andThen(state -> state.put(bytes("k"), noise)));
+    machine.close();
+    for (Path file : MoreFiles.listFiles(directory.resolve("first"))) {
+      if (file.toString().endsWith(".sst")) {
+        byte[] content = Files.readAllBytes(file);
+        Arrays.fill(content, 50_000, 50_010, (byte) 0);
+        Files.write(file, content);
+      }
+    }
+    machine = open("first");
+    assertEquals(1, machine.executedUpTo());
+
+    Consumer<KeyValueStore> careless =
+        state -> assertThrows(UncheckedIOException.class, () -> state.get(bytes("k")));
+    Exception halt = assertThrows(UncheckedIOException.class, () -> machine.run(careless));
+
+    assertTrue(halt.getMessage().contains("will be rebuilt"), halt::getMessage);
+    restart();
+    assertEquals(0, machine.executedUpTo());
+    assertEquals("[]", machine.state());
+  }
+}
