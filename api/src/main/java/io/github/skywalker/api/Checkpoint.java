@@ -1,7 +1,11 @@
 package io.github.skywalker.api;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.ProviderMismatchException;
 
 /** Saves the state of a machine to files, and loads it from them. */
 public interface Checkpoint {
@@ -27,6 +31,33 @@ public interface Checkpoint {
    */
   void restore(long instance, Path directory) throws IOException;
 
+  /**
+   * Gives an {@linkplain Snapshot#isImmutable immutable} file a second name: by a hard link, or by
+   * a copy where links are impossible, as between two volumes. Use it in {@link Snapshot#writeTo},
+   * and in {@link #restore} to take a file from the checkpoint. A copy is synced; the directory is
+   * not.
+   *
+   * @param name the new name; it must not exist, and its directory must exist
+   * @throws IOException if the file can be neither linked nor copied
+   */
+  static void link(Path file, Path name) throws IOException {
+    try {
+      Files.createLink(name, file);
+    } catch (FileSystemException
+        | UnsupportedOperationException
+        | ProviderMismatchException noLink) {
+      try {
+        Files.copy(file, name);
+        try (RandomAccessFile copy = new RandomAccessFile(name.toFile(), "rw")) {
+          copy.getFD().sync();
+        }
+      } catch (IOException noCopy) {
+        noCopy.addSuppressed(noLink);
+        throw noCopy;
+      }
+    }
+  }
+
   /** The state of a machine at one instance. */
   interface Snapshot extends AutoCloseable {
 
@@ -39,6 +70,26 @@ public interface Checkpoint {
      * @throws IOException if the state cannot be written; the library deletes the directory
      */
     void writeTo(Path directory) throws IOException;
+
+    /**
+     * Returns whether a file that {@link #writeTo} has created is immutable: the machine may delete
+     * its own name of the file, but never writes to the file again. Thread: checkpoint loop.
+     *
+     * <p>Create such a file with {@link Checkpoint#link}, under the same name in each checkpoint.
+     * The library then reads it only for the first one, and does not send it to a node that has it.
+     * A name may be used again for another file.
+     *
+     * <p>The machine and its checkpoints share one copy of the file, so the library verifies it in
+     * the background. If it is damaged, {@link Checkpoint#restore} is called with a checkpoint of
+     * another node. So {@code restore} must not keep an own file in place of one with the same
+     * name.
+     *
+     * @param name the path of the file below the directory, with {@code /} between its parts
+     * @return false by default
+     */
+    default boolean isImmutable(String name) {
+      return false;
+    }
 
     /**
      * Releases the resources that {@link Checkpoint#capture} acquired. It is always called, exactly

@@ -464,6 +464,17 @@ public final class NodeOptions {
   }
 
   /**
+   * The pause between two rounds in which this node verifies the {@linkplain
+   * Checkpoint.Snapshot#isImmutable immutable files} of its groups. A round reads at most 8 MiB per
+   * second. The first one begins a minute after the start, or after this pause if it is shorter.
+   *
+   * <p>Default: 1 day. Decrease it to find damage sooner.
+   */
+  public Duration fileCheckPause() {
+    return values.fileCheckPause;
+  }
+
+  /**
    * The largest size of the pieces, in bytes, in which this node requests a checkpoint from another
    * node. Their size and number adapt to the link.
    *
@@ -539,6 +550,7 @@ public final class NodeOptions {
     private @Nullable String tlsClusterName;
     private Duration reconnectPeriod = Duration.ofMillis(50);
     private long catchUpBytesPerSecond = 64L << 20;
+    private Duration fileCheckPause = Duration.ofDays(1);
     private int catchUpPieceBytes; // 0 means the default.
     private NodeObserver observer = NodeObserver.NONE;
 
@@ -780,6 +792,14 @@ public final class NodeOptions {
       this.reconnectPeriod =
           Checks.between(
               "NodeOptions.reconnectPeriod", time, Duration.ofMillis(1), Duration.ofMinutes(1));
+      return this;
+    }
+
+    /** Sets {@link NodeOptions#fileCheckPause}: 1 ms to 365 days. */
+    public Builder fileCheckPause(Duration time) {
+      this.fileCheckPause =
+          Checks.between(
+              "NodeOptions.fileCheckPause", time, Duration.ofMillis(1), Duration.ofDays(365));
       return this;
     }
 

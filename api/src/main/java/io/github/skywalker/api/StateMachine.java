@@ -121,8 +121,9 @@ public interface StateMachine {
   /**
    * The highest instance whose effects the machine already contains. Instances up to it are not
    * executed again. Default: 0, for a machine that starts empty. A machine that stores its own
-   * state durably returns the instance of that state. It is called once, before the first
-   * execution.
+   * state durably returns the instance of that state. It is called before the first execution, and
+   * again only before the group is repaired from a damaged {@linkplain
+   * Checkpoint.Snapshot#isImmutable immutable file}.
    */
   default long executedUpTo() {
     return 0;

@@ -468,6 +468,21 @@ public final class HookedWorld implements World {
     }
 
     @Override
+    public boolean link(Path file, Path name) throws IOException {
+      return disk.link(file, name);
+    }
+
+    @Override
+    public boolean isSameFile(Path one, Path other) throws IOException {
+      return disk.isSameFile(one, other);
+    }
+
+    @Override
+    public boolean hasOtherNames(Path file) throws IOException {
+      return disk.hasOtherNames(file);
+    }
+
+    @Override
     public void delete(Path file) throws IOException {
       ask(Operation.NAME, file);
       disk.delete(file);

@@ -140,7 +140,7 @@ public final class CheckpointFetcher {
       return;
     }
     boolean busy = staged != null && (isSealing || node == from || !isStalled);
-    if (busy || offer.getName().getInstance() <= group.chosenUpTo()) {
+    if (busy || !group.needs(offer.getName().getInstance())) {
       return;
     }
     endTransfer();
@@ -185,6 +185,7 @@ public final class CheckpointFetcher {
     }
     try {
       boolean hadManifest = into.manifest() != null;
+      boolean wasPlanned = into.isPlanned();
       if (!into.write(piece.getFile(), piece.getOffset(), data)) {
         return;
       }
@@ -195,6 +196,9 @@ public final class CheckpointFetcher {
       CheckpointManifest manifest = into.manifest();
       if (manifest != null && !hadManifest) {
         check(manifest);
+      }
+      if (into.isPlanned() && !wasPlanned) {
+        checkRoom(into.lackedBytes());
         askAgainFrom(into);
       } else if (window.isEmpty()) {
         askAgainFrom(into); // The piece may answer an earlier, longer request.
@@ -215,12 +219,14 @@ public final class CheckpointFetcher {
     if (!ours) {
       throw new DamagedException("its founding membership differs from this node's");
     }
-    if (!group.admits(from, image)) {
+    if (!group.admits(from, image, LastValueMark.read(manifest))) {
       throw new DamagedException("it lacks values that this node has executed");
     }
-    if (!hasRoomFor.test(manifest.totalBytes())) {
-      throw new DamagedException(
-          "the disk has no room for its " + manifest.totalBytes() + " bytes");
+  }
+
+  private void checkRoom(long bytes) throws DamagedException {
+    if (!hasRoomFor.test(bytes)) {
+      throw new DamagedException("the disk has no room for its " + bytes + " bytes");
     }
   }
 
@@ -240,7 +246,7 @@ public final class CheckpointFetcher {
       seal(into);
       return;
     }
-    if (group.chosenUpTo() >= name.getInstance()) {
+    if (!group.needs(name.getInstance())) {
       endTransfer(); // The group has learned the values from a log in the meantime.
       return;
     }
@@ -255,11 +261,11 @@ public final class CheckpointFetcher {
 
   /** Requests pieces until the window is full. */
   private void ask(StagedCheckpoint into) {
-    int files = into.manifest() == null ? 0 : into.manifest().files().size();
+    int files = into.lastKnownFile();
     long roundTrip = network.flow().roundTripNanos(from);
     long now = clock.nanos();
     while (askedFile <= files) {
-      long size = into.sizeOf(askedFile);
+      long size = into.lacks(askedFile) ? into.sizeOf(askedFile) : 0; // Rule C11.
       if (askedOffset < size) {
         int length = (int) Math.min(window.nextLength(roundTrip, now), size - askedOffset);
         if (length == 0) {
@@ -360,11 +366,12 @@ public final class CheckpointFetcher {
       return;
     }
     log.info(
-        "Group {}: received the checkpoint of instance {} from node {}, {} bytes.",
+        "Group {}: received the checkpoint of instance {} from node {}, {} bytes, of which {} were sent.",
         group.id(),
         manifest.instance(),
         sender,
-        manifest.totalBytes());
+        manifest.totalBytes(),
+        complete.lackedBytes());
     observer.checkpointReceived(group.id(), sender, manifest.instance(), manifest.totalBytes());
     try {
       group.install(sender, IntactCheckpoint.imageOf(manifest), LastValueMark.read(manifest));

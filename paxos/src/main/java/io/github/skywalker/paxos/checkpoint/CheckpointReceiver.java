@@ -10,8 +10,8 @@ public interface CheckpointReceiver {
   /** The id of the group. */
   int id();
 
-  /** The highest instance up to which this node knows all chosen values. */
-  long chosenUpTo();
+  /** Returns whether a checkpoint of this instance would advance or repair the replica. */
+  boolean needs(long instance);
 
   /** The membership that the group was founded with; without members if it is not known yet. */
   Membership founding();
@@ -27,8 +27,12 @@ public interface CheckpointReceiver {
   /** Called when a peer has only the checksum of the value that this node asked for. Rule V1. */
   void compare(int peer, long instance, int checksum);
 
-  /** Returns false if the checkpoint of a peer cannot follow from the values of this node. */
-  boolean admits(int peer, GroupImage image);
+  /**
+   * Returns false if the checkpoint of a peer cannot follow from the values of this node.
+   *
+   * @param lastChecksum see {@link LastValueMark}
+   */
+  boolean admits(int peer, GroupImage image, OptionalInt lastChecksum);
 
   /**
    * Replaces the executed state by a checkpoint that was received completely.

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class CheckpointScheduler {
 
-  /** The pause after a checkpoint has failed, before another one is taken to free space. */
+  /** The pause after a checkpoint has failed, before another one is taken out of turn. */
   private static final long PAUSE_NANOS = 10_000_000_000L;
 
   /** Checkpoints of at least this size, or with at least this duration, are logged at INFO. */
@@ -177,14 +177,29 @@ public final class CheckpointScheduler {
   }
 
   /**
+   * Takes a checkpoint of this instance or a later one for another node, if there is none yet. Does
+   * nothing if that is not possible now; the node asks again.
+   */
+  public void takeFrom(long instance) {
+    boolean isIdle = !running && asked.isEmpty() && !pauses();
+    if (isIdle && kept.newest() < instance && instance <= replica.chosenUpTo()) {
+      asked.add(new CompletableFuture<>());
+      consider();
+    }
+  }
+
+  private boolean pauses() {
+    return lastFailed && clock.nanos() - failedAt < PAUSE_NANOS;
+  }
+
+  /**
    * Frees space in the log, even at the cost of {@link GroupOptions#keptInstances}: deletes the
    * instances that the newest checkpoint covers. If there are none, takes a checkpoint first,
    * unless the disk has no room for it. Can be called again until there is enough space.
    */
   public void freeSpace() {
     cleaner.cleanAll();
-    boolean pauses = lastFailed && clock.nanos() - failedAt < PAUSE_NANOS;
-    boolean wanted = !running && !pauses && cleaner.needsCheckpoint();
+    boolean wanted = !running && !pauses() && cleaner.needsCheckpoint();
     if (wanted && cleaner.hasRoomFor(lastBytes + lastBytes / 4)) {
       spaceNeeded = true;
       consider();
@@ -208,6 +223,9 @@ public final class CheckpointScheduler {
     }
     if (applier.isStopped()) {
       return "its machines have stopped on this node";
+    }
+    if (kept.isDamaged()) {
+      return "a file of its state is damaged on this node";
     }
     if (!possible) {
       return "not all of its machines support checkpoints";

@@ -60,7 +60,7 @@ public final class CheckpointSender {
   /** Offers the newest checkpoint to a node that needs the instances from {@code from} on. */
   public void offer(int node, long from) {
     long newest = checkpoints.newest();
-    if (newest < from) {
+    if (newest < from || checkpoints.isDamaged()) {
       return;
     }
     try {

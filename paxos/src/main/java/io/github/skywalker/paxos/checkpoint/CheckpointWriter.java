@@ -92,7 +92,8 @@ final class CheckpointWriter {
         return;
       }
       completion.complete(into);
-      CheckpointManifest manifest = checkpoints.seal(image.instance(), image.encode());
+      CheckpointManifest manifest =
+          checkpoints.seal(image.instance(), image.encode(), this::isImmutable);
       closeCapture();
       listener.written(manifest);
     } catch (Throwable why) {
@@ -100,6 +101,17 @@ final class CheckpointWriter {
       checkpoints.abandon(image.instance());
       listener.failed(why);
     }
+  }
+
+  /** Asks the machine that has written a file of the checkpoint. */
+  private boolean isImmutable(String name) {
+    for (Map.Entry<Integer, Checkpoint.Snapshot> machine : capture.snapshots().entrySet()) {
+      String prefix = GroupCheckpoints.machinePrefix(machine.getKey());
+      if (name.startsWith(prefix)) {
+        return machine.getValue().isImmutable(name.substring(prefix.length()));
+      }
+    }
+    return false;
   }
 
   private void closeCapture() {

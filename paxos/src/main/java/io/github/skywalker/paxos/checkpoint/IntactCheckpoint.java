@@ -4,8 +4,10 @@ import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.MalformedValueException;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
+import io.github.skywalker.storage.checkpoint.ImmutableFileScan.Damage;
 import io.github.skywalker.storage.disk.DamagedException;
 import java.io.IOException;
+import java.util.Set;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -16,7 +18,20 @@ public final class IntactCheckpoint {
 
   private static final Logger log = LoggerFactory.getLogger(IntactCheckpoint.class);
 
+  /** Decides about a checkpoint whose only known fault is a damaged immutable file. Rule C12. */
+  public interface Repair {
+
+    /** Returns whether the checkpoint is kept, for its built-in state only. */
+    boolean keeps(GroupImage image, Damage damage) throws IOException;
+  }
+
   private IntactCheckpoint() {}
+
+  /** Like the other {@code find}, and deletes a checkpoint with a damaged immutable file too. */
+  public static @Nullable GroupImage find(
+      int group, GroupCheckpoints checkpoints, LongPredicate isToBeLoaded) throws IOException {
+    return find(group, checkpoints, isToBeLoaded, (image, damage) -> false);
+  }
 
   /**
    * Reads the built-in state of the newest intact checkpoint.
@@ -27,13 +42,21 @@ public final class IntactCheckpoint {
    * @return the state; null if there is no intact checkpoint
    */
   public static @Nullable GroupImage find(
-      int group, GroupCheckpoints checkpoints, LongPredicate isToBeLoaded) throws IOException {
+      int group, GroupCheckpoints checkpoints, LongPredicate isToBeLoaded, Repair repair)
+      throws IOException {
     for (long instance : checkpoints.instances()) {
       try {
         CheckpointManifest manifest = checkpoints.manifest(instance);
         GroupImage image = imageOf(manifest);
         boolean all = isToBeLoaded.test(instance);
-        checkpoints.verify(manifest, file -> all || CheckpointRequests.isFile(file));
+        Set<String> immutable = all ? checkpoints.immutableNames(manifest) : Set.of();
+        checkpoints.verify(
+            manifest,
+            file -> all ? !immutable.contains(file.name()) : CheckpointRequests.isFile(file));
+        Damage damage = firstDamage(checkpoints, manifest, immutable);
+        if (damage != null && !repair.keeps(image, damage)) {
+          throw new DamagedException(damage.problem());
+        }
         return image;
       } catch (DamagedException damaged) {
         log.error(
@@ -43,6 +66,19 @@ public final class IntactCheckpoint {
             instance,
             damaged.getMessage());
         checkpoints.delete(instance);
+      }
+    }
+    return null;
+  }
+
+  private static @Nullable Damage firstDamage(
+      GroupCheckpoints checkpoints, CheckpointManifest manifest, Set<String> files)
+      throws IOException {
+    for (String name : files) {
+      try {
+        checkpoints.verify(manifest, file -> file.name().equals(name));
+      } catch (DamagedException damaged) {
+        return new Damage(name, String.valueOf(damaged.getMessage()));
       }
     }
     return null;

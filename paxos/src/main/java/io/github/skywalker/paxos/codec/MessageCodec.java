@@ -362,6 +362,7 @@ public final class MessageCodec {
             PIECE_WANTED,
             PIECE,
             CHECKPOINT_GONE,
+            CHECKPOINT_WANTED,
             CLUSTER_WANTED,
             CLUSTER_NEWS,
             STATE_DIGESTS,

@@ -15,8 +15,8 @@ record FetchingGroup(Group group) implements CheckpointReceiver {
   }
 
   @Override
-  public long chosenUpTo() {
-    return group.view().chosenUpTo();
+  public boolean needs(long instance) {
+    return instance > group.view().chosenUpTo() || group.repair().needs(instance);
   }
 
   @Override
@@ -27,6 +27,7 @@ record FetchingGroup(Group group) implements CheckpointReceiver {
   @Override
   public void install(int peer, GroupImage image, OptionalInt lastChecksum) {
     group.groupLoop().post(new Event.Install(peer, image, lastChecksum));
+    group.repair().received(image.instance());
   }
 
   @Override
@@ -35,7 +36,10 @@ record FetchingGroup(Group group) implements CheckpointReceiver {
   }
 
   @Override
-  public boolean admits(int peer, GroupImage image) {
+  public boolean admits(int peer, GroupImage image, OptionalInt lastChecksum) {
+    if (group.repair().needs(image.instance()) && image.instance() <= group.view().chosenUpTo()) {
+      lastChecksum.ifPresent(last -> compare(peer, image.instance(), last));
+    }
     boolean contradicts = group.view().isContradictedBy(image);
     if (contradicts) {
       group.groupLoop().post(new Event.Contradicted(peer));

@@ -54,6 +54,7 @@ public final class Group {
   private final GroupLoop groupLoop;
   private final GroupShutdown shutdown;
   private final MachineStop machineStop;
+  private final DamageRepair repair;
   private final OutcomeHandler outcomes;
   private final @Nullable GroupCheckpoints kept;
 
@@ -85,6 +86,7 @@ public final class Group {
             resources.loops().logHandoffOf(id),
             this::logFailed);
     this.machineStop = new MachineStop(context, services, this, kept);
+    this.repair = new DamageRepair(context, services, this, kept);
     this.proposals = createProposals();
     MachineResults results = new MachineResults(options, services, this, proposals);
     Lanes.Lane lane = resources.loops().newMachineLane(id);
@@ -223,6 +225,10 @@ public final class Group {
   /** Returns a new renewal. Use it only while {@link MachineStop#needsNewMachines}. */
   public MachineRenewal renewal() {
     return new MachineRenewal(context, services, this, Objects.requireNonNull(kept));
+  }
+
+  public DamageRepair repair() {
+    return repair;
   }
 
   public FailedCommands failedCommands() {

@@ -137,6 +137,7 @@ public final class GroupOpener {
     GroupCheckpoints kept = storage.checkpoints(group.id());
     Group opened = new Group(group, replica, kept, services);
     replica.onTurn(opened.groupLoop()::grantsChanged);
+    opened.repair().opening();
     if (kept != null) {
       opened.applier().skip(StoredSkips.read(kept));
       StoredSkips.deleteOutdated(kept, opened.applier().skips());
@@ -157,6 +158,7 @@ public final class GroupOpener {
     opened.newMachines().opened(isFounded && state == null && store.last(group.id()) == 0);
     replica.setLagBudget(services.limits().lagBudget());
     opened.groupLoop().opened(fault);
+    opened.repair().opened();
     return opened;
   }
 
@@ -299,7 +301,11 @@ public final class GroupOpener {
     boolean trusted = !kept.isLoading(); // Rule C6.
     long held = opened.applier().leastExecuted();
     GroupImage image =
-        IntactCheckpoint.find(group.id(), kept, instance -> !trusted || held < instance);
+        IntactCheckpoint.find(
+            group.id(),
+            kept,
+            instance -> !trusted || held < instance,
+            opened.repair()::foundAtStart);
     if (image != null) {
       opened.newMachines().loaded(CheckpointMachines.of(kept, image.instance()));
       OptionalInt lastChecksum = LastValueMark.read(kept.manifest(image.instance()));

@@ -115,10 +115,38 @@ public final class GroupShutdown {
    */
   synchronized CompletableFuture<Void> replaceMachines(Supplier<CompletableFuture<Void>> replace) {
     if (!isEnding) {
-      life.use(() -> whenUnused(() -> {}));
-      replacement = life.end().thenCompose(closed -> replace.get());
+      replacement =
+          replacement.thenCompose(earlier -> endLife()).thenCompose(closed -> replace.get());
     }
     return replacement;
+  }
+
+  private CompletableFuture<Void> endLife() {
+    life.use(() -> whenUnused(() -> {}));
+    return life.end();
+  }
+
+  /**
+   * Like {@link #replaceMachines}, but the machines stay open.
+   *
+   * @param reload starts when no call of the machines runs. Must not fail.
+   */
+  synchronized CompletableFuture<Void> reloadMachines(Supplier<CompletableFuture<Void>> reload) {
+    if (!isEnding) {
+      replacement =
+          replacement
+              .thenCompose(earlier -> whenUnused(() -> {}))
+              .thenCompose(free -> whileOpen(reload));
+    }
+    return replacement;
+  }
+
+  /** Runs a task that calls the machines, unless the node has begun to close them. */
+  private CompletableFuture<Void> whileOpen(Supplier<CompletableFuture<Void>> task) {
+    CompletableFuture<Void> opening = life.beginOpening();
+    CompletableFuture<Void> done =
+        life.isEnding() ? CompletableFuture.completedFuture(null) : task.get();
+    return done.thenRun(() -> opening.complete(null));
   }
 
   /** Makes the end of the group close other machines. */

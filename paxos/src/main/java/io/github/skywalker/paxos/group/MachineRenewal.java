@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Gives a running replica new machines in place of outdated ones. They load the newest checkpoint,
  * and execute the log after it. The replica votes all the time. If a step fails, it halts. Rule K4.
+ * Machines with a damaged file take the same steps, and are not replaced (Rule C12).
  */
 public final class MachineRenewal {
   private static final Logger log = LoggerFactory.getLogger(MachineRenewal.class);
@@ -38,6 +39,9 @@ public final class MachineRenewal {
   private final GroupCheckpoints kept;
   private final CheckpointScheduler checkpoints;
   private final CompletableFuture<Void> done = new CompletableFuture<>();
+
+  /** Whether the present machines are kept. Set before the first step. */
+  private boolean isReload;
 
   MachineRenewal(GroupContext context, NodeServices services, Group group, GroupCheckpoints kept) {
     this.context = context;
@@ -64,18 +68,44 @@ public final class MachineRenewal {
             });
   }
 
+  /**
+   * Makes the present machines load the newest checkpoint. It must contain all values that they
+   * have executed. Thread: any.
+   *
+   * @param options the options with the present machines and listeners
+   * @return completed when the machines run, have stopped again, or the replica has halted
+   */
+  CompletableFuture<Void> reload(GroupOptions options) {
+    isReload = true;
+    return group
+        .shutdown()
+        .reloadMachines(
+            () -> {
+              run(resources.loops().ofOpening(group.id()), () -> prepare(options));
+              return done;
+            });
+  }
+
   private void create(GroupOptions options) throws IOException {
     MachineLife life = resources.machines().of(options);
     CompletableFuture<Void> opening = life.beginOpening();
     var unused = done.thenRun(() -> opening.complete(null));
     group.shutdown().use(life);
     life.requireNew();
+    prepare(options);
+  }
+
+  private void prepare(GroupOptions options) {
     MachineSet machines = group.applier().prepare(options.machines());
     run(context.loop(), () -> findCheckpoint(options, machines));
   }
 
   /** Thread: group loop. */
   private void findCheckpoint(GroupOptions options, MachineSet machines) {
+    if (isReload && !group.machineStop().isDamaged()) {
+      done.complete(null); // The replica has halted, or needs new machines because of a skip.
+      return;
+    }
     Object stop = Objects.requireNonNull(group.machineStop().identity());
     Skips skips = group.applier().skips();
     run(
@@ -83,7 +113,9 @@ public final class MachineRenewal {
         () -> {
           StoredSkips.deleteOutdated(kept, skips);
           GroupImage image = IntactCheckpoint.find(group.id(), kept, instance -> true);
-          if (image == null && !machines.isEmpty()) {
+          if (image == null && isReload) {
+            throw new IOException("the received checkpoint is damaged too");
+          } else if (image == null && !machines.isEmpty()) {
             throw new IOException(
                 "they have the state of the former ones, and there is no checkpoint to replace it."
                     + " GroupType.removed must delete the files of the machines");
@@ -126,7 +158,7 @@ public final class MachineRenewal {
           "this node has no checkpoint without the command, and its log begins after instance "
               + missing);
     }
-    log.info("Group {}: new machines execute the instances {} to {}.", group.id(), first, last);
+    log.info("Group {}: {} execute the instances {} to {}.", group.id(), subject(), first, last);
     services.peers().comparison().forget(group.id());
     Applier applier = group.applier();
     applier.restart(machines, () -> group.machineStop().resume(stop));
@@ -142,6 +174,10 @@ public final class MachineRenewal {
     group.reads().resume(last);
   }
 
+  private String subject() {
+    return isReload ? "repaired machines" : "new machines";
+  }
+
   private interface Step {
     void run() throws Exception;
   }
@@ -153,14 +189,15 @@ public final class MachineRenewal {
             step.run();
           } catch (Exception | Error failed) {
             MemoryAlarm.check(failed);
-            log.error("Group {}: the new machines cannot be started.", group.id(), failed);
+            log.error("Group {}: the {} cannot be started.", group.id(), subject(), failed);
             context.loop().execute(() -> halt(failed));
           }
         });
   }
 
   private void halt(Throwable why) {
-    group.machineStop().halt("a command is skipped, and new machines cannot be started: " + why);
+    String cause = isReload ? "a file is damaged" : "a command is skipped";
+    group.machineStop().halt(cause + ", and " + subject() + " cannot be started: " + why);
     done.complete(null);
   }
 }

@@ -35,6 +35,8 @@ import org.slf4j.LoggerFactory;
  * any      --a passed command turns out to be skipped--> OUTDATED  (Rule K4)
  * FAILED   --a checkpoint is installed----------------> OUTDATED
  * OUTDATED --new machines, or a restart---------------> RUNNING
+ * RUNNING  --an immutable file is damaged-------------> DAMAGED   (Rule C12)
+ * DAMAGED  --they load a checkpoint of another node---> RUNNING
  * </pre>
  *
  * <p>Thread: group loop, or the thread that opens the group, unless a method says otherwise.
@@ -51,10 +53,17 @@ public final class MachineStop {
   private static final class Cause {
     final String reason;
 
-    /** The failed call; null if the machines are outdated. */
+    /** The failed call; null if the machines are outdated or damaged. */
     final @Nullable MachineFailure failure;
 
+    final boolean isDamage;
+
     Cause(String reason, @Nullable MachineFailure failure) {
+      this(reason, failure, false);
+    }
+
+    Cause(String reason, @Nullable MachineFailure failure, boolean isDamage) {
+      this.isDamage = isDamage;
       this.reason = reason;
       this.failure = failure;
     }
@@ -280,6 +289,31 @@ public final class MachineStop {
     group.groupLoop().step(new Event.Halt(reason));
   }
 
+  /* A file is damaged. */
+
+  /** Whether the machines wait for a {@link DamageRepair}. Thread: any. */
+  boolean isDamaged() {
+    Cause present = cause.get();
+    return present != null && present.isDamage && group.view().phase() != Phase.HALTED;
+  }
+
+  /**
+   * Stops the machines until they are repaired. The listeners are not told, because a program that
+   * ends at a halt would never be repaired.
+   *
+   * @return false if the machines have stopped for another cause
+   */
+  boolean stopForDamage(String reason) {
+    Cause damage = new Cause(reason, null, true);
+    if (!damage.equals(cause.updateAndGet(was -> was == null || was.isDamage ? damage : was))) {
+      return false;
+    }
+    group.applier().stop();
+    group.reads().suspend(reason);
+    group.announce();
+    return true;
+  }
+
   /* A command is skipped. */
 
   /** Takes the decisions in the value that follows an instance. */
@@ -314,7 +348,12 @@ public final class MachineStop {
 
   /** Called when a checkpoint has replaced the executed state. */
   void installed(long instance) {
-    if (cause.get() != null || group.applier().skips().span(instance)) {
+    Cause present = cause.get();
+    boolean isSkipped = group.applier().skips().span(instance);
+    if (present != null && present.isDamage && !isSkipped) {
+      // A new stop, so that a reload that has begun does not use an older checkpoint.
+      var unused = stopForDamage(present.reason);
+    } else if (present != null || isSkipped) {
       store(outdate("this node has received the checkpoint of instance " + instance));
     }
   }

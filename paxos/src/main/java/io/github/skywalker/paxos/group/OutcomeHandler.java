@@ -143,6 +143,11 @@ final class OutcomeHandler implements Outcome.Handler {
     tellMaster();
   }
 
+  /** Returns the options with the present machines and listeners. */
+  GroupOptions options() {
+    return options;
+  }
+
   /** Replaces the listeners by those of new machines, and tells them the present state. */
   void renewListeners(GroupOptions next) {
     options = next;

@@ -92,6 +92,11 @@ public final class MachineLife {
     return closed;
   }
 
+  /** Returns whether {@link #end} was called. If not, it waits for an opening that has begun. */
+  public boolean isEnding() {
+    return isEnding.get();
+  }
+
   CompletableFuture<Void> closed() {
     return closed;
   }

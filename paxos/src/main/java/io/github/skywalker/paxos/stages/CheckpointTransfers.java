@@ -108,6 +108,8 @@ final class CheckpointTransfers {
       fetching.arrived(from, message.getPiece());
     } else if (message.hasCheckpointGone()) {
       fetching.gone(from, message.getCheckpointGone().getName());
+    } else if (message.hasCheckpointWanted()) {
+      group.repair().serve(from, message.getCheckpointWanted().getInstance());
     } else if (wasActive || hasRoom()) {
       postponed.remove(group);
       fetching.offered(from, message.getCheckpointOffer());

@@ -58,7 +58,8 @@ final class GroupHandlers {
         MessageCase.CHECKPOINT_OFFER,
         MessageCase.PIECE_WANTED,
         MessageCase.PIECE,
-        MessageCase.CHECKPOINT_GONE);
+        MessageCase.CHECKPOINT_GONE,
+        MessageCase.CHECKPOINT_WANTED);
     handle(this::toDirectory, MessageCase.CLUSTER_WANTED, MessageCase.CLUSTER_NEWS);
     handle(this::toComparison, MessageCase.STATE_DIGESTS);
     handle(this::toMachineStop, MessageCase.MACHINES_ASKED, MessageCase.MACHINES_TOLD);

@@ -50,6 +50,7 @@ public final class NodeGroups {
   private final ClockWatch clockWatch;
   private final HeartbeatLoop heartbeatLoop;
   private final GroupHandlers handlers;
+  private final ImmutableFileCheck fileCheck;
 
   /**
    * Opens the groups of the options. They take part when their members have answered.
@@ -84,6 +85,7 @@ public final class NodeGroups {
             this::handOver);
     this.clockWatch =
         new ClockWatch(options.self(), peers.clocks, clock, balancer, options.observer());
+    this.fileCheck = new ImmutableFileCheck(resources, open.values());
     this.heartbeatLoop =
         new HeartbeatLoop(resources, peers, open, this::afterBeat, monitors.health::cannotOpen);
     this.handlers = new GroupHandlers(resources, peers, open, heartbeatLoop);
@@ -147,6 +149,7 @@ public final class NodeGroups {
   }
 
   private void afterBeat() {
+    fileCheck.afterBeat();
     if (resources.storage().directory().awaitsFormat()) {
       resources.loops().background().execute(peers.formatUpgrade::finalizeIfNew);
     }

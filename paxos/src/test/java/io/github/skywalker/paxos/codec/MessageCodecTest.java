@@ -66,6 +66,7 @@ class MessageCodecTest {
           Envelope.MessageCase.PIECE_WANTED,
           Envelope.MessageCase.PIECE,
           Envelope.MessageCase.CHECKPOINT_GONE,
+          Envelope.MessageCase.CHECKPOINT_WANTED,
           Envelope.MessageCase.CLUSTER_WANTED,
           Envelope.MessageCase.CLUSTER_NEWS,
           Envelope.MessageCase.STATE_DIGESTS,

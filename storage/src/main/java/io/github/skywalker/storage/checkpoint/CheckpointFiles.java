@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /** Reads, syncs, verifies and deletes the files in the directory of one checkpoint. */
@@ -18,14 +19,20 @@ final class CheckpointFiles {
 
   private CheckpointFiles() {}
 
+  /** Syncs one file, and returns its size and its checksum. */
+  interface FileSync {
+    Item sync(Path path, String name) throws IOException;
+  }
+
   /** Syncs all files and directories. Returns the files with their sizes and checksums. */
-  static List<Item> sync(Disk disk, Path directory) throws IOException {
+  static List<Item> sync(Disk disk, Path directory, FileSync files) throws IOException {
     List<Item> items = new ArrayList<>();
-    sync(disk, directory, "", 1, items);
+    sync(disk, directory, "", 1, files, items);
     return items;
   }
 
-  private static void sync(Disk disk, Path directory, String prefix, int depth, List<Item> into)
+  private static void sync(
+      Disk disk, Path directory, String prefix, int depth, FileSync files, List<Item> into)
       throws IOException {
     if (depth > CheckpointManifest.MAX_DEPTH) {
       throw new IOException(
@@ -37,8 +44,8 @@ final class CheckpointFiles {
     for (String name : disk.list(directory)) {
       Path path = directory.resolve(name);
       switch (disk.kind(path)) {
-        case DIRECTORY -> sync(disk, path, prefix + name + "/", depth + 1, into);
-        case FILE -> into.add(describe(disk, path, prefix + name, true));
+        case DIRECTORY -> sync(disk, path, prefix + name + "/", depth + 1, files, into);
+        case FILE -> into.add(files.sync(path, prefix + name));
         default ->
             throw new IOException(
                 path
@@ -59,6 +66,12 @@ final class CheckpointFiles {
    * @param sync whether to sync the file first
    */
   static Item describe(Disk disk, Path path, String name, boolean sync) throws IOException {
+    return describe(disk, path, name, sync, bytes -> {});
+  }
+
+  /** Like the other {@code describe}, and also passes the content to a reader. */
+  static Item describe(Disk disk, Path path, String name, boolean sync, Consumer<ByteBuffer> reader)
+      throws IOException {
     CRC32C crc = new CRC32C();
     ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
     long size = 0;
@@ -68,6 +81,7 @@ final class CheckpointFiles {
       }
       while (file.read(buffer.clear(), size) > 0) {
         size += buffer.flip().remaining();
+        reader.accept(buffer.duplicate());
         crc.update(buffer);
       }
     }

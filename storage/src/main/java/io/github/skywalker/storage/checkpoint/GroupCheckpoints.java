@@ -14,6 +14,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -45,6 +47,7 @@ public final class GroupCheckpoints {
   private static final String LOADING = "loading";
   private static final String DISPUTED = "disputed";
   private static final String SKIPPED = "skipped";
+  private static final String DAMAGED = "damaged";
   private static final String MACHINE = "machine-";
 
   private static final Logger log = LoggerFactory.getLogger(GroupCheckpoints.class);
@@ -62,7 +65,10 @@ public final class GroupCheckpoints {
 
   private volatile boolean hasSkipped;
 
-  private record CheckpointSize(long instance, long bytes) {}
+  private volatile boolean isDamaged;
+
+  private record CheckpointSize(
+      long instance, long bytes, long copiedBytes, boolean hasImmutableFiles) {}
 
   private GroupCheckpoints(Disk disk, Path directory, int group) {
     this.disk = disk;
@@ -95,6 +101,7 @@ public final class GroupCheckpoints {
     if (disk.exists(directory)) {
       for (String name : disk.list(directory)) {
         found.hasSkipped |= name.equals(SKIPPED);
+        found.isDamaged |= name.equals(DAMAGED);
         long sealed = instanceOf(SEALED, name);
         if (sealed > 0) {
           found.instances.add(sealed);
@@ -196,6 +203,21 @@ public final class GroupCheckpoints {
     return known != null && known.instance() == newest() ? known.bytes() : 0;
   }
 
+  /**
+   * Returns the bytes that were written for the newest checkpoint: its size without the files that
+   * it shares. Returns 0 like {@link #newestBytes}.
+   */
+  public long copiedBytes() {
+    CheckpointSize known = measured;
+    return known != null && known.instance() == newest() ? known.copiedBytes() : 0;
+  }
+
+  /** Returns whether the newest checkpoint was read or written, and has immutable files. */
+  public boolean hasImmutableFiles() {
+    CheckpointSize known = measured;
+    return known != null && known.instance() == newest() && known.hasImmutableFiles();
+  }
+
   /** Returns the directory of a checkpoint. */
   public Path directoryOf(long instance) {
     return directory.resolve(SEALED + instance);
@@ -204,6 +226,11 @@ public final class GroupCheckpoints {
   /** Returns the directory of a machine in the directory of a checkpoint. */
   public static Path machineDirectory(Path checkpoint, int machine) {
     return checkpoint.resolve(MACHINE + machine);
+  }
+
+  /** Returns the beginning of the names of a machine's files in a manifest. */
+  public static String machinePrefix(int machine) {
+    return MACHINE + machine + "/";
   }
 
   /**
@@ -249,10 +276,51 @@ public final class GroupCheckpoints {
       throw new DamagedException(
           file + " belongs to group " + read.group() + " and instance " + read.instance());
     }
-    if (instance == newest()) {
-      measured = new CheckpointSize(instance, read.totalBytes());
+    CheckpointSize known = measured;
+    if (instance == newest() && (known == null || known.instance() != instance)) {
+      measure(read, mutableBytes(directoryOf(instance), read));
     }
     return read;
+  }
+
+  /** Synchronized, so that a slow reader does not replace the size of a newer checkpoint. */
+  private synchronized void measure(CheckpointManifest manifest, long copiedBytes) {
+    if (manifest.instance() != newest()) {
+      return;
+    }
+    measured =
+        new CheckpointSize(
+            manifest.instance(),
+            manifest.totalBytes(),
+            copiedBytes,
+            ImmutableFiles.areIn(manifest));
+  }
+
+  /** Returns the size of the files that are not known to be immutable. */
+  long mutableBytes(Path checkpoint, CheckpointManifest manifest) throws IOException {
+    try {
+      return manifest.totalBytes()
+          - ImmutableFiles.read(disk, checkpoint, manifest).values().stream()
+              .mapToLong(entry -> entry.item().size())
+              .sum();
+    } catch (DamagedException damaged) {
+      log.warn("Group {}: {}.", group, damaged.getMessage());
+      return manifest.totalBytes();
+    }
+  }
+
+  /**
+   * Returns the names of the immutable files of a checkpoint.
+   *
+   * @throws DamagedException if their list is missing or damaged
+   */
+  public Set<String> immutableNames(CheckpointManifest manifest) throws IOException {
+    return immutableFiles(manifest).keySet();
+  }
+
+  /** Reads the list of the immutable files of a checkpoint; see {@link ImmutableFiles#read}. */
+  Map<String, ImmutableFiles.Entry> immutableFiles(CheckpointManifest manifest) throws IOException {
+    return ImmutableFiles.read(disk, directoryOf(manifest.instance()), manifest);
   }
 
   /**
@@ -315,14 +383,22 @@ public final class GroupCheckpoints {
     return taking;
   }
 
+  /** Completes a new checkpoint in which no machine has declared immutable files. */
+  public CheckpointManifest seal(long instance, byte[] state) throws IOException {
+    return seal(instance, state, name -> false);
+  }
+
   /**
    * Completes a new checkpoint: syncs its files, writes the manifest, and renames the directory.
    *
    * @param state the encoded state of the built-in machines at the instance
+   * @param isImmutable returns whether a file never changes, by its name in the checkpoint
    */
-  public CheckpointManifest seal(long instance, byte[] state) throws IOException {
+  public CheckpointManifest seal(long instance, byte[] state, Predicate<String> isImmutable)
+      throws IOException {
     Path taking = directory.resolve(TAKING + instance);
-    List<Item> files = CheckpointFiles.sync(disk, taking);
+    NewFiles written = new NewFiles(this, isImmutable);
+    List<Item> files = written.sync(taking);
     CheckpointManifest manifest;
     try {
       manifest = new CheckpointManifest(group, instance, state, files);
@@ -341,16 +417,17 @@ public final class GroupCheckpoints {
               + " are allowed");
     }
     DurableFiles.write(disk, taking.resolve(MANIFEST), bytes);
-    seal(taking, instance, manifest.totalBytes());
+    seal(taking, manifest, written.copiedBytes());
     return manifest;
   }
 
   /**
    * Renames a directory, whose files and manifest are synced, to its final name.
    *
-   * @param bytes the size of the checkpoint
+   * @param copiedBytes see {@link #copiedBytes}
    */
-  void seal(Path staged, long instance, long bytes) throws IOException {
+  void seal(Path staged, CheckpointManifest manifest, long copiedBytes) throws IOException {
+    long instance = manifest.instance();
     if (instances.contains(instance)) {
       // The same checkpoint was both written here and received. The existing one is kept.
       discard(staged);
@@ -359,9 +436,7 @@ public final class GroupCheckpoints {
     disk.rename(staged, directoryOf(instance));
     disk.syncDirectory(directory);
     instances.add(instance);
-    if (instance == newest()) {
-      measured = new CheckpointSize(instance, bytes);
-    }
+    measure(manifest, copiedBytes);
   }
 
   /** Deletes the directory of a new checkpoint that will not be completed. */
@@ -420,6 +495,7 @@ public final class GroupCheckpoints {
   public void deleteAll() throws IOException {
     instances.clear();
     hasSkipped = false;
+    isDamaged = false;
     if (disk.kind(directory) != Disk.Kind.NOTHING) {
       DurableFiles.deleteTree(disk, directory);
       disk.syncDirectory(DurableFiles.parent(directory));
@@ -467,6 +543,35 @@ public final class GroupCheckpoints {
   public void noteDispute(long instance) throws IOException {
     DurableFiles.createDirectories(disk, directory);
     DurableFiles.write(disk, directory.resolve(DISPUTED), Long.toString(instance).getBytes(UTF_8));
+  }
+
+  /**
+   * Records durably that an immutable file is damaged, and with it the checkpoints and the machine
+   * that share it. Rule C12.
+   *
+   * @param file its name in the newest checkpoint
+   */
+  public void noteDamage(String file) throws IOException {
+    isDamaged = true;
+    DurableFiles.write(disk, directory.resolve(DAMAGED), file.getBytes(UTF_8));
+  }
+
+  /** Ends the effect of {@link #noteDamage}. */
+  public void forgetDamage() throws IOException {
+    discard(directory.resolve(DAMAGED));
+    disk.syncDirectory(directory);
+    isDamaged = false;
+  }
+
+  /** Returns whether a {@link #noteDamage} is in effect. */
+  public boolean isDamaged() {
+    return isDamaged;
+  }
+
+  /** Returns the file of the {@link #noteDamage} that is in effect; null if there is none. */
+  public @Nullable String damagedFile() throws IOException {
+    byte[] name = isDamaged ? DurableFiles.read(disk, directory.resolve(DAMAGED)) : null;
+    return name == null ? null : new String(name, UTF_8);
   }
 
   /** Stores the list of the skipped commands durably, with a checksum. */

@@ -1,5 +1,7 @@
 package io.github.skywalker.storage.checkpoint;
 
+import static java.util.Objects.requireNonNull;
+
 import io.github.skywalker.storage.checkpoint.CheckpointManifest.Item;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
@@ -9,15 +11,24 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A checkpoint that is being received from another node, in a directory of its own. The manifest
  * comes first, and then each file from its beginning to its end. After an interruption or a restart
- * of either node, the transfer continues at the same byte. Thread: one at a time.
+ * of either node, the transfer continues at the same byte.
+ *
+ * <p>An immutable file that a local checkpoint contains is linked, and not received (Rule C11).
+ *
+ * <p>Thread: one at a time.
  */
 public final class StagedCheckpoint {
 
@@ -29,7 +40,10 @@ public final class StagedCheckpoint {
   /** The file name of the manifest until the checkpoint is complete. */
   private static final String WANTED = "wanted";
 
+  private static final Logger log = LoggerFactory.getLogger(StagedCheckpoint.class);
+
   private final GroupCheckpoints checkpoints;
+  private final GroupCheckpoints local;
   private final Disk disk;
   private final long instance;
   private final int manifestCrc;
@@ -43,8 +57,22 @@ public final class StagedCheckpoint {
   private long doneBytes;
   private boolean failedBefore;
 
+  /** Whether it is known which files must be received. */
+  private boolean isPlanned;
+
+  /** The names of the files that are links to local ones. */
+  private final Set<String> linked = new HashSet<>();
+
+  /** The names of the files that have not matched the manifest. They are not linked again. */
+  private final Set<String> mismatched = new HashSet<>();
+
   private StagedCheckpoint(
-      GroupCheckpoints checkpoints, long instance, int manifestCrc, int manifestBytes) {
+      GroupCheckpoints checkpoints,
+      GroupCheckpoints local,
+      long instance,
+      int manifestCrc,
+      int manifestBytes) {
+    this.local = local;
     this.checkpoints = checkpoints;
     this.disk = checkpoints.disk();
     this.instance = instance;
@@ -65,6 +93,17 @@ public final class StagedCheckpoint {
   public static StagedCheckpoint open(
       GroupCheckpoints checkpoints, long instance, int manifestCrc, int manifestBytes)
       throws IOException {
+    return open(checkpoints, checkpoints, instance, manifestCrc, manifestBytes);
+  }
+
+  /** Like the other {@code open}, but links the immutable files of other checkpoints. */
+  public static StagedCheckpoint open(
+      GroupCheckpoints checkpoints,
+      GroupCheckpoints local,
+      long instance,
+      int manifestCrc,
+      int manifestBytes)
+      throws IOException {
     if (instance < 1 || manifestBytes < 1 || manifestBytes > CheckpointManifest.MAX_BYTES) {
       throw new DamagedException(
           "Invalid offer of a checkpoint at instance "
@@ -74,7 +113,7 @@ public final class StagedCheckpoint {
               + " bytes");
     }
     StagedCheckpoint staged =
-        new StagedCheckpoint(checkpoints, instance, manifestCrc, manifestBytes);
+        new StagedCheckpoint(checkpoints, local, instance, manifestCrc, manifestBytes);
     staged.clearOthers();
     DurableFiles.createDirectories(checkpoints.disk(), staged.directory);
     staged.resume();
@@ -121,7 +160,7 @@ public final class StagedCheckpoint {
     }
     take(CheckpointManifest.decode(bytes));
     skipReceivedFiles();
-    skipEmptyFiles(); // A crash may have deleted an empty file, and no piece would be sent for it.
+    skipPresentFiles(); // A crash may have deleted an empty file, and no piece is sent for it.
   }
 
   private void skipReceivedFiles() throws IOException {
@@ -131,7 +170,7 @@ public final class StagedCheckpoint {
       long size = sizeOf(item);
       if (size != item.size()) {
         long synced = size <= 0 ? 0 : (size - 1) / BYTES_BETWEEN_SYNCS * BYTES_BETWEEN_SYNCS;
-        offset = size > item.size() ? 0 : synced;
+        offset = size > item.size() || isShared(item) ? 0 : synced;
         doneBytes += offset;
         return;
       }
@@ -150,6 +189,14 @@ public final class StagedCheckpoint {
     }
   }
 
+  /** Returns whether a file may be a link to a local one, and so must not be written. */
+  private boolean isShared(Item item) throws IOException {
+    return manifest != null
+        && ImmutableFiles.areIn(manifest)
+        && CheckpointFiles.isRegularFile(disk, directory, item.name())
+        && disk.hasOtherNames(directory.resolve(item.name()));
+  }
+
   private void take(CheckpointManifest read) throws DamagedException {
     if (read.instance() != instance || read.group() != checkpoints.group()) {
       throw new DamagedException(
@@ -163,6 +210,8 @@ public final class StagedCheckpoint {
               + instance);
     }
     manifest = read;
+    isPlanned = !ImmutableFiles.areIn(read);
+    linked.clear();
     file = 1;
     offset = 0;
   }
@@ -193,7 +242,33 @@ public final class StagedCheckpoint {
     return which == 0 ? manifestBytes : files().get(which - 1).size();
   }
 
-  /** Returns how many bytes of the files were received. */
+  /**
+   * Returns whether it is known which files must be received. That needs the manifest, and the list
+   * of the immutable files if there is one.
+   */
+  public boolean isPlanned() {
+    return isPlanned;
+  }
+
+  /** Returns the index of the last file for which {@link #lacks} is known. */
+  public int lastKnownFile() {
+    return isPlanned ? files().size() : Math.min(1, files().size());
+  }
+
+  /** Returns whether a file comes from the sender, and not from a local checkpoint. */
+  public boolean lacks(int which) {
+    return which == 0 || !linked.contains(files().get(which - 1).name());
+  }
+
+  /** Returns the size of the files that come from the sender, and were or will be received. */
+  public long lackedBytes() {
+    return files().stream()
+        .filter(item -> !linked.contains(item.name()))
+        .mapToLong(Item::size)
+        .sum();
+  }
+
+  /** Returns how many bytes of the files lie before the next byte. */
   public long doneBytes() {
     return doneBytes;
   }
@@ -234,7 +309,11 @@ public final class StagedCheckpoint {
     }
     Disk.DiskFile into = open;
     if (into == null) {
-      into = openFile(files().get(file - 1).name());
+      Item item = files().get(file - 1);
+      if (offset == 0 && isShared(item)) {
+        disk.delete(directory.resolve(item.name()));
+      }
+      into = disk.open(prepare(item.name()));
       open = into;
       into.truncate(offset);
     }
@@ -249,7 +328,7 @@ public final class StagedCheckpoint {
       file++;
       offset = 0;
     }
-    skipEmptyFiles();
+    skipPresentFiles();
     return true;
   }
 
@@ -261,18 +340,50 @@ public final class StagedCheckpoint {
     CheckpointManifest read = CheckpointManifest.decode(bytes);
     DurableFiles.write(disk, directory.resolve(WANTED), bytes);
     take(read);
-    skipEmptyFiles();
+    skipPresentFiles();
   }
 
-  private void skipEmptyFiles() throws IOException {
-    while (!isComplete() && offset == 0 && sizeOf(file) == 0) {
-      openFile(files().get(file - 1).name()).close();
+  /** Passes over the files that are empty or linked. */
+  private void skipPresentFiles() throws IOException {
+    while (true) {
+      if (!isPlanned && file > 1) {
+        isPlanned = true;
+        linkLocalFiles();
+      }
+      if (isComplete() || offset > 0 || (sizeOf(file) > 0 && lacks(file))) {
+        return;
+      }
+      if (sizeOf(file) == 0) {
+        disk.open(prepare(files().get(file - 1).name())).close();
+      }
+      doneBytes += sizeOf(file);
       file++;
     }
   }
 
-  /** Opens a file, and creates its parent directories. Refuses a path with a link. */
-  private Disk.DiskFile openFile(String name) throws IOException {
+  private void linkLocalFiles() throws IOException {
+    Collection<ImmutableFiles.Entry> wanted;
+    try {
+      wanted = ImmutableFiles.read(disk, directory, requireNonNull(manifest)).values();
+    } catch (DamagedException damaged) { // A crash may have lost a part of the list.
+      log.info("Group {}: all files are fetched: {}.", checkpoints.group(), damaged.getMessage());
+      return;
+    }
+    Map<String, Path> present = LocalFiles.of(local);
+    for (ImmutableFiles.Entry entry : wanted) {
+      String name = entry.item().name();
+      Path twin = present.get(entry.digest());
+      if (twin != null && entry.item().size() > 0 && !mismatched.contains(name)) {
+        Path path = prepare(name);
+        if (disk.exists(path) ? disk.isSameFile(path, twin) : disk.link(twin, path)) {
+          linked.add(name);
+        }
+      }
+    }
+  }
+
+  /** Creates the parent directories of a file, and returns its path. Refuses a symbolic link. */
+  private Path prepare(String name) throws IOException {
     Path path = directory;
     String[] parts = name.split("/", -1);
     for (int i = 0; i < parts.length; i++) {
@@ -289,7 +400,7 @@ public final class StagedCheckpoint {
                 + " is a link or has the wrong type");
       }
     }
-    return disk.open(path);
+    return path;
   }
 
   private void closeFile() throws IOException {
@@ -310,7 +421,7 @@ public final class StagedCheckpoint {
    */
   public boolean seal() throws IOException {
     Map<String, Item> found = new HashMap<>();
-    for (Item item : CheckpointFiles.sync(disk, directory)) {
+    for (Item item : CheckpointFiles.sync(disk, directory, this::syncFile)) {
       found.put(item.name(), item);
     }
     found.remove(WANTED);
@@ -319,6 +430,7 @@ public final class StagedCheckpoint {
       Item held = found.remove(item.name());
       if (!item.equals(held)) {
         complete = false;
+        mismatched.add(item.name());
         if (held != null) {
           disk.delete(directory.resolve(item.name()));
         }
@@ -340,8 +452,25 @@ public final class StagedCheckpoint {
     }
     disk.rename(directory.resolve(WANTED), directory.resolve(GroupCheckpoints.MANIFEST));
     disk.syncDirectory(directory);
-    checkpoints.seal(directory, instance, files().stream().mapToLong(Item::size).sum());
+    CheckpointManifest content = requireNonNull(manifest);
+    long copiedBytes = checkpoints.mutableBytes(directory, content);
+    if (checkpoints.isDamaged() && checkpoints.instances().contains(instance)) {
+      checkpoints.delete(instance); // Rule C12.
+    }
+    checkpoints.seal(directory, content, copiedBytes);
     return true;
+  }
+
+  private Item syncFile(Path path, String name) throws IOException {
+    try {
+      return CheckpointFiles.describe(disk, path, name, true);
+    } catch (IOException unreadable) {
+      if (!linked.contains(name)) {
+        throw unreadable;
+      }
+      log.warn("The local file {} cannot be read, and is fetched.", path, unreadable);
+      return new Item(name, 0, 0); // No linked file is empty, so this does not match.
+    }
   }
 
   /**

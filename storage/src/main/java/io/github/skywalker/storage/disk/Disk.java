@@ -62,6 +62,20 @@ public interface Disk {
    */
   void rename(Path from, Path to) throws IOException;
 
+  /**
+   * Gives a file a second name, by a hard link.
+   *
+   * @param name a name that does not exist
+   * @return false if the file does not exist, or the file system makes no such link
+   */
+  boolean link(Path file, Path name) throws IOException;
+
+  /** Returns whether two names exist, and are hard links to the same file. */
+  boolean isSameFile(Path one, Path other) throws IOException;
+
+  /** Returns whether a file has more than one name; true if the file system does not tell. */
+  boolean hasOtherNames(Path file) throws IOException;
+
   /** Deletes a file or an empty directory. */
   void delete(Path file) throws IOException;
 

@@ -8,6 +8,7 @@ import io.github.skywalker.util.Descriptors;
 import io.github.skywalker.util.OperatingSystem;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -113,6 +114,33 @@ public final class FileDisk implements Disk {
     if (interrupted) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  @Override
+  public boolean link(Path file, Path name) throws IOException {
+    try {
+      Files.createLink(name, file);
+      return true;
+    } catch (FileAlreadyExistsException taken) {
+      throw taken;
+    } catch (FileSystemException | UnsupportedOperationException impossible) {
+      return false;
+    }
+  }
+
+  @Override
+  public boolean isSameFile(Path one, Path other) throws IOException {
+    try {
+      return Files.exists(one) && Files.isSameFile(one, other);
+    } catch (NoSuchFileException nothing) {
+      return false;
+    }
+  }
+
+  @Override
+  public boolean hasOtherNames(Path file) throws IOException {
+    return !file.getFileSystem().supportedFileAttributeViews().contains("unix")
+        || (int) Files.getAttribute(file, "unix:nlink") > 1;
   }
 
   @Override

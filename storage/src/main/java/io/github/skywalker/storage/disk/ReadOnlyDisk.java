@@ -57,6 +57,21 @@ public final class ReadOnlyDisk implements Disk {
   }
 
   @Override
+  public boolean link(Path file, Path name) {
+    throw new ReadOnlyFileSystemException();
+  }
+
+  @Override
+  public boolean isSameFile(Path one, Path other) throws IOException {
+    return disk.isSameFile(one, other);
+  }
+
+  @Override
+  public boolean hasOtherNames(Path file) throws IOException {
+    return disk.hasOtherNames(file);
+  }
+
+  @Override
   public void delete(Path file) {
     throw new ReadOnlyFileSystemException();
   }

@@ -10,6 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -47,7 +48,7 @@ public final class CrashDisk implements Disk {
      * Syncs a file. If this fails, some unsynced sectors may be lost, and the next sync succeeds.
      */
     FORCE,
-    /** Creates, renames or deletes a file or directory. */
+    /** Creates, links, renames or deletes a file or directory. */
     NAME,
     /** Syncs a directory. */
     SYNC_DIRECTORY
@@ -316,6 +317,30 @@ public final class CrashDisk implements Disk {
   }
 
   @Override
+  public synchronized boolean link(Path file, Path name) throws IOException {
+    check(Operation.NAME, name);
+    requireDirectory(parent(name));
+    if (names.containsKey(name)) {
+      throw new FileAlreadyExistsException(name.toString());
+    }
+    if (kind(file) != Kind.FILE) {
+      return false;
+    }
+    change(parent(name), name, existing(file));
+    return true;
+  }
+
+  @Override
+  public synchronized boolean isSameFile(Path one, Path other) {
+    return names.containsKey(one) && names.get(one) == names.get(other);
+  }
+
+  @Override
+  public synchronized boolean hasOtherNames(Path file) throws IOException {
+    return Collections.frequency(names.values(), existing(file)) > 1;
+  }
+
+  @Override
   public synchronized void delete(Path file) throws IOException {
     check(Operation.NAME, file);
     if (existing(file).directory && !list(file).isEmpty()) {
@@ -361,7 +386,7 @@ public final class CrashDisk implements Disk {
   }
 
   private long used() {
-    return names.values().stream().mapToLong(node -> node.current.usedBytes()).sum();
+    return names.values().stream().distinct().mapToLong(node -> node.current.usedBytes()).sum();
   }
 
   private void change(Path directory, Path name, @Nullable DiskNode node) {

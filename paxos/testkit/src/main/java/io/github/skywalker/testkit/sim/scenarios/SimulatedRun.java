@@ -120,6 +120,9 @@ public final class SimulatedRun {
   /** Null unless {@link Scenario#hasReleases}. */
   private final ReleasesRun releases;
 
+  /** Null in all other scenarios. */
+  private final SharedFiles files;
+
   private SimulatedRun(Seed seed, boolean keepsLines, Reduction reduction, Experiment experiment) {
     draws = new Draws(seed.number());
     swarm = new Swarm(draws, seed, reduction, experiment);
@@ -142,6 +145,7 @@ public final class SimulatedRun {
     }
     script = new Script(swarm, fabric, hosts, draws.of("script"), this::step);
     senders = seed.scenario() == Scenario.SENDERS ? new SendersRun(script) : null;
+    files = seed.scenario() == Scenario.FILES ? new SharedFiles(script) : null;
     scripted =
         seed.scenario() == Scenario.CATALOGS || seed.scenario() == Scenario.REPAIRS
             ? new ManagedScript(script)
@@ -254,6 +258,7 @@ public final class SimulatedRun {
       case FORKS -> new Fork(script).play();
       case NAMESAKES -> new Namesakes(script).play();
       case SENDERS -> senders.play();
+      case FILES -> files.play();
       case CATALOGS -> new CatalogRun(script, scripted).play();
       case REPAIRS -> new RepairsRun(script, scripted).play();
       case LINKS -> new SlowLink(script).play();
@@ -376,6 +381,9 @@ public final class SimulatedRun {
     if (senders != null) {
       return senders.options(process.host(), node, this::limit);
     }
+    if (files != null) {
+      node.fileCheckPause(Duration.ofNanos(swarm.leaseNanos));
+    }
     node.self(process.host().member()).seeds(seeds(process.host().id()));
     for (int group : process.host().groups()) {
       node.group(options(process, group));
@@ -444,6 +452,9 @@ public final class SimulatedRun {
     }
     if (swarm.seed.scenario() == Scenario.LINKS) {
       return options.machine(new BulkyMachine(process.host().disk())).build();
+    }
+    if (files != null && group == 0) {
+      return options.machine(files.machine(process.host())).build();
     }
     if (swarm.seed.scenario().isScripted()) {
       return options

@@ -86,7 +86,10 @@ public enum Scenario {
   /** Commands throw and are skipped, and nodes change their releases; see {@code ReleasesRun}. */
   RELEASES,
   /** Like {@link #RELEASES}, in a managed cluster. */
-  ROLLOUTS;
+  ROLLOUTS,
+
+  /** Files that machines share with their checkpoints are damaged; see {@code SharedFiles}. */
+  FILES;
 
   /** Finds a scenario by its name in lower case. */
   public static Scenario named(String name) {
@@ -118,6 +121,7 @@ public enum Scenario {
         || this == FOUNDERS
         || this == FORKS
         || this == NAMESAKES
+        || this == FILES
         || this == SENDERS
         || this == CATALOGS
         || this == REPAIRS;
@@ -325,7 +329,7 @@ public enum Scenario {
               .part("spares", 0.4, 1);
       case BRIDGES -> severalMasters();
       case STRAGGLERS -> severalMasters().part("lease", 0.75, 0.8).part("groups", 0.65, 1);
-      case FORKS, NAMESAKES -> scripted().part("cluster", 0, 0.6);
+      case FORKS, NAMESAKES, FILES -> scripted().part("cluster", 0, 0.6);
       case FOLLOWERS ->
           small()
               .always(Fault.WANDERING_CUTS)
@@ -498,6 +502,7 @@ public enum Scenario {
       case STRAGGLERS -> List.of("groups of a slow master");
       case FORKS -> List.of("acknowledged values lost");
       case NAMESAKES -> List.of("values in groups with one id");
+      case FILES -> List.of("shared files damaged", "immutable files that were not sent");
       case SENDERS -> List.of("steps of senders", "connections of clients");
       case CATALOGS, REPAIRS -> List.of("steps of managed scripts");
       case FOLLOWERS -> List.of("proposals of followers executed");

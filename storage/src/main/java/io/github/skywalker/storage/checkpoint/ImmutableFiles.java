@@ -1,0 +1,89 @@
+package io.github.skywalker.storage.checkpoint;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.github.skywalker.storage.checkpoint.CheckpointManifest.Item;
+import io.github.skywalker.storage.disk.DamagedException;
+import io.github.skywalker.storage.disk.Disk;
+import io.github.skywalker.storage.disk.DurableFiles;
+import io.github.skywalker.util.Checksum;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The list of the immutable files of a checkpoint, with the SHA-256 of each one. It is the first
+ * file in the manifest, and is missing if there are no such files. Earlier versions store and send
+ * it like any other file.
+ *
+ * <p>A CRC cannot identify the content: files that end with their own CRC all have the same one.
+ */
+final class ImmutableFiles {
+
+  /** The file name of the list. */
+  static final String LIST = "immutable";
+
+  private static final int MAX_BYTES = 2 * CheckpointManifest.MAX_BYTES;
+  private static final Pattern LINE = Pattern.compile("([0-9a-f]{64}) (.+)", Pattern.DOTALL);
+
+  /**
+   * One immutable file.
+   *
+   * @param digest the SHA-256 of the content, in hexadecimal digits
+   */
+  record Entry(Item item, String digest) {}
+
+  private ImmutableFiles() {}
+
+  /** Returns whether a checkpoint has immutable files. */
+  static boolean areIn(CheckpointManifest manifest) {
+    return !manifest.files().isEmpty() && manifest.files().get(0).name().equals(LIST);
+  }
+
+  /** Writes the list durably, and returns its item for the manifest. */
+  static Item write(Disk disk, Path checkpoint, Collection<Entry> entries) throws IOException {
+    StringBuilder text = new StringBuilder();
+    for (Entry entry : entries) {
+      text.append(entry.digest).append(' ').append(entry.item.name()).append('\n');
+    }
+    byte[] bytes = text.toString().getBytes(UTF_8);
+    DurableFiles.write(disk, checkpoint.resolve(LIST), bytes);
+    return new Item(LIST, bytes.length, Checksum.of(bytes));
+  }
+
+  /**
+   * Returns the immutable files of a checkpoint by their names, in the order of the list.
+   *
+   * @throws DamagedException if the list is missing or damaged
+   */
+  static Map<String, Entry> read(Disk disk, Path checkpoint, CheckpointManifest manifest)
+      throws IOException {
+    if (!areIn(manifest)) {
+      return Map.of();
+    }
+    Item list = manifest.files().get(0);
+    Path path = checkpoint.resolve(LIST);
+    boolean isReadable = list.size() <= MAX_BYTES && disk.kind(path) == Disk.Kind.FILE;
+    byte[] bytes = isReadable ? DurableFiles.read(disk, path) : null;
+    if (bytes == null || bytes.length != list.size() || Checksum.of(bytes) != list.crc()) {
+      throw new DamagedException(path + " is missing, or does not match the manifest");
+    }
+    Map<String, Item> items = new HashMap<>();
+    manifest.files().stream().skip(1).forEach(item -> items.put(item.name(), item));
+    Map<String, Entry> entries = new LinkedHashMap<>();
+    for (String line : new String(bytes, UTF_8).lines().toList()) {
+      Matcher parts = LINE.matcher(line);
+      Item item = parts.matches() ? items.get(parts.group(2)) : null;
+      if (item == null) {
+        throw new DamagedException(path + " has a line that names no file of the manifest");
+      }
+      entries.put(item.name(), new Entry(item, parts.group(1)));
+    }
+    return entries;
+  }
+}
