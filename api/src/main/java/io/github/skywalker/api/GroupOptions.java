@@ -20,6 +20,8 @@ import java.util.Set;
  */
 public final class GroupOptions {
 
+  private static final long DEFAULT_CHECKPOINT_BYTES = 256L << 20;
+
   private final Builder values;
 
   private GroupOptions(Builder builder) {
@@ -268,8 +270,8 @@ public final class GroupOptions {
    * by up to a quarter, so that groups do not take their checkpoints at the same time. Checkpoints
    * are taken only if all machines of the group support them.
    *
-   * <p>Default: 100,000. Decrease it for a shorter log and faster restarts. Increase it if
-   * checkpoints are expensive.
+   * <p>Default: 100,000, and {@linkplain #checkpointInstancesAfter more} after a large checkpoint.
+   * Decrease it for a shorter log and faster restarts. Increase it if checkpoints are expensive.
    */
   public long checkpointInstances() {
     return values.checkpointInstances;
@@ -280,10 +282,36 @@ public final class GroupOptions {
    * #checkpointInstances} is not reached first. The actual number varies at random by up to a
    * quarter.
    *
-   * <p>Default: 256 MiB.
+   * <p>Default: 256 MiB, and {@linkplain #checkpointBytesAfter more} after a large checkpoint.
    */
   public long checkpointBytes() {
     return values.checkpointBytes;
+  }
+
+  /**
+   * Returns the effective {@link #checkpointInstances}. The default grows by the same factor as
+   * that of {@link #checkpointBytesAfter}. A number that the program has set stays as it is.
+   *
+   * @param copiedBytes the size of the last checkpoint, without the files that it has linked
+   */
+  public long checkpointInstancesAfter(long copiedBytes) {
+    double factor = Math.max(1, (double) copiedBytes / DEFAULT_CHECKPOINT_BYTES);
+    return values.hasCheckpointInstances
+        ? values.checkpointInstances
+        : (long) (factor * values.checkpointInstances);
+  }
+
+  /**
+   * Returns the effective {@link #checkpointBytes}. The default grows to the bytes that the last
+   * checkpoint has copied, so that checkpoints write about as much as the log at most. A number
+   * that the program has set stays as it is.
+   *
+   * @param copiedBytes the size of the last checkpoint, without the files that it has linked
+   */
+  public long checkpointBytesAfter(long copiedBytes) {
+    return values.hasCheckpointBytes
+        ? values.checkpointBytes
+        : Math.max(values.checkpointBytes, copiedBytes);
   }
 
   /**
@@ -376,7 +404,9 @@ public final class GroupOptions {
     private Duration retryPeriod = Duration.ofMillis(100);
     private Duration maxElectionDelay = Duration.ofMillis(300);
     private long checkpointInstances = 100_000;
-    private long checkpointBytes = 256L << 20;
+    private boolean hasCheckpointInstances;
+    private long checkpointBytes = DEFAULT_CHECKPOINT_BYTES;
+    private boolean hasCheckpointBytes;
     private int keptCheckpoints = 2;
     private long keptInstances = 10_000;
     private long digestInstances = 100_000;
@@ -548,12 +578,14 @@ public final class GroupOptions {
     /** Sets {@link GroupOptions#checkpointInstances}: at least 1. */
     public Builder checkpointInstances(long instances) {
       this.checkpointInstances = Checks.atLeast("GroupOptions.checkpointInstances", instances, 1);
+      this.hasCheckpointInstances = true;
       return this;
     }
 
     /** Sets {@link GroupOptions#checkpointBytes}: at least 1 KiB. */
     public Builder checkpointBytes(long bytes) {
       this.checkpointBytes = Checks.atLeast("GroupOptions.checkpointBytes", bytes, 1 << 10);
+      this.hasCheckpointBytes = true;
       return this;
     }
 

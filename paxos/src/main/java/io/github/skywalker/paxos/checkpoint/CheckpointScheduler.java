@@ -156,9 +156,10 @@ public final class CheckpointScheduler {
     if (at < applier.heldUpTo() || applier.skips().span(at)) { // Rule K5.
       return;
     }
+    long copied = kept.copiedBytes();
     boolean due =
-        at - countsFrom >= share * options.checkpointInstances()
-            || bytes >= share * options.checkpointBytes()
+        at - countsFrom >= share * options.checkpointInstancesAfter(copied)
+            || bytes >= share * options.checkpointBytesAfter(copied)
             || spaceNeeded;
     if (due || !asked.isEmpty()) {
       take(replica.state().image());

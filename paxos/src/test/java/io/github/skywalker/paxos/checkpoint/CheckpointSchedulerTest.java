@@ -23,12 +23,15 @@ import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.WallClocks;
 import io.github.skywalker.paxos.runtime.GroupContext;
+import io.github.skywalker.storage.checkpoint.CheckpointManifest;
+import io.github.skywalker.storage.checkpoint.CheckpointManifest.Item;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.FileDisk;
 import io.github.skywalker.util.LogLines;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -38,7 +41,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The end of a group while one of its checkpoints is being taken. */
+/** When checkpoints are due, and the end of a group while one is being taken. */
 final class CheckpointSchedulerTest {
 
   private static final int GROUP = 7;
@@ -51,14 +54,18 @@ final class CheckpointSchedulerTest {
   private final ArrayDeque<Runnable> applyLoop = new ArrayDeque<>();
 
   private CheckpointScheduler scheduler;
+  private GroupCheckpoints kept;
 
   /** Creates the scheduler of a group that has executed one value. */
   @BeforeEach
   void create() throws IOException {
+    create(GroupOptions.builder(GROUP), 1);
+  }
+
+  private void create(GroupOptions.Builder group, long executed) throws IOException {
     Disk disk = new FileDisk();
     RunLoop loop = new DirectLoop();
-    GroupOptions options =
-        GroupOptions.builder(GROUP).membership(ALONE).machine(new Unclosable()).build();
+    GroupOptions options = group.membership(ALONE).machine(new Unclosable()).build();
     Replica replica =
         new Replica(
             new Replica.Options(1, 1, true, 10, 1000, 100, 100, 100, () -> 1000, 1),
@@ -67,7 +74,6 @@ final class CheckpointSchedulerTest {
             new Grants(1, 1, 0),
             WallClocks.unused(),
             new ElectionLimit(1));
-    replica.replayChosen(1, Value.NOOP);
     Applier applier =
         new Applier(
             GROUP,
@@ -77,8 +83,11 @@ final class CheckpointSchedulerTest {
             () -> 0,
             instance -> Value.NOOP,
             new IgnoredResults());
-    applier.add(1, Value.NOOP, 0, List.of(), Callers.NONE);
-    GroupCheckpoints kept = GroupCheckpoints.open(disk, directory, GROUP);
+    for (long instance = 1; instance <= executed; instance++) {
+      replica.replayChosen(instance, Value.NOOP);
+      applier.add(instance, Value.NOOP, 0, List.of(), Callers.NONE);
+    }
+    kept = GroupCheckpoints.open(disk, directory, GROUP);
     LogCleaner cleaner =
         new LogCleaner(options, kept, null, null, () -> 1, upTo -> {}, failed -> {});
     cleaner.pause(); // There is no log.
@@ -124,6 +133,45 @@ final class CheckpointSchedulerTest {
       assertEquals(1, taken.join());
       assertEquals(1, lines.count("ERROR", "Group 7", "machine 1001"), () -> "" + lines.texts());
     }
+  }
+
+  /** Starts a group whose checkpoint has 1 GiB, by its manifest. */
+  private void startWithLargeState(GroupOptions.Builder group) throws IOException {
+    List<Item> files = List.of(new Item("machine-1001/state", 1 << 30, 0));
+    Files.write(
+        Files.createDirectories(kept.directoryOf(1)).resolve("manifest"),
+        new CheckpointManifest(GROUP, 1, new byte[0], files).encode());
+    create(group, 2);
+    kept.manifest(1);
+  }
+
+  private long newestAfterDeciding(int mebibytes) {
+    scheduler.decided(mebibytes << 20);
+    scheduler.consider();
+    apply();
+    return scheduler.newest();
+  }
+
+  @Test
+  void theDefaultDistanceGrowsWithTheState() throws IOException {
+    startWithLargeState(GroupOptions.builder(GROUP));
+    assertEquals(1, newestAfterDeciding(767));
+    assertEquals(2, newestAfterDeciding(513));
+  }
+
+  @Test
+  void aDistanceThatTheProgramHasSetDoesNotGrow() throws IOException {
+    startWithLargeState(GroupOptions.builder(GROUP).checkpointBytes(256 << 20));
+    assertEquals(2, newestAfterDeciding(320));
+  }
+
+  @Test
+  void theDefaultNumberOfInstancesGrowsWithTheState() {
+    GroupOptions.Builder group = GroupOptions.builder(GROUP).machine(new Unclosable());
+    assertEquals(100_000, group.build().checkpointInstancesAfter(1));
+    assertEquals(400_000, group.build().checkpointInstancesAfter(1 << 30));
+    assertEquals(
+        100_000, group.checkpointInstances(100_000).build().checkpointInstancesAfter(1 << 30));
   }
 
   /** Runs each task at once. */

@@ -204,12 +204,12 @@ public final class GroupCheckpoints {
   }
 
   /**
-   * Returns the bytes that were written for the newest checkpoint: its size without the files that
-   * it shares. Returns 0 like {@link #newestBytes}.
+   * Returns the size of the newest checkpoint that was read or written, without the files that it
+   * has linked; 0 if there was none.
    */
   public long copiedBytes() {
     CheckpointSize known = measured;
-    return known != null && known.instance() == newest() ? known.copiedBytes() : 0;
+    return known == null ? 0 : known.copiedBytes();
   }
 
   /** Returns whether the newest checkpoint was read or written, and has immutable files. */
