@@ -121,11 +121,13 @@ public final class ManagedOptions {
   }
 
   /**
-   * The time after which a move that has not ended is cancelled. Its target then gets no move of
-   * that group for the same time, so the group goes to another node if there is one. Each timeout
-   * of a group doubles the time for its next move, so a large group is moved in the end.
+   * The time without progress after which a move is cancelled. Progress is a further mebibyte of a
+   * checkpoint, or a lag of the new replica that is smaller than ever before. Its target then gets
+   * no move of that group for the same time, so the group goes to another node if there is one.
+   * Each timeout of a group doubles the time for its next move.
    *
-   * <p>Default: 30 minutes. It should be longer than the copy of the largest group takes.
+   * <p>Default: 30 minutes. It should be longer than a node needs to verify and load the largest
+   * checkpoint.
    */
   public Duration moveTimeout() {
     return values.moveTimeout;

@@ -51,6 +51,7 @@ public final class CheckpointFetcher {
   private final Network network;
   private final NodeObserver observer;
   private final PieceWindow window;
+  private final FetchProgress ofNode;
   private final long periodNanos;
   private final LongPredicate hasRoomFor;
 
@@ -97,6 +98,7 @@ public final class CheckpointFetcher {
       Network network,
       NodeObserver observer,
       PieceBudget budget,
+      FetchProgress ofNode,
       long periodNanos,
       LongPredicate hasRoomFor) {
     this.group = group;
@@ -107,6 +109,7 @@ public final class CheckpointFetcher {
     this.network = network;
     this.observer = observer;
     this.window = new PieceWindow(budget);
+    this.ofNode = ofNode;
     this.periodNanos = periodNanos;
     this.hasRoomFor = hasRoomFor;
   }
@@ -114,6 +117,11 @@ public final class CheckpointFetcher {
   /** Returns the progress of the present transfer; null if there is none. Thread: any. */
   public GroupReport.@Nullable Fetching progress() {
     return progress;
+  }
+
+  private void setProgress(GroupReport.@Nullable Fetching transfer) {
+    progress = transfer;
+    ofNode.set(group.id(), transfer);
   }
 
   /**
@@ -241,7 +249,7 @@ public final class CheckpointFetcher {
   private void proceed(StagedCheckpoint into) {
     CheckpointManifest manifest = into.manifest();
     long total = manifest == null ? 0 : manifest.totalBytes();
-    progress = new GroupReport.Fetching(from, name.getInstance(), into.doneBytes(), total);
+    setProgress(new GroupReport.Fetching(from, name.getInstance(), into.doneBytes(), total));
     if (into.isComplete()) {
       seal(into);
       return;
@@ -361,12 +369,13 @@ public final class CheckpointFetcher {
     CheckpointManifest manifest = complete.manifest();
     int sender = from;
     staged = null;
-    progress = null;
+    setProgress(null);
     if (manifest == null) {
       return;
     }
     log.info(
-        "Group {}: received the checkpoint of instance {} from node {}, {} bytes, of which {} were sent.",
+        "Group {}: received the checkpoint of instance {} from node {}, {} bytes, of which {} were"
+            + " sent.",
         group.id(),
         manifest.instance(),
         sender,
@@ -385,7 +394,7 @@ public final class CheckpointFetcher {
     StagedCheckpoint left = staged;
     window.clear();
     staged = null;
-    progress = null;
+    setProgress(null);
     if (left != null) {
       try {
         left.close();
@@ -403,7 +412,7 @@ public final class CheckpointFetcher {
     StagedCheckpoint refused = staged;
     window.clear();
     staged = null;
-    progress = null;
+    setProgress(null);
     if (refused != null) {
       try {
         refused.discard();

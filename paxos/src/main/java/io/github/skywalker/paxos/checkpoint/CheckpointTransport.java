@@ -18,6 +18,7 @@ public final class CheckpointTransport {
   private final Loops loops;
   private final Network network;
   private final PieceBudget budget;
+  private final FetchProgress progress = new FetchProgress();
 
   public CheckpointTransport(NodeOptions options, World world, Loops loops, Network network) {
     this.options = options;
@@ -48,8 +49,13 @@ public final class CheckpointTransport {
         network,
         options.observer(),
         budget,
+        progress,
         retryNanos * RETRY_PERIODS,
         this::hasRoomFor);
+  }
+
+  public FetchProgress progress() {
+    return progress;
   }
 
   private boolean hasRoomFor(long bytes) {

@@ -71,6 +71,13 @@ public final class HeartbeatCodec {
         .build();
   }
 
+  /** Adds the progress of the sender's checkpoint transfers to an encoded heartbeat. */
+  public static Envelope withFetched(Envelope encoded, Map<Integer, Long> mebibytes) {
+    return encoded.toBuilder()
+        .setHeartbeat(encoded.getHeartbeat().toBuilder().putAllFetchedMebibytes(mebibytes))
+        .build();
+  }
+
   private static List<MachineVersionMark> write(VersionReport versions) {
     if (versions.isNone()) {
       return List.of();

@@ -2,6 +2,8 @@ package io.github.skywalker.paxos.managed;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.paxos.checkpoint.FetchProgress;
+import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.monitoring.PeerGroups;
 import io.github.skywalker.paxos.peers.Grants;
@@ -96,6 +98,25 @@ final class ClusterView {
         ? new Layout.Replica(node, false, 0)
         : new Layout.Replica(
             node, hosted.participation() == Participation.VOTES && isUp(node), hosted.chosenUpTo());
+  }
+
+  /** Returns how far the target of a group's move has come, as far as it has reported. */
+  MoveTimeouts.Position positionOfTarget(CatalogGroup row) {
+    int target = row.getMove().getTo();
+    long chosen = 0;
+    for (int member : row.getMembersList()) {
+      chosen = Math.max(chosen, replica(member, row.getId()).chosenUpTo());
+    }
+    long learned = replica(target, row.getId()).chosenUpTo();
+    return new MoveTimeouts.Position(fetchedMebibytes(target, row.getId()), learned, chosen);
+  }
+
+  private long fetchedMebibytes(int node, int group) {
+    Group own = node == self ? local(group) : null;
+    GroupCheckpointing checkpointing = own == null ? null : own.checkpointing();
+    return checkpointing == null
+        ? peers.fetchedMebibytes(node, group)
+        : FetchProgress.mebibytesOf(checkpointing.fetching().progress());
   }
 
   /** Whether a node has opened a replica of a group, as far as it has reported. */

@@ -9,12 +9,14 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Times the moves while this node leads the catalog. A new master begins to count again. Rule G8.
+ * Times the moves, from their last progress, while this node leads the catalog. A new master begins
+ * to count again. Rule G8.
  *
  * <p>Thread: management loop.
  */
@@ -23,6 +25,33 @@ final class MoveTimeouts implements Placement.Setbacks {
   private static final long MAX_NANOS = Duration.ofDays(3_650).toNanos();
 
   private static final Logger log = LoggerFactory.getLogger(MoveTimeouts.class);
+
+  /**
+   * How far the target of a move has come.
+   *
+   * @param fetchedMebibytes the part of a checkpoint that it has fetched
+   * @param learnedUpTo the last instance that it knows
+   * @param chosenUpTo the last instance that any member knows
+   */
+  record Position(long fetchedMebibytes, long learnedUpTo, long chosenUpTo) {}
+
+  /** The best positions of one move. A target that repeats its work makes no progress. */
+  private static final class Progress {
+    long fetchedMebibytes;
+    long learnedUpTo;
+    long lag = Long.MAX_VALUE;
+
+    /** Takes a position, and returns whether it is progress. */
+    boolean advance(Position position) {
+      long behind = Math.max(0, position.chosenUpTo - position.learnedUpTo);
+      boolean hasFetched = position.fetchedMebibytes > fetchedMebibytes;
+      boolean hasGained = position.learnedUpTo > learnedUpTo && behind < lag;
+      fetchedMebibytes = Math.max(fetchedMebibytes, position.fetchedMebibytes);
+      learnedUpTo = Math.max(learnedUpTo, position.learnedUpTo);
+      lag = hasGained ? behind : lag;
+      return hasFetched || hasGained;
+    }
+  }
 
   /** The attempts to change one membership of a group. */
   private static final class Attempts {
@@ -35,6 +64,7 @@ final class MoveTimeouts implements Placement.Setbacks {
     final Set<Integer> tried = new HashSet<>();
 
     @Nullable CatalogMove move;
+    Progress progress = new Progress();
     long deadline;
     boolean isOverdue;
     int timeouts;
@@ -53,6 +83,27 @@ final class MoveTimeouts implements Placement.Setbacks {
 
   void clear() {
     byGroup.clear();
+  }
+
+  /** Begins the time of each move again whose target has made progress. */
+  void noteProgress(CatalogState state, Function<CatalogGroup, Position> positions, long now) {
+    byGroup.forEach(
+        (id, attempts) -> {
+          CatalogGroup group = state.group(id);
+          if (group != null
+              && group.getMove().getTo() != 0
+              && Objects.equals(group.getMove(), attempts.move)
+              && !attempts.isOverdue
+              && attempts.progress.advance(positions.apply(group))) {
+            attempts.deadline = now + allowedNanos(attempts);
+          }
+        });
+  }
+
+  private long allowedNanos(Attempts attempts) {
+    return Math.min(
+        MAX_NANOS,
+        LongMath.saturatedMultiply(timeoutNanos, LongMath.saturatedPow(2, attempts.timeouts)));
   }
 
   /** Notes the present moves, and those whose time is over. */
@@ -76,12 +127,10 @@ final class MoveTimeouts implements Placement.Setbacks {
 
   private void update(Attempts attempts, @Nullable CatalogMove move, long now) {
     attempts.avoided.values().removeIf(until -> until - now <= 0);
-    long allowed =
-        Math.min(
-            MAX_NANOS,
-            LongMath.saturatedMultiply(timeoutNanos, LongMath.saturatedPow(2, attempts.timeouts)));
+    long allowed = allowedNanos(attempts);
     if (!Objects.equals(move, attempts.move)) {
       attempts.move = move;
+      attempts.progress = new Progress();
       attempts.deadline = now + allowed;
       attempts.isOverdue = false;
     } else if (move != null && !attempts.isOverdue && attempts.deadline - now <= 0) {
@@ -90,8 +139,9 @@ final class MoveTimeouts implements Placement.Setbacks {
       attempts.tried.add(move.getTo());
       attempts.avoided.put(move.getTo(), now + allowed);
       log.warn(
-          "Group {}: the move from node {} to node {} has not ended within {} s, and is cancelled."
-              + " Look at the health of these nodes, or increase ManagedOptions.moveTimeout.",
+          "Group {}: the move from node {} to node {} has made no progress for {} s, and is"
+              + " cancelled. Look at the health of these nodes, or increase"
+              + " ManagedOptions.moveTimeout.",
           move.getGroup(),
           move.getFrom(),
           move.getTo(),

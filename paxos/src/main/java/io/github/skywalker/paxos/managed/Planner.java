@@ -70,6 +70,7 @@ final class Planner {
       settledSites = List.of();
       return;
     }
+    timeouts.noteProgress(view.catalog(), view::positionOfTarget, now);
     long changes = machine.changes();
     boolean isSettled =
         !failed.check(now)

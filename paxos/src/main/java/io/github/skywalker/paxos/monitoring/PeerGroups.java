@@ -59,6 +59,9 @@ public final class PeerGroups {
     /** Whether the peer has failed to open some of its managed groups. */
     volatile boolean cannotOpen;
 
+    /** The mebibytes that the peer has fetched of checkpoints, by group. */
+    volatile Map<Integer, Long> fetched = Map.of();
+
     Peer(int boot) {
       this.boot = boot;
     }
@@ -129,6 +132,20 @@ public final class PeerGroups {
     if (peer != null && peer.boot == boot) {
       peer.cannotOpen = cannotOpen;
     }
+  }
+
+  /** Notes the mebibytes that a peer has fetched of checkpoints, by group. */
+  public void setFetched(int node, int boot, Map<Integer, Long> mebibytes) {
+    Peer peer = peers.get(node);
+    if (peer != null && peer.boot == boot) {
+      peer.fetched = mebibytes;
+    }
+  }
+
+  /** Returns the mebibytes that a peer has fetched of a checkpoint; 0 if it reports no transfer. */
+  public long fetchedMebibytes(int node, int group) {
+    Peer peer = peers.get(node);
+    return peer == null ? 0 : peer.fetched.getOrDefault(group, 0L);
   }
 
   /** Returns whether a peer lacks a group, and has failed to open some of its managed groups. */

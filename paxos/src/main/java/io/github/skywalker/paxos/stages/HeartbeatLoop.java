@@ -55,6 +55,7 @@ final class HeartbeatLoop {
   private final LogStore log;
   private final Runnable onBeat;
   private final BooleanSupplier cannotOpen;
+  private final Map<Integer, Long> fetched;
   private final VersionRaiser raiser;
 
   /** The groups whose progress the next heartbeat reports. */
@@ -79,13 +80,15 @@ final class HeartbeatLoop {
    * @param groups a view of the groups that are open on the node
    * @param onBeat runs after each heartbeat
    * @param cannotOpen whether this node has failed to open some of its managed groups
+   * @param fetched a view of the mebibytes that groups have fetched of checkpoints, to be reported
    */
   HeartbeatLoop(
       NodeResources resources,
       NodePeers peers,
       Map<Integer, Group> groups,
       Runnable onBeat,
-      BooleanSupplier cannotOpen) {
+      BooleanSupplier cannotOpen,
+      Map<Integer, Long> fetched) {
     this.peers = peers;
     this.heartbeats = peers.heartbeats;
     this.grants = peers.grants;
@@ -101,6 +104,7 @@ final class HeartbeatLoop {
     this.groups = groups;
     this.onBeat = onBeat;
     this.cannotOpen = cannotOpen;
+    this.fetched = fetched;
     this.raiser = new VersionRaiser(resources.nodeId(), groups);
   }
 
@@ -173,6 +177,9 @@ final class HeartbeatLoop {
         HeartbeatCodec.write(beat, log.syncedBatch(), peers.steadyClock.jumpMillis());
     if (cannotOpen.getAsBoolean()) {
       encoded = HeartbeatCodec.withCannotOpen(encoded);
+    }
+    if (!fetched.isEmpty()) {
+      encoded = HeartbeatCodec.withFetched(encoded, fetched);
     }
     network.sendFirst(node, peers.admission.addRefusals(encoded)); // Rule S1.
   }
@@ -259,9 +266,10 @@ final class HeartbeatLoop {
     long cost = Mailbox.cost(message);
     Heartbeats.Heartbeat heartbeat = HeartbeatCodec.read(message.getHeartbeat());
     boolean lacksGroups = message.getHeartbeat().getCannotOpen();
+    Map<Integer, Long> transfers = message.getHeartbeat().getFetchedMebibytesMap();
     loops
         .mailboxOfHeartbeats()
-        .offerFirst(from, cost, () -> answer(from, fromBoot, heartbeat, lacksGroups));
+        .offerFirst(from, cost, () -> answer(from, fromBoot, heartbeat, lacksGroups, transfers));
   }
 
   /** Receives the answer to a heartbeat. Thread: any. */
@@ -282,7 +290,12 @@ final class HeartbeatLoop {
             });
   }
 
-  private void answer(int from, int fromBoot, Heartbeats.Heartbeat heartbeat, boolean lacksGroups) {
+  private void answer(
+      int from,
+      int fromBoot,
+      Heartbeats.Heartbeat heartbeat,
+      boolean lacksGroups,
+      Map<Integer, Long> transfers) {
     if (stopped) {
       return;
     }
@@ -290,6 +303,7 @@ final class HeartbeatLoop {
     peerGroups.heard(
         from, fromBoot, heartbeat, isNew); // Before the grant, which the health check reads first.
     peerGroups.setCannotOpen(from, fromBoot, lacksGroups);
+    peerGroups.setFetched(from, fromBoot, transfers);
     Heartbeats.Grant grant = heartbeats.answer(from, fromBoot, heartbeat, clock.nanos());
     if (grant == null) {
       return;

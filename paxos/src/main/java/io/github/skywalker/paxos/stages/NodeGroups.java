@@ -86,8 +86,13 @@ public final class NodeGroups {
     this.clockWatch =
         new ClockWatch(options.self(), peers.clocks, clock, balancer, options.observer());
     this.fileCheck = new ImmutableFileCheck(resources, open.values());
+    Map<Integer, Long> fetched =
+        options.managed().isPresent()
+            ? services.peers().checkpoints().progress().mebibytes()
+            : Map.of();
     this.heartbeatLoop =
-        new HeartbeatLoop(resources, peers, open, this::afterBeat, monitors.health::cannotOpen);
+        new HeartbeatLoop(
+            resources, peers, open, this::afterBeat, monitors.health::cannotOpen, fetched);
     this.handlers = new GroupHandlers(resources, peers, open, heartbeatLoop);
     start();
   }
