@@ -35,6 +35,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,6 +86,8 @@ public final class ClusterBackup {
   private long bytesPerSecond = DEFAULT_BYTES_PER_SECOND;
   private Consumer<BackupProgress> progress = unused -> {};
 
+  private @Nullable Path base;
+
   private ClusterBackup(BackupSource source) {
     this.source = source;
   }
@@ -110,6 +113,19 @@ public final class ClusterBackup {
       throw new IllegalArgumentException("bytesPerSecond must be at least 1; got " + bytes);
     }
     this.bytesPerSecond = bytes;
+    return this;
+  }
+
+  /**
+   * Takes the {@linkplain io.github.skywalker.api.Checkpoint.Snapshot#isImmutable immutable files}
+   * that an earlier backup contains from there, as hard links, and reads only the others from the
+   * cluster. Both backups are complete, and either may be deleted. A file that is damaged or cannot
+   * be linked, as on another volume, is read from the cluster. Default: no such backup.
+   *
+   * @param earlier the directory of a complete backup; it is not changed
+   */
+  public ClusterBackup base(Path earlier) {
+    this.base = earlier.toAbsolutePath().normalize();
     return this;
   }
 
@@ -166,10 +182,13 @@ public final class ClusterBackup {
    *     BackupManifest#FILE}
    * @throws IncompleteBackupException if the backup of a managed cluster lacks groups. The
    *     directory then keeps the other groups.
-   * @throws IOException if the directory cannot be used or has too little space, or if the state of
-   *     a group cannot be read; the message names the group
+   * @throws IOException if the directory cannot be used or has too little space, if the {@link
+   *     #base} is no backup, or if the state of a group cannot be read; the message names the group
    */
   public BackupManifest writeTo(Path directory) throws IOException {
+    if (base != null) {
+      var unused = BackupManifest.read(base);
+    }
     try (TargetDirectory target = TargetDirectory.open(directory)) {
       byte[] id = new byte[ID_BYTES];
       new SecureRandom().nextBytes(id);
@@ -350,15 +369,20 @@ public final class ClusterBackup {
     byte[] manifest = readManifest(group, instance);
     int checksum = Checksum.of(manifest);
     CheckpointManifest content = CheckpointManifest.decode(manifest);
-    target.requireSpace(content.totalBytes());
+    GroupCheckpoints place = GroupCheckpoints.open(target.disk(), target.path(), group);
     StagedCheckpoint staged =
         StagedCheckpoint.open(
-            GroupCheckpoints.open(target.disk(), target.path(), group),
+            place,
+            base == null ? place : GroupCheckpoints.openReadOnly(base, group),
             instance,
             checksum,
             manifest.length);
     try {
       staged.write(0, 0, manifest);
+      while (!staged.isPlanned()) {
+        var unused = copyPiece(group, instance, staged);
+      }
+      target.requireSpace(staged.lackedBytes());
       do {
         copyFiles(group, instance, staged, done -> copied.bytes(content.totalBytes(), done));
       } while (!staged.seal());
@@ -373,16 +397,22 @@ public final class ClusterBackup {
       throws IOException {
     Pace pace = new Pace(bytesPerSecond);
     while (!into.isComplete()) {
-      int file = into.file();
-      long offset = into.offset();
-      int length = (int) Math.min(PIECE_BYTES, into.sizeOf(file) - offset);
-      byte[] piece = read(group, instance, file, offset, length);
-      if (!into.write(file, offset, piece)) {
-        throw new UnreadableException(new IOException("the node has sent no data"));
-      }
+      int bytes = copyPiece(group, instance, into);
       copied.accept(into.doneBytes());
-      pace.await(piece.length);
+      pace.await(bytes);
     }
+  }
+
+  /** Copies the next piece, and returns its length. */
+  private int copyPiece(int group, long instance, StagedCheckpoint into) throws IOException {
+    int file = into.file();
+    long offset = into.offset();
+    int length = (int) Math.min(PIECE_BYTES, into.sizeOf(file) - offset);
+    byte[] piece = read(group, instance, file, offset, length);
+    if (!into.write(file, offset, piece)) {
+      throw new UnreadableException(new IOException("the node has sent no data"));
+    }
+    return piece.length;
   }
 
   private byte[] readManifest(int group, long instance) throws IOException {

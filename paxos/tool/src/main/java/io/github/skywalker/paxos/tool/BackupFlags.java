@@ -7,6 +7,7 @@ import io.github.skywalker.storage.disk.Directories;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The command line options of a backup, and the backup itself. */
@@ -20,6 +21,12 @@ public final class BackupFlags {
       required = true,
       description = "an empty directory, or a new one")
   private Path target = Path.of("");
+
+  @Option(
+      names = "--base",
+      paramLabel = "DIR",
+      description = "an earlier backup on the same volume, whose immutable files are linked")
+  private @Nullable Path base;
 
   @Option(
       names = "--rate",
@@ -45,8 +52,12 @@ public final class BackupFlags {
   /** Writes the backup, and prints its progress and its size. */
   public void write(BackupSource source, PrintWriter out) throws IOException {
     Path directory = check();
+    ClusterBackup backup = ClusterBackup.of(source);
+    if (base != null) {
+      backup.base(Directories.resolve(base));
+    }
     BackupManifest content =
-        ClusterBackup.of(source)
+        backup
             .bytesPerSecond((long) mebibytes << 20)
             .onProgress(new ProgressLines(out)::show)
             .writeTo(directory);
