@@ -13,8 +13,10 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.stages.LogWatch;
+import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.util.LogLines;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,6 +42,7 @@ final class DiskSpaceTest {
   private static final int SEGMENT_BYTES = 2 << 20;
   private static final long RESERVE_BYTES = 4 << 20;
   private static final long SMALL_DISK_BYTES = 32 << 20;
+  private static final int LARGE_STATE_BYTES = 12 << 20;
   private static final int VALUE_BYTES = 4 << 10;
   private static final int IN_FLIGHT = 1_024;
 
@@ -54,6 +57,9 @@ final class DiskSpaceTest {
   /** A machine whose state is the number of executed proposals. */
   private static final class Counter implements StateMachine {
     private final AtomicLong executed = new AtomicLong();
+
+    /** The disk on which each checkpoint gets a large file; null for small checkpoints. */
+    private volatile Disk ballast;
 
     @Override
     public int machineId() {
@@ -76,6 +82,11 @@ final class DiskSpaceTest {
                 @Override
                 public void writeTo(Path to) throws IOException {
                   Files.writeString(to.resolve("executed"), Long.toString(now));
+                  if (ballast != null) {
+                    try (Disk.DiskFile file = ballast.open(to.resolve("ballast"))) {
+                      file.write(ByteBuffer.allocate(LARGE_STATE_BYTES), 0);
+                    }
+                  }
                 }
 
                 @Override
@@ -151,6 +162,37 @@ final class DiskSpaceTest {
       assertTrue(log.count("WARN", "take checkpoints early") > 0);
     }
     assertEquals(Map.of(Status.OK, (100 << 20) / VALUE_BYTES), statuses);
+  }
+
+  /** Three checkpoints leave no room for a fourth, and later the log would take that room. */
+  @Test
+  void aLargeStateKeepsTheRoomForItsNextCheckpoint() throws Exception {
+    prepare(1);
+    HookedWorld world = cluster.world(1);
+    world.diskBytes = 4L * LARGE_STATE_BYTES;
+    Counter counter = new Counter();
+    counter.ballast = world.disk();
+    cluster.groupOptions =
+        group ->
+            group
+                .machine(counter)
+                .maxProposalBytes(64 << 10)
+                .maxValueBytes(64 << 10)
+                .keptCheckpoints(3);
+    cluster.startFounders();
+    for (int i = 0; i < 3; i++) {
+      load(cluster.master(), VALUE_BYTES, 1);
+      cluster.node(1).control().local().checkpoint(0).get(60, TimeUnit.SECONDS);
+    }
+    statuses.clear();
+    load(1, SEGMENT_BYTES, FEW_IN_FLIGHT);
+    for (int i = 0; i < 15; i++) {
+      load(1, SEGMENT_BYTES, FEW_IN_FLIGHT);
+      await(
+          () ->
+              world.diskBytes - world.usedPages.bytes() >= LARGE_STATE_BYTES + 3L * SEGMENT_BYTES);
+    }
+    assertEquals(Map.of(Status.OK, 16 * SEGMENT_BYTES / VALUE_BYTES), statuses);
   }
 
   /** This load does not wait, so a node pauses if one of its checkpoints is slow. */

@@ -539,6 +539,16 @@ public final class Journal implements LogStore {
   }
 
   @Override
+  public void keepRoom(long bytes) {
+    files.keepRoom(bytes);
+  }
+
+  @Override
+  public boolean isDiskNearlyFull() {
+    return nearLimit && files.wasDiskNearlyFull();
+  }
+
+  @Override
   public long spareBytes() throws IOException {
     return files.spareBytes();
   }

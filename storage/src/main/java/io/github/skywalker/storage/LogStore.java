@@ -119,6 +119,17 @@ public interface LogStore extends Closeable {
   }
 
   /**
+   * Sets the space that the next checkpoint needs. The disk counts as nearly full before the log
+   * grows into that space. Thread: any.
+   */
+  default void keepRoom(long bytes) {}
+
+  /** Returns whether the disk was nearly full when the log last looked. Thread: any. */
+  default boolean isDiskNearlyFull() {
+    return false;
+  }
+
+  /**
    * Returns the number of the newest appended batch. A record that contains this number was created
    * after all batches up to this number were appended.
    */

@@ -55,6 +55,8 @@ final class SegmentFiles {
   private final RunLoop background;
   private final OpenFiles open;
   private final ArrayDeque<SegmentFile> free = new ArrayDeque<>();
+  private volatile long roomBytes;
+  private volatile boolean wasDiskNearlyFull;
 
   /**
    * Locked while files are created and deleted in the background, so that {@link #close} waits for
@@ -274,11 +276,30 @@ final class SegmentFiles {
     return unused;
   }
 
-  /** Returns whether the log is near its maximum size or near the disk reserve. */
+  /** See {@link LogStore#keepRoom}. */
+  void keepRoom(long bytes) {
+    roomBytes = bytes;
+  }
+
+  /** Returns whether the last {@link #isNearLimit} has found too little free space. */
+  boolean wasDiskNearlyFull() {
+    return wasDiskNearlyFull;
+  }
+
+  /**
+   * Returns whether the log is near its maximum size, the disk reserve, or the room for the next
+   * checkpoint. That checkpoint may use half of the reserve, but not the free files of the log.
+   */
   synchronized boolean isNearLimit() throws IOException {
     long unused = unusedBytes();
-    return totalBytes - unused > maxLogBytes - maxLogBytes / SPARE_SHARE
-        || usableBytes() + unused - reserveBytes < (long) LOW_SEGMENTS * segmentBytes;
+    long usable = usableBytes();
+    long low = (long) LOW_SEGMENTS * segmentBytes;
+    long beyondReserve = roomBytes - reserveBytes / 2;
+    wasDiskNearlyFull =
+        usable + unused - reserveBytes < low
+            || (beyondReserve > 0
+                && usable + Math.min(unused, low) - reserveBytes - beyondReserve < low);
+    return wasDiskNearlyFull || totalBytes - unused > maxLogBytes - maxLogBytes / SPARE_SHARE;
   }
 
   /** Returns the free disk space, minus the space that existing files will still use. */

@@ -23,6 +23,7 @@ import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,8 +83,14 @@ public final class CheckpointScheduler {
   /** Whether the log must free space, so that the next checkpoint is due at once. */
   private volatile boolean spaceNeeded;
 
-  /** The size of the last checkpoint since the start; 0 if there was none. */
-  private long lastBytes;
+  /**
+   * Whether a checkpoint has ended since the start. The first one is tried with any free space,
+   * because the state may have become smaller.
+   */
+  private boolean hasTried;
+
+  /** Whether a task of {@link #dropOld} waits. */
+  private final AtomicBoolean isDropping = new AtomicBoolean();
 
   /** Whether the last checkpoint has failed, and when. */
   private boolean lastFailed;
@@ -201,10 +208,46 @@ public final class CheckpointScheduler {
   public void freeSpace() {
     cleaner.cleanAll();
     boolean wanted = !running && !pauses() && cleaner.needsCheckpoint();
-    if (wanted && cleaner.hasRoomFor(lastBytes + lastBytes / 4)) {
+    if (wanted && cleaner.hasRoomFor(hasTried ? roomBytes() : 0)) {
       spaceNeeded = true;
       consider();
     }
+  }
+
+  /** Returns the space that the next checkpoint probably needs. Thread: any. */
+  public long roomBytes() {
+    long copied = kept.copiedBytes();
+    return copied + copied / 4;
+  }
+
+  /** Returns the approximate size of the checkpoints that {@link #dropOld} deletes. Thread: any. */
+  public long oldBytes() {
+    return kept.newestBytes() * Math.max(0, kept.instances().size() - 1);
+  }
+
+  /**
+   * Deletes all checkpoints except the newest one and those in use, and the log that the newest one
+   * covers. Rule C13. Thread: any.
+   */
+  public void dropOld() {
+    if (isDropping.compareAndSet(false, true)) {
+      background.execute(
+          () -> {
+            isDropping.set(false);
+            if (!closed && !kept.isDamaged() && !cleaner.isPaused()) {
+              keepOnlyNewest();
+            }
+          });
+    }
+  }
+
+  private void keepOnlyNewest() {
+    try {
+      kept.keep(1, inUse::mustKeep);
+    } catch (IOException failed) {
+      log.warn("Group {}: old checkpoints could not be deleted.", options.id(), failed);
+    }
+    cleaner.cleanAll();
   }
 
   private void refuseAll(String reason) {
@@ -320,7 +363,6 @@ public final class CheckpointScheduler {
   private void written(
       CheckpointManifest manifest, long began, List<CompletableFuture<Long>> waiting) {
     Duration time = Duration.ofNanos(Math.max(0, clock.nanos() - began));
-    lastBytes = manifest.totalBytes();
     observer.checkpointed(options.id(), manifest.instance(), manifest.totalBytes(), time);
     String text =
         String.format(
@@ -374,6 +416,7 @@ public final class CheckpointScheduler {
 
   private void over() {
     running = false;
+    hasTried = true;
     spaceNeeded = false;
     List<Runnable> waiting = whenEnded;
     whenEnded = new ArrayList<>();

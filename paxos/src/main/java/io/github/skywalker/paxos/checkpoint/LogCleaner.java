@@ -67,6 +67,10 @@ public final class LogCleaner {
     paused = true;
   }
 
+  synchronized boolean isPaused() {
+    return paused;
+  }
+
   /** Ends a {@link #pause}. */
   public synchronized void resume() {
     paused = false;

@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.stages;
 
 import io.github.skywalker.api.Member;
+import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.group.Group;
@@ -11,7 +12,9 @@ import io.github.skywalker.storage.LogWriter;
 import io.github.skywalker.util.Clock;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,12 +48,18 @@ public final class LogWatch {
   /** For how long the log may wait for space that cleaning frees, before the groups pause. */
   private static final long MAX_CLEANING_NANOS = 1_000_000_000;
 
+  /** Old checkpoints stay on a full disk if all together are smaller than this. */
+  private static final long MIN_OLD_BYTES = 1 << 20;
+
   private final Member self;
   private final LogWriter writer;
   private final LogStore store;
   private final Collection<Group> groups;
   private final Loops loops;
   private final Clock clock;
+
+  /** The newest batch of the log when the room for checkpoints was last set. */
+  private long roomSetAtBatch = -1;
 
   /** When the next check is due. */
   private long dueAt;
@@ -104,6 +113,7 @@ public final class LogWatch {
       awakeSince = now;
     }
     checkLater();
+    keepRoom();
     freeSpace();
     long blocked = Math.min(writer.blockedNanos(), now - awakeSince);
     logSlowWrite(blocked);
@@ -118,25 +128,50 @@ public final class LogWatch {
     }
   }
 
+  /** Keeps the room for the largest next checkpoint, at the cost of old ones. Rule C13. */
+  private void keepRoom() {
+    if (store.newestBatch() != roomSetAtBatch) { // An idle node does not visit its groups.
+      roomSetAtBatch = store.newestBatch();
+      store.keepRoom(schedulers().mapToLong(CheckpointScheduler::roomBytes).max().orElse(0));
+    }
+    if ((store.isDiskNearlyFull() || writer.lackOfSpace() != null)
+        && schedulers().mapToLong(CheckpointScheduler::oldBytes).sum() >= MIN_OLD_BYTES) {
+      logCleaning();
+      schedulers().filter(each -> each.oldBytes() > 0).forEach(CheckpointScheduler::dropOld);
+    }
+  }
+
+  private Stream<CheckpointScheduler> schedulers() {
+    return groups.stream()
+        .map(Group::checkpointing)
+        .filter(Objects::nonNull)
+        .map(GroupCheckpointing::checkpoints);
+  }
+
   /** Asks the groups that keep the most log space in use to clean their logs. */
   private void freeSpace() {
     Set<Integer> holders = store.groupsToClean();
     if (holders.isEmpty()) {
       return;
     }
-    if (!cleaningLogged) {
-      cleaningLogged = true;
-      log.warn(
-          "Node {}: the log is near NodeOptions.maxLogBytes, or the disk near diskReserveBytes."
-              + " From now on, groups take checkpoints early when space is needed, and delete the"
-              + " part of the log that these cover. Nodes that lag may then need checkpoints.",
-          self);
-    }
+    logCleaning();
     for (Group group : groups) {
       GroupCheckpointing checkpointing = group.checkpointing();
       if (checkpointing != null && holders.contains(group.id())) {
         loops.ofGroup(group.id()).execute(checkpointing.checkpoints()::freeSpace);
       }
+    }
+  }
+
+  private void logCleaning() {
+    if (!cleaningLogged) {
+      cleaningLogged = true;
+      log.warn(
+          "Node {}: the log is near NodeOptions.maxLogBytes, or the disk near diskReserveBytes and"
+              + " the room for the next checkpoint. From now on, groups take checkpoints early when"
+              + " space is needed, and delete older ones and the part of the log that they cover."
+              + " Nodes that lag may then need checkpoints.",
+          self);
     }
   }
 
