@@ -69,12 +69,14 @@ final class Standing {
               + ", and serves no clients. Stop it. To add it again, "
               + HOW_TO_ADD);
     }
-    if (present.members().isEmpty() || !isReady) {
+    // A duplicate is not ready for a moment whenever it lags, and its advice must stay.
+    if (present.members().isEmpty() || (!isReady && !isDuplicate)) {
       return Optional.of(whyNotCaughtUp());
     }
     return formerNode(present)
         .filter(former -> isDuplicate || !settings.isObserver())
-        .map(this::whyNotReplaced);
+        .map(this::whyNotReplaced)
+        .or(() -> isReady ? Optional.empty() : Optional.of(whyNotCaughtUp()));
   }
 
   private Optional<Member> formerNode(Membership present) {
@@ -117,7 +119,8 @@ final class Standing {
     Membership present = node.membership(group);
     boolean isMember = present.contains(node.self().nodeId());
     Optional<Member> former = formerNode(present);
-    isDuplicate = former.isPresent() && reader.readOf(former.get()).isPresent();
+    isDuplicate =
+        (isReady || isDuplicate) && former.isPresent() && reader.readOf(former.get()).isPresent();
     isStranger =
         !isMember
             && !isReady
