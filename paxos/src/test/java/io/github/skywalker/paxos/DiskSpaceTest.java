@@ -186,8 +186,9 @@ final class DiskSpaceTest {
     }
     statuses.clear();
     load(1, SEGMENT_BYTES, FEW_IN_FLIGHT);
-    for (int i = 0; i < 15; i++) {
-      load(1, SEGMENT_BYTES, FEW_IN_FLIGHT);
+    // The steps are small, so that the last checkpoint still fits when the load begins to wait.
+    for (int i = 0; i < 60; i++) {
+      load(1, SEGMENT_BYTES / 4, FEW_IN_FLIGHT);
       await(
           () ->
               world.diskBytes - world.usedPages.bytes() >= LARGE_STATE_BYTES + 3L * SEGMENT_BYTES);

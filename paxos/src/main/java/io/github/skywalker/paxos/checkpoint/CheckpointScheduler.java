@@ -208,7 +208,8 @@ public final class CheckpointScheduler {
   public void freeSpace() {
     cleaner.cleanAll();
     boolean wanted = !running && !pauses() && cleaner.needsCheckpoint();
-    if (wanted && cleaner.hasRoomFor(hasTried ? roomBytes() : 0)) {
+    // A fast load may have used the margin of roomBytes, and only a checkpoint frees space.
+    if (wanted && cleaner.hasRoomFor(hasTried ? kept.copiedBytes() : 0)) {
       spaceNeeded = true;
       consider();
     }
