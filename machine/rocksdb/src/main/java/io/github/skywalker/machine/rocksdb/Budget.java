@@ -131,6 +131,7 @@ final class Budget {
         .setAllowFAllocate(false)
         .setAvoidFlushDuringShutdown(true) // That flush would wait for compactions.
         .setInfoLogLevel(InfoLogLevel.ERROR_LEVEL)
+        .setMaxManifestFileSize(4 << 20) // Each checkpoint copies this file.
         .setKeepLogFileNum(1)
         .setMaxLogFileSize(1 << 20)
         .setStatsDumpPeriodSec(0)

@@ -1,15 +1,11 @@
 package io.github.skywalker.machine.rocksdb;
 
-import com.google.common.io.ByteStreams;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.github.skywalker.paxos.DataPaths;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -84,11 +80,7 @@ final class DatabaseFiles {
     delete(sibling(".damaged"));
     Path next = Files.createDirectory(sibling(".new"));
     if (copied != null) {
-      for (Path file : copy(copied, next)) {
-        try (FileChannel written = FileChannel.open(file, StandardOpenOption.WRITE)) {
-          written.force(true);
-        }
-      }
+      TableFiles.share(copied, next);
     }
     Files.move(next, directory);
     Files.deleteIfExists(sibling(".rebuild"));
@@ -137,21 +129,6 @@ final class DatabaseFiles {
 
   private Path sibling(String suffix) {
     return directory.resolveSibling(directory.getFileName() + suffix);
-  }
-
-  /** Copies the files of a directory into another one, and returns the copies. */
-  static List<Path> copy(Path from, Path to) throws IOException {
-    List<Path> copies = new ArrayList<>();
-    for (Path file : MoreFiles.listFiles(from)) {
-      Path copy = to.resolve(file.getFileName().toString());
-      try (FileChannel in = FileChannel.open(file);
-          FileChannel out =
-              FileChannel.open(copy, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-        ByteStreams.copy(in, out);
-      }
-      copies.add(copy);
-    }
-    return copies;
   }
 
   static void delete(Path tree) throws IOException {

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files of a database at one moment, for a checkpoint. The checkpoint gets copies, because it
- * must survive damage to the database. Thread: any.
+ * The files of a database at one moment, for a checkpoint. The checkpoint shares the tables with
+ * the database. Thread: any.
  */
 final class FileSnapshot implements Checkpoint.Snapshot {
   private static final Logger log = LoggerFactory.getLogger(FileSnapshot.class);
@@ -49,13 +49,18 @@ final class FileSnapshot implements Checkpoint.Snapshot {
     try {
       linked.join();
       Path copy = Files.createDirectory(directory.resolve(DIRECTORY));
-      DatabaseFiles.copy(links, copy);
+      TableFiles.share(links, copy);
       database.db().verify(copy);
     } catch (DamageException damage) {
       throw requireNonNull(database.fail(damage).getCause());
     } catch (CompletionException failed) {
       throw new IOException(Throwables.getRootCause(failed).getMessage(), failed);
     }
+  }
+
+  @Override
+  public boolean isImmutable(String name) {
+    return TableFiles.isTable(name);
   }
 
   @Override

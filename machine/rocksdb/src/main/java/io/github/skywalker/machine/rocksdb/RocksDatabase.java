@@ -299,7 +299,7 @@ public final class RocksDatabase implements AutoCloseable {
   }
 
   /**
-   * Closes this database, and replaces it by a copy of a checkpoint.
+   * Closes this database, and replaces it by the state in a checkpoint.
    *
    * @param checkpoint a directory that a snapshot of {@link #capture} has written
    * @return the new database

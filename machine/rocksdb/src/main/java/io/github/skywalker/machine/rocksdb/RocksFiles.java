@@ -16,7 +16,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.Checkpoint;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.FlushOptions;
@@ -109,11 +108,11 @@ final class RocksFiles {
   }
 
   private interface Use<T extends @Nullable Object> {
-    T run() throws RocksDBException;
+    T run() throws IOException, RocksDBException;
   }
 
   private interface Call {
-    void run() throws RocksDBException;
+    void run() throws IOException, RocksDBException;
   }
 
   private void call(Call call) throws IOException {
@@ -419,41 +418,14 @@ final class RocksFiles {
    * No write may run at the same time.
    */
   void link(Path links) throws IOException {
-    try (NativePath target = NativePath.of(links)) {
-      repeat(
-          () -> {
-            flushBuffers(WAITING_FLUSH);
-            requireNoCompactionBacklog();
-            try (Checkpoint checkpoint = Checkpoint.create(db)) {
-              checkpoint.createCheckpoint(target.toString());
-            }
-          },
-          OnFullDisk.FAIL);
-    }
+    repeat(() -> flushBuffers(WAITING_FLUSH), OnFullDisk.FAIL);
+    call(() -> TableFiles.capture(db, directory, links));
   }
 
-  /**
-   * A checkpoint of RocksDB waits until one more file would not delay writes. Nothing could end
-   * that wait if the compaction lacks space, so {@link #repeat} waits instead.
-   */
-  private void requireNoCompactionBacklog() throws RocksDBException {
-    int files = Integer.parseInt(db.getProperty("rocksdb.num-files-at-level0"));
-    long bytes = db.getLongProperty("rocksdb.estimate-pending-compaction-bytes");
-    if (files + 1 >= options.level0SlowdownWritesTrigger()
-        || bytes >= options.softPendingCompactionBytesLimit()) {
-      throw new RocksDBException(
-          new Status(Status.Code.TryAgain, Status.SubCode.None, "the compaction is behind"));
-    }
-  }
-
-  /** Verifies all checksums in a directory that {@link #link} has created. */
-  void verify(Path links) throws IOException {
-    try (NativePath source = NativePath.of(links);
-        Options reading = budget.options();
-        RocksDB copy = RocksDB.openReadOnly(reading, source.toString())) {
-      copy.verifyChecksum();
-    } catch (RocksDBException failure) {
-      throw RocksFailure.translate(failure);
+  /** See {@link TableFiles#verifyNew}. */
+  void verify(Path checkpoint) throws IOException {
+    try (Options reading = budget.options()) {
+      TableFiles.verifyNew(checkpoint, reading);
     }
   }
 

@@ -10,9 +10,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.io.MoreFiles;
+import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.util.Await;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -231,5 +234,58 @@ class RocksDatabaseTest {
     KeySort.sort(sorted);
 
     assertArrayEquals(expected, sorted);
+  }
+
+  private Path checkpoint(RocksDatabase database, long instance) throws IOException {
+    database.put(bytes("key " + instance), noise(100_000));
+    database.commit(instance);
+    Path target = Files.createDirectory(directory.resolve("checkpoint-" + instance));
+    try (Checkpoint.Snapshot snapshot = database.capture()) {
+      snapshot.writeTo(target);
+    }
+    return target;
+  }
+
+  private static void damage(Path table) throws IOException {
+    try (RandomAccessFile file = new RandomAccessFile(table.toFile(), "rw")) {
+      file.seek(50_000);
+      file.writeLong(0);
+    }
+  }
+
+  @Test
+  void aCheckpointAndARestoredDatabaseShareTheTables() throws IOException {
+    RocksDatabase database = open(0);
+    RocksDatabase restored = open(1).restore(checkpoint(database, 1));
+
+    assertTrue(Files.isSameFile(tables(0).get(0), tables(1).get(0)));
+    assertArrayEquals(database.get(bytes("key 1")), restored.get(bytes("key 1")));
+  }
+
+  @Test
+  @EnabledOnOs(
+      value = {OS.LINUX, OS.MAC},
+      disabledReason = "needs the number of links")
+  void aCheckpointReadsOnlyNewTablesAlsoAfterARestart() throws IOException {
+    try (RocksDatabase first = open(0)) {
+      checkpoint(first, 1);
+    }
+    RocksDatabase database = open(0);
+    damage(tables(0).get(0));
+
+    assertTrue(RocksDatabase.isCheckpoint(checkpoint(database, 2)));
+  }
+
+  @Test
+  void aDamagedNewTableGetsIntoNoCheckpoint() throws IOException {
+    RocksDatabase database = open(0);
+    database.put(bytes("key"), noise(100_000));
+    database.commit(1);
+    database.flush();
+    damage(tables(0).get(0));
+
+    IOException failure = assertThrows(IOException.class, () -> checkpoint(database, 2));
+
+    assertTrue(failure.getMessage().contains("will be rebuilt"), failure::getMessage);
   }
 }

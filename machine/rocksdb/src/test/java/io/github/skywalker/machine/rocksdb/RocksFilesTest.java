@@ -187,12 +187,19 @@ class RocksFilesTest {
 
   @Test
   @Tag("extended")
-  void withoutSpaceForACompactionACheckpointFails() throws Exception {
+  void aCheckpointDoesNotWaitForACompactionThatLacksSpace() throws Exception {
     withoutSpaceForACompaction(
         DELAYING_FILES,
         db -> {
           db.write(change(1), 2); // RocksDB delays a write by the size of the previous one.
-          assertFails(start(() -> db.link(directory.resolve("links"))));
+          Path links = directory.resolve("links");
+          start(() -> db.link(links)).get(60, SECONDS);
+          RocksFiles captured = new DatabaseFiles(links, budget).open();
+          try {
+            assertEquals(2, captured.storedInstance());
+          } finally {
+            captured.close();
+          }
         });
   }
 
@@ -249,7 +256,7 @@ class RocksFilesTest {
         }
         Files.delete(filler);
         flush.get(60, SECONDS);
-        DatabaseFiles.copy(database(), Files.createDirectory(directory.resolve("killed")));
+        TableFiles.share(database(), Files.createDirectory(directory.resolve("killed")));
       } finally {
         db.close();
       }
