@@ -33,6 +33,10 @@
       <artifactId>skywalker-client</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-rocksdb</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -59,6 +63,17 @@
         <configuration>
           <!-- Keeps the jar of the module without dependencies, which the module "peers" uses. -->
           <outputFile>${project.build.directory}/benchmark.jar</outputFile>
+          <filters combine.children="append">
+            <!-- The command "store" needs Linux with glibc. Each further library would slow the build down. -->
+            <filter>
+              <artifact>org.rocksdb:rocksdbjni</artifact>
+              <includes>
+                <include>org/**</include>
+                <include>librocksdbjni-linux64.so</include>
+                <include>librocksdbjni-linux-aarch64.so</include>
+              </includes>
+            </filter>
+          </filters>
         </configuration>
       </plugin>
     </plugins>

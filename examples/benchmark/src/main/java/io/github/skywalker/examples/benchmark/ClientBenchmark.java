@@ -5,6 +5,7 @@ import io.github.skywalker.client.Client;
 import io.github.skywalker.client.RemoteGroup;
 import io.github.skywalker.examples.benchmark.load.Generator;
 import io.github.skywalker.examples.benchmark.load.LoadTotals;
+import io.github.skywalker.examples.benchmark.meter.Figures;
 import io.github.skywalker.examples.benchmark.system.ManagedNodes;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -22,12 +22,18 @@ import picocli.CommandLine.Option;
 
 /**
  * The command line program, with the commands {@code run}, {@code sweep}, {@code limit}, {@code
- * table}, {@code reads}, {@code idle}, {@code failover}, {@code overload} and {@code managed}.
+ * table}, {@code reads}, {@code idle}, {@code failover}, {@code overload}, {@code managed} and
+ * {@code store}.
  */
 @Command(
     name = "benchmark",
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {FailoverCommand.class, ManagedCommand.class, TableCommand.class},
+    subcommands = {
+      FailoverCommand.class,
+      ManagedCommand.class,
+      StoreCommand.class,
+      TableCommand.class
+    },
     mixinStandardHelpOptions = true,
     description = "Measures the library, and compares it with the limits of this machine.")
 public final class Main {
@@ -55,7 +61,7 @@ public final class Main {
     String version = "benchmark " + PaxosNode.version();
     program.getCommandSpec().version(version);
     for (CommandLine command : program.getSubcommands().values()) {
-      command.getCommandSpec().version(version);
+      withVersion(command);
     }
     return program;
   }

@@ -5,6 +5,7 @@ import io.github.skywalker.examples.benchmark.load.Load;
 import io.github.skywalker.examples.benchmark.load.LoadTotals;
 import io.github.skywalker.examples.benchmark.load.Sample;
 import io.github.skywalker.examples.benchmark.load.Workload;
+import io.github.skywalker.examples.benchmark.meter.Figures;
 import io.github.skywalker.examples.benchmark.meter.Waiting;
 import io.github.skywalker.examples.benchmark.system.Endpoint;
 import io.github.skywalker.examples.benchmark.system.Endpoints;

@@ -2,6 +2,7 @@ package io.github.skywalker.examples.benchmark;
 
 import io.github.skywalker.examples.benchmark.load.Workload;
 import io.github.skywalker.examples.benchmark.load.WorkloadOptions;
+import io.github.skywalker.examples.benchmark.meter.Figures;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;

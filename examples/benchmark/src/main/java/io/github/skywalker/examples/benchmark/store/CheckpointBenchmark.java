@@ -1,0 +1,115 @@
+package io.github.skywalker.examples.benchmark.store;
+
+import io.github.skywalker.examples.benchmark.meter.Figures;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.ToLongFunction;
+
+/** Measures checkpoints after equal changes, in turn for a small and a large state. */
+public final class CheckpointBenchmark {
+
+  /**
+   * The costs of some changes and their checkpoint.
+   *
+   * @param checkpoint the traffic during the checkpoint
+   * @param all the traffic from the first change to the end of the compactions
+   */
+  private record Round(long checkpointNanos, DiskTraffic checkpoint, DiskTraffic all) {}
+
+  private final long changedBytes;
+  private final int rounds;
+  private final PrintStream out;
+  private final List<Round> smallRounds = new ArrayList<>();
+  private final List<Round> largeRounds = new ArrayList<>();
+
+  public CheckpointBenchmark(long changedBytes, int rounds, PrintStream out) {
+    this.changedBytes = changedBytes;
+    this.rounds = rounds;
+    this.out = out;
+  }
+
+  public void run(DataSet small, DataSet large, Path directory) throws IOException {
+    try (LocalStore smallStore = new LocalStore(directory.resolve("small"));
+        LocalStore largeStore = new LocalStore(directory.resolve("large"))) {
+      fill(smallStore, small);
+      fill(largeStore, large);
+      for (int round = 1; round <= rounds; round++) {
+        smallRounds.add(measure(round, smallStore, small));
+        largeRounds.add(measure(round, largeStore, large));
+      }
+      small.check(smallStore);
+      large.check(largeStore);
+    }
+    out.printf("%n%-40s%27s%27s%n", "", "median", "mean");
+    out.printf("%-40s%s%n", "", "     small     large  ratio".repeat(2));
+    print("checkpoint: ms", 1e6, Round::checkpointNanos);
+    print(
+        "checkpoint: MB read by the library", DataSet.MB, round -> round.checkpoint.libraryRead());
+    print(
+        "checkpoint: MB written by the library",
+        DataSet.MB,
+        round -> round.checkpoint.libraryWritten());
+    print(
+        "checkpoint: MB written by RocksDB", DataSet.MB, round -> round.checkpoint.rocksWritten());
+    print(
+        "written for each changed byte: library",
+        (double) changedBytes,
+        round -> round.all.libraryWritten());
+    print(
+        "written for each changed byte: RocksDB",
+        (double) changedBytes,
+        round -> round.all.rocksWritten());
+  }
+
+  private void fill(LocalStore store, DataSet data) throws IOException {
+    out.printf(Locale.ROOT, "filling a store with %,d MB%n", data.bytes() / DataSet.MB);
+    new BulkWriter(store, data, out::println).fill();
+    store.checkpoint();
+    var unused = DiskTraffic.readWhenQuiet(DiskTraffic.rocksThreads());
+  }
+
+  private Round measure(int number, LocalStore store, DataSet data) throws IOException {
+    List<Path> threads = DiskTraffic.rocksThreads();
+    DiskTraffic first = DiskTraffic.read(threads);
+    var unused = new BulkWriter(store, data, out::println).overwrite(changedBytes);
+    DiskTraffic changed = DiskTraffic.readWhenQuiet(threads);
+    long begun = System.nanoTime();
+    store.checkpoint();
+    long nanos = System.nanoTime() - begun;
+    DiskTraffic checkpoint = DiskTraffic.read(threads).minus(changed);
+    DiskTraffic all = DiskTraffic.readWhenQuiet(threads).minus(first);
+    out.printf(
+        Locale.ROOT,
+        "round %2d, %,6d MB: checkpoint %,5.0f ms, reads %,4d MB; the library writes %,4d MB,"
+            + " RocksDB %,4d MB%n",
+        number,
+        data.bytes() / DataSet.MB,
+        nanos / 1e6,
+        checkpoint.libraryRead() / DataSet.MB,
+        all.libraryWritten() / DataSet.MB,
+        all.rocksWritten() / DataSet.MB);
+    return new Round(nanos, checkpoint, all);
+  }
+
+  private void print(String label, double unit, ToLongFunction<Round> figure) {
+    double[] small =
+        smallRounds.stream().mapToDouble(round -> figure.applyAsLong(round) / unit).toArray();
+    double[] large =
+        largeRounds.stream().mapToDouble(round -> figure.applyAsLong(round) / unit).toArray();
+    out.printf(
+        "%-40s%s%s%n",
+        label,
+        columns(Figures.median(Arrays.stream(small)), Figures.median(Arrays.stream(large))),
+        columns(Arrays.stream(small).sum() / rounds, Arrays.stream(large).sum() / rounds));
+  }
+
+  private static String columns(double small, double large) {
+    return String.format(
+        Locale.ROOT, "%,10.2f%,10.2f%7s", small, large, Figures.ratio(large, small));
+  }
+}
