@@ -19,7 +19,8 @@ import java.util.Arrays;
  * }</pre>
  *
  * <p>Commands and queries are the bytes of their codecs. An output or an answer is the byte 0 and
- * the encoded result, or the byte 1 and the reason of a refusal in UTF-8. Thread: any.
+ * the encoded result, or the byte 1 and the reason of a refusal in UTF-8; see {@link
+ * #withPrefixes}. Thread: any.
  *
  * @param <C> the type of the commands
  * @param <Q> the type of the queries
@@ -32,12 +33,42 @@ public final class Codecs<C, Q, R> {
   final Codec<C> commands;
   final Codec<Q> queries;
   private final Codec<R> results;
+  private final byte[] resultPrefix;
+  private final byte[] refusalPrefix;
 
   /** Combines three codecs. */
   public Codecs(Codec<C> commands, Codec<Q> queries, Codec<R> results) {
+    this(commands, queries, results, new byte[] {RESULT}, new byte[] {REFUSAL});
+  }
+
+  private Codecs(
+      Codec<C> commands,
+      Codec<Q> queries,
+      Codec<R> results,
+      byte[] resultPrefix,
+      byte[] refusalPrefix) {
     this.commands = requireNonNull(commands, "commands");
     this.queries = requireNonNull(queries, "queries");
     this.results = requireNonNull(results, "results");
+    this.resultPrefix = resultPrefix;
+    this.refusalPrefix = refusalPrefix;
+  }
+
+  /**
+   * Returns codecs whose replies begin with other bytes than 0 and 1, for a service whose clients
+   * exist already. The arrays are copied.
+   *
+   * @param result precedes each encoded result; may be empty
+   * @param refusal precedes the reason of each refusal. A result whose reply begins with these
+   *     bytes is a fault of the machine, like an exception.
+   * @throws IllegalArgumentException if {@code result} begins with {@code refusal}
+   */
+  public Codecs<C, Q, R> withPrefixes(byte[] result, byte[] refusal) {
+    if (startsWith(result, refusal)) {
+      throw new IllegalArgumentException(
+          "The prefix of refusals must not be empty, or the start of the prefix of results");
+    }
+    return new Codecs<>(commands, queries, results, result.clone(), refusal.clone());
   }
 
   /** Returns the bytes to propose for a command. */
@@ -82,15 +113,14 @@ public final class Codecs<C, Q, R> {
    * @throws NodeException with {@link Status#OK}, if the bytes cannot be decoded
    */
   public R result(byte[] answer) {
-    if (answer.length == 0 || (answer[0] != RESULT && answer[0] != REFUSAL)) {
+    if (startsWith(answer, refusalPrefix)) {
+      throw new RefusedException(new String(withoutPrefix(refusalPrefix, answer), UTF_8));
+    }
+    if (!startsWith(answer, resultPrefix)) {
       throw notTyped();
     }
-    byte[] content = Arrays.copyOfRange(answer, 1, answer.length);
-    if (answer[0] == REFUSAL) {
-      throw new RefusedException(new String(content, UTF_8));
-    }
     try {
-      return results.decode(content);
+      return results.decode(withoutPrefix(resultPrefix, answer));
     } catch (IOException | RuntimeException invalid) {
       NodeException failure =
           new NodeException(
@@ -109,14 +139,30 @@ public final class Codecs<C, Q, R> {
   }
 
   byte[] encodeResult(R result) {
-    return tagged(RESULT, results.encode(requireNonNull(result, "The result must not be null")));
+    byte[] reply =
+        withPrefix(
+            resultPrefix, results.encode(requireNonNull(result, "The result must not be null")));
+    if (startsWith(reply, refusalPrefix)) {
+      throw new IllegalStateException(
+          "A result begins with the prefix of refusals; change its codec or Codecs.withPrefixes");
+    }
+    return reply;
   }
 
-  static byte[] encodeRefusal(RefusedException refusal) {
-    return tagged(REFUSAL, String.valueOf(refusal.getMessage()).getBytes(UTF_8));
+  byte[] encodeRefusal(RefusedException refusal) {
+    return withPrefix(refusalPrefix, String.valueOf(refusal.getMessage()).getBytes(UTF_8));
   }
 
-  private static byte[] tagged(byte tag, byte[] content) {
-    return ByteBuffer.allocate(1 + content.length).put(tag).put(content).array();
+  private static boolean startsWith(byte[] bytes, byte[] prefix) {
+    return bytes.length >= prefix.length
+        && Arrays.equals(bytes, 0, prefix.length, prefix, 0, prefix.length);
+  }
+
+  private static byte[] withPrefix(byte[] prefix, byte[] content) {
+    return ByteBuffer.allocate(prefix.length + content.length).put(prefix).put(content).array();
+  }
+
+  private static byte[] withoutPrefix(byte[] prefix, byte[] reply) {
+    return Arrays.copyOfRange(reply, prefix.length, reply.length);
   }
 }

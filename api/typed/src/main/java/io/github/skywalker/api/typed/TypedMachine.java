@@ -51,7 +51,7 @@ public abstract class TypedMachine<C, Q, R> implements QueryMachine {
     try {
       result = apply(decode(codecs.commands, execution.copyValue(), "command"), execution);
     } catch (RefusedException refusal) {
-      return Codecs.encodeRefusal(refusal);
+      return codecs.encodeRefusal(refusal);
     }
     return codecs.encodeResult(result);
   }
@@ -62,7 +62,7 @@ public abstract class TypedMachine<C, Q, R> implements QueryMachine {
     try {
       result = answer(decode(codecs.queries, question, "query"));
     } catch (RefusedException refusal) {
-      return Codecs.encodeRefusal(refusal);
+      return codecs.encodeRefusal(refusal);
     }
     return codecs.encodeResult(result);
   }

@@ -84,6 +84,25 @@ class TypedMachineTest {
   }
 
   @Test
+  void repliesMayHaveOtherPrefixes() throws Exception {
+    var plain = CODECS.withPrefixes(new byte[0], Codec.text().encode("no: "));
+    counter = new Counter(plain);
+    byte[] refused = counter.query(plain.query("sum"));
+    assertEquals("no: unknown: sum", Codec.text().decode(refused));
+    assertEquals("unknown: sum", refusal(() -> plain.result(refused)));
+    byte[] zero = counter.query(plain.query("total"));
+    assertEquals(0, zero.length);
+    assertEquals(0, plain.result(zero).getValue());
+  }
+
+  @Test
+  void aResultNeverLooksLikeARefusal() {
+    assertThrows(IllegalArgumentException.class, () -> CODECS.withPrefixes(GARBAGE, new byte[0]));
+    counter = new Counter(CODECS.withPrefixes(new byte[0], NUMBERS.encode(Int64Value.of(5))));
+    assertThrows(IllegalStateException.class, () -> add(5));
+  }
+
+  @Test
   void bytesThatCannotBeDecodedAreRefused() {
     assertTrue(refusal(() -> propose(GARBAGE)).contains("cannot decode the command of 1 bytes"));
     assertTrue(refusal(() -> ask(GARBAGE)).contains("cannot decode the query of 1 bytes"));

@@ -39,6 +39,7 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
   private static final long MAX_PENDING_BYTES = 16 << 20;
 
   private final TypedMachine<C, Q, R> typed;
+  private final Optional<Takeover> takeover;
   private RocksDatabase database;
 
   /**
@@ -47,6 +48,24 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
    * @param database belongs to the machine from now on
    */
   protected RocksMachine(RocksDatabase database, Codecs<C, Q, R> codecs) {
+    this(database, codecs, Optional.empty());
+  }
+
+  /**
+   * Creates a machine that replaces another kind of machine in existing groups. Its {@link
+   * #version} must exceed {@link EarlierCheckpoints#lastVersion}, or it keeps writing the earlier
+   * checkpoints.
+   *
+   * @param database belongs to the machine from now on
+   */
+  protected RocksMachine(
+      RocksDatabase database, Codecs<C, Q, R> codecs, EarlierCheckpoints earlier) {
+    this(database, codecs, Optional.of(new Takeover(requireNonNull(earlier, "earlier"))));
+  }
+
+  private RocksMachine(
+      RocksDatabase database, Codecs<C, Q, R> codecs, Optional<Takeover> takeover) {
+    this.takeover = takeover;
     this.database = requireNonNull(database, "database");
     this.typed = new Transactions(codecs);
   }
@@ -121,17 +140,22 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
         instance);
     try {
       for (int i = 0; i < outputs.length; i++) {
-        if (database.pendingBytes() > MAX_PENDING_BYTES) {
-          database.writeEarly();
-        }
+        limitPendingChanges(database);
         outputs[i] = typed.execute(executions.get(i));
       }
+      takeover.ifPresent(steps -> steps.recordVersion(database, executions.get(0).version()));
       database.commit(instance); // Also fails if a command has caught a failure of the disk.
     } catch (Exception | Error failure) {
       database.abandon(failure);
       throw failure;
     }
     return outputs;
+  }
+
+  static void limitPendingChanges(RocksDatabase database) {
+    if (database.pendingBytes() > MAX_PENDING_BYTES) {
+      database.writeEarly();
+    }
   }
 
   @Override
@@ -168,13 +192,15 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
         new Checkpoint() {
           @Override
           public Snapshot capture() throws IOException {
-            return checked(database::capture);
+            return checked(
+                () ->
+                    isTakingOver() ? takeover.orElseThrow().capture(database) : database.capture());
           }
 
           @Override
           public void restore(long instance, Path directory) throws IOException {
-            database = database.restore(directory);
             try {
+              load(directory);
               database.commit(instance); // Later instances may have had no command.
               database.startFlush();
             } catch (UncheckedIOException failure) {
@@ -184,8 +210,25 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
         });
   }
 
+  private void load(Path checkpoint) throws IOException {
+    if (takeover.isEmpty() || RocksDatabase.isCheckpoint(checkpoint)) {
+      database = database.restore(checkpoint);
+    } else {
+      database = database.clear();
+      takeover.get().load(checkpoint, database);
+    }
+  }
+
+  /** Returns whether other replicas may still run the earlier machine. */
+  private boolean isTakingOver() {
+    return takeover.isPresent() && takeover.get().isPending(database);
+  }
+
   @Override
   public final Optional<StateDigest> stateDigest() throws IOException {
+    if (checked(this::isTakingOver)) {
+      return Optional.empty(); // It would differ from a digest of the earlier machine.
+    }
     return Optional.of(new RowDigest(checked(database::snapshot)));
   }
 

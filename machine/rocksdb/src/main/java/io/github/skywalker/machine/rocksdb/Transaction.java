@@ -162,7 +162,7 @@ final class Transaction implements KeyValueStore {
     }
   }
 
-  private static byte[] stored(byte[] key) {
+  static byte[] stored(byte[] key) {
     byte[] stored = new byte[1 + key.length];
     stored[0] = PREFIX;
     System.arraycopy(key, 0, stored, 1, key.length);

@@ -1,0 +1,85 @@
+package io.github.skywalker.machine.rocksdb;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Iterables;
+import io.github.skywalker.api.Checkpoint;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The steps by which a {@link RocksMachine} replaces an earlier machine. Thread: apply loop. */
+record Takeover(EarlierCheckpoints earlier) {
+
+  /**
+   * The key that exists once the earlier machine can no longer run the group. It is stored, because
+   * only a command tells the version of the group. It is outside the keys of a {@link Transaction}.
+   */
+  private static final byte[] COMPLETE = {'t'};
+
+  private static final int PAGE_ROWS = 4096;
+
+  boolean isPending(RocksDatabase database) {
+    return database.get(COMPLETE) == null;
+  }
+
+  /** Records the version of an instance, before its commit. */
+  void recordVersion(RocksDatabase database, int version) {
+    if (version > earlier.lastVersion() && isPending(database)) {
+      database.put(COMPLETE, new byte[0]);
+    }
+  }
+
+  /** Adds the rows of an earlier checkpoint to an empty database. The caller commits them. */
+  void load(Path directory, RocksDatabase database) throws IOException {
+    try {
+      earlier.read(
+          directory,
+          row -> {
+            RocksMachine.limitPendingChanges(database);
+            database.put(Transaction.stored(row.key()), row.value().clone());
+          });
+    } catch (IOException | RuntimeException | Error failure) {
+      database.abandon(failure);
+      throw failure;
+    }
+  }
+
+  /** Captures the rows for a checkpoint of the earlier machine. */
+  Checkpoint.Snapshot capture(RocksDatabase database) {
+    RocksSnapshot snapshot = database.snapshot();
+    return new Checkpoint.Snapshot() {
+      @Override
+      public void writeTo(Path directory) throws IOException {
+        Iterable<List<Row>> pages = () -> pages(snapshot).iterator();
+        try {
+          earlier.write(
+              Iterables.transform(Iterables.concat(pages), Takeover::withoutPrefix), directory);
+        } catch (UncheckedIOException failure) {
+          throw requireNonNull(failure.getCause());
+        }
+      }
+
+      @Override
+      public void close() {
+        snapshot.close();
+      }
+    };
+  }
+
+  private static Stream<List<Row>> pages(RocksSnapshot snapshot) {
+    return Stream.iterate(
+        snapshot.page(Transaction.FIRST, Transaction.END, PAGE_ROWS),
+        page -> !page.isEmpty(),
+        page ->
+            snapshot.page(Keys.after(page.get(page.size() - 1).key()), Transaction.END, PAGE_ROWS));
+  }
+
+  private static Row withoutPrefix(Row stored) {
+    byte[] key = stored.key();
+    return new Row(Arrays.copyOfRange(key, Transaction.FIRST.length, key.length), stored.value());
+  }
+}
