@@ -42,6 +42,18 @@
       <artifactId>skywalker-admin</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-typed</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-rocksdb</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -60,6 +72,20 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
+        <configuration>
+          <filters combine.children="append">
+            <!-- The libraries for x86-64 and ARM64 stay. The others would more than double the jar. -->
+            <filter>
+              <artifact>org.rocksdb:rocksdbjni</artifact>
+              <excludes>
+                <exclude>librocksdbjni-linux32*</exclude>
+                <exclude>librocksdbjni-linux-ppc64le*</exclude>
+                <exclude>librocksdbjni-linux-riscv64*</exclude>
+                <exclude>librocksdbjni-linux-s390x*</exclude>
+              </excludes>
+            </filter>
+          </filters>
+        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -79,7 +79,7 @@ if [[ "$name:${1:-}" =~ ^journey:(server|cluster)$ ]] && ! user_sets 'HugePages|
 fi
 
 # By default, the malloc of glibc keeps hundreds of megabytes that RocksDB has freed.
-if [[ "$name" == journey ]]; then
+if [[ "$name" == journey || "$name" == ledger ]]; then
   export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}" MALLOC_MMAP_THRESHOLD_="${MALLOC_MMAP_THRESHOLD_:-131072}"
 fi
 

@@ -2,30 +2,20 @@ package io.github.skywalker.examples.ledger;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.github.skywalker.api.Checkpoint;
+import com.google.common.primitives.Longs;
 import io.github.skywalker.api.Execution;
-import io.github.skywalker.api.QueryMachine;
-import io.github.skywalker.api.StreamCheckpoint;
-import java.io.DataInputStream;
-import java.io.IOException;
-import java.util.Collection;
+import io.github.skywalker.api.typed.RefusedException;
+import io.github.skywalker.machine.rocksdb.KeyValueReader;
+import io.github.skywalker.machine.rocksdb.KeyValueStore;
+import io.github.skywalker.machine.rocksdb.RocksDatabase;
+import io.github.skywalker.machine.rocksdb.RocksMachine;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
-/**
- * The accounts of one tenant. Commands, questions and their results are text. Thread: apply loop.
- */
-final class Ledger implements QueryMachine, StreamCheckpoint {
-  /** Begins the result of an invalid command or question. Such a command changes nothing. */
-  static final String REFUSED = "Refused: ";
-
-  static final int MAX_ACCOUNTS = 10_000;
+/** The accounts of one tenant: a row with the balance for each name. Thread: apply loop. */
+final class Ledger extends RocksMachine<Change, Question, List<Balance>> {
+  /** The key of the number of accounts. It is sorted before all names. */
+  static final byte[] COUNT = {};
 
   /** The highest amount and the highest balance. The sum of two such numbers fits into a long. */
   static final long MAX_AMOUNT = 999_999_999_999_999_999L;
@@ -33,13 +23,16 @@ final class Ledger implements QueryMachine, StreamCheckpoint {
   /** The version that has added the command {@code split}. */
   static final int SPLIT_VERSION = 1;
 
-  private static final Pattern NAME = Pattern.compile("[\\w.-]{1,64}");
-  private static final Pattern AMOUNT = Pattern.compile("[1-9]\\d{0,17}");
+  /** The number of accounts that one command or question may read. */
+  static final int MAX_AT_ONCE = 50_000;
 
-  private final SortedMap<String, Long> balances = new TreeMap<>();
+  private static final int PAGE_ACCOUNTS = 1_000;
+  private static final Pattern NAME = Pattern.compile("[\\w.-]{1,64}");
+
   private final Release release;
 
-  Ledger(Release release) {
+  Ledger(RocksDatabase database, Release release) {
+    super(database, TextFormat.CODECS, new FirstCheckpoints());
     this.release = release;
   }
 
@@ -49,132 +42,104 @@ final class Ledger implements QueryMachine, StreamCheckpoint {
   }
 
   @Override
-  public byte[] execute(Execution execution) {
-    String[] words = new String(execution.copyValue(), UTF_8).split(" ", 5);
-    return resultOf(() -> apply(words, execution.version()));
+  protected List<Balance> apply(Change change, KeyValueStore state, Execution execution) {
+    if (change instanceof Change.Open open) {
+      return List.of(open(state, open.account(), execution.version()));
+    }
+    if (change instanceof Change.Deposit deposit) {
+      return List.of(add(state, deposit.account(), valid(deposit.amount())));
+    }
+    if (change instanceof Change.Transfer transfer) {
+      return transfer(state, transfer.from(), transfer.to(), valid(transfer.amount()));
+    }
+    require(execution.version() >= SPLIT_VERSION, TextFormat.UNKNOWN_COMMAND);
+    Change.Split split = (Change.Split) change;
+    return List.of(split(state, split.from(), valid(split.amount())));
   }
 
-  private static byte[] resultOf(Supplier<String> action) {
-    try {
-      return action.get().getBytes(UTF_8);
-    } catch (IllegalArgumentException invalid) { // An exception of execute would halt the group.
-      return (REFUSED + invalid.getMessage()).getBytes(UTF_8);
+  @Override
+  protected List<Balance> answer(Question question, KeyValueReader state) {
+    if (question instanceof Question.Page page) {
+      return after(state, page.after(), PAGE_ACCOUNTS);
     }
+    return question instanceof Question.One one ? List.of(find(state, one.account())) : all(state);
   }
 
-  /** Checks a command, executes it, and returns the new balances. */
-  private String apply(String[] words, int version) {
-    if (words[0].equals("open") && words.length == 2) {
-      require(!balances.containsKey(name(words[1])), "the account " + words[1] + " exists already");
-      require(balances.size() < MAX_ACCOUNTS, "a tenant has at most " + MAX_ACCOUNTS + " accounts");
-      balances.put(words[1], 0L);
-      return line(words[1]);
-    }
-    if (words[0].equals("deposit") && words.length == 3) {
-      credit(words[1], amount(words[2]));
-      return line(words[1]);
-    }
-    // In version 0, the result must be that of the first release: the refusal below.
-    if (words[0].equals("split") && version >= SPLIT_VERSION) {
-      require(words.length == 3, "the command is \"split FROM AMOUNT\"");
-      return split(words[1], amount(words[2]));
-    }
-    require(
-        words[0].equals("transfer") && words.length == 4,
-        "a command is \"open ACCOUNT\", \"deposit ACCOUNT AMOUNT\" or \"transfer FROM TO AMOUNT\"");
-    long amount = amount(words[3]);
-    long available = balance(words[1]);
-    require(!words[1].equals(words[2]), "a transfer needs two different accounts");
-    require(amount <= available, "the account " + words[1] + " has only " + available);
-    credit(words[2], amount); // The last step that can refuse the command.
-    balances.put(words[1], available - amount);
-    return line(words[1]) + line(words[2]);
+  private static Balance open(KeyValueStore state, String account, int version) {
+    require(state.get(key(account)) == null, "the account " + account + " exists already");
+    long count = count(state);
+    require(version > 0 || count < 10_000, "a tenant has at most 10000 accounts");
+    state.put(COUNT, Longs.toByteArray(count + 1));
+    state.put(key(account), Longs.toByteArray(0));
+    return new Balance(account, 0);
   }
 
-  /** Gives equal shares of an amount to all other accounts. The remainder stays at its source. */
-  private String split(String from, long amount) {
-    long available = balance(from);
-    require(amount <= available, "the account " + from + " has only " + available);
-    List<String> others = balances.keySet().stream().filter(name -> !name.equals(from)).toList();
+  private static List<Balance> transfer(KeyValueStore state, String from, String to, long amount) {
+    require(!find(state, from).account().equals(to), "a transfer needs two different accounts");
+    return List.of(add(state, from, -amount), add(state, to, amount)); // A refusal drops both.
+  }
+
+  private Balance split(KeyValueStore state, String from, long amount) {
+    add(state, from, -amount);
+    List<Balance> others = all(state).stream().filter(its -> !its.account().equals(from)).toList();
     if (release != Release.FAULTY) { // The deliberate bug: that release divides by zero.
       require(!others.isEmpty(), "a split needs another account");
     }
     long share = amount / others.size();
-    others.forEach(account -> requireRoom(account, share));
-    others.forEach(account -> credit(account, share));
-    balances.put(from, available - share * others.size());
-    return line(from);
+    others.forEach(other -> add(state, other.account(), share));
+    return add(state, from, amount % others.size());
   }
 
-  private void credit(String account, long amount) {
-    requireRoom(account, amount);
-    balances.put(account, balance(account) + amount);
+  private static Balance add(KeyValueStore state, String account, long amount) {
+    long before = find(state, account).amount();
+    long sum = before + amount;
+    require(sum >= 0, "the account " + account + " has only " + before);
+    require(sum <= MAX_AMOUNT, "the balance of " + account + " would exceed " + MAX_AMOUNT);
+    state.put(key(account), Longs.toByteArray(sum));
+    return new Balance(account, sum);
   }
 
-  private void requireRoom(String account, long amount) {
+  private static Balance find(KeyValueReader state, String account) {
+    byte[] value = state.get(key(account));
+    if (value == null) {
+      throw new RefusedException("there is no account " + account + "; open it first");
+    }
+    return new Balance(account, Longs.fromByteArray(value));
+  }
+
+  private static List<Balance> all(KeyValueReader state) {
     require(
-        balance(account) + amount <= MAX_AMOUNT,
-        "the balance of " + account + " would exceed " + MAX_AMOUNT);
+        count(state) <= MAX_AT_ONCE,
+        "one request covers at most " + MAX_AT_ONCE + " accounts; name single accounts instead");
+    return after(state, "", MAX_AT_ONCE);
   }
 
-  /** Returns the balance of the named account; of all accounts if the question is empty. */
-  @Override
-  public byte[] query(byte[] question) {
-    Collection<String> accounts =
-        question.length == 0 ? balances.keySet() : List.of(new String(question, UTF_8));
-    return resultOf(() -> accounts.stream().map(this::line).collect(Collectors.joining()));
+  private static List<Balance> after(KeyValueReader state, String name, int limit) {
+    return state.range((name + '\0').getBytes(UTF_8), null, limit).stream()
+        .map(row -> new Balance(new String(row.key(), UTF_8), Longs.fromByteArray(row.value())))
+        .toList();
   }
 
-  private String line(String account) {
-    return account + " " + balance(account) + "\n";
+  private static long count(KeyValueReader state) {
+    byte[] value = state.get(COUNT);
+    return value == null ? 0 : Longs.fromByteArray(value);
   }
 
-  private long balance(String account) {
+  private static byte[] key(String account) {
     require(
-        balances.containsKey(name(account)), "there is no account " + account + "; open it first");
-    return balances.getOrDefault(account, 0L);
-  }
-
-  private static String name(String word) {
-    require(
-        NAME.matcher(word).matches(),
+        NAME.matcher(account).matches(),
         "the name of an account has 1 to 64 of the characters A-Z a-z 0-9 _ . -");
-    return word;
+    return account.getBytes(UTF_8);
   }
 
-  private static long amount(String word) {
-    require(AMOUNT.matcher(word).matches(), "an amount is a whole number from 1 to " + MAX_AMOUNT);
-    return Long.parseLong(word);
+  private static long valid(long amount) {
+    require(amount > 0, "an amount is a whole number from 1 to " + MAX_AMOUNT);
+    return amount;
   }
 
   private static void require(boolean holds, String reason) {
     if (!holds) {
-      throw new IllegalArgumentException(reason);
-    }
-  }
-
-  @Override
-  public Optional<Checkpoint> checkpoint() {
-    return Optional.of(this);
-  }
-
-  @Override
-  public StreamWriter captureStream() {
-    SortedMap<String, Long> copy = new TreeMap<>(balances);
-    return out -> {
-      out.writeInt(copy.size());
-      for (Map.Entry<String, Long> account : copy.entrySet()) {
-        out.writeUTF(account.getKey());
-        out.writeLong(account.getValue());
-      }
-    };
-  }
-
-  @Override
-  public void restoreStream(DataInputStream in) throws IOException {
-    balances.clear();
-    for (int left = in.readInt(); left > 0; left--) {
-      balances.put(in.readUTF(), in.readLong());
+      throw new RefusedException(reason);
     }
   }
 }

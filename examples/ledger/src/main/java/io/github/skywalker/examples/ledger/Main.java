@@ -1,13 +1,16 @@
 package io.github.skywalker.examples.ledger;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.github.skywalker.examples.ledger.TextFormat.CODECS;
 
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.api.typed.RefusedException;
 import io.github.skywalker.client.Client;
+import io.github.skywalker.client.RemoteGroup;
 import io.github.skywalker.examples.service.cli.Program;
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import picocli.CommandLine;
@@ -60,7 +63,7 @@ final class Main {
       footer = {"Example:", "  ledger open acme alice"})
   int open(@Mixin Tenant tenant, @Parameters(index = "1", paramLabel = "ACCOUNT") String account)
       throws IOException {
-    return propose(tenant, "open " + account);
+    return propose(tenant, new Change.Open(account));
   }
 
   @Command(mixinStandardHelpOptions = true, description = "Adds an amount to an account.")
@@ -69,7 +72,7 @@ final class Main {
       @Parameters(index = "1", paramLabel = "ACCOUNT") String account,
       @Parameters(index = "2", paramLabel = "AMOUNT") long amount)
       throws IOException {
-    return propose(tenant, "deposit " + account + " " + amount);
+    return propose(tenant, new Change.Deposit(account, amount));
   }
 
   @Command(
@@ -82,7 +85,7 @@ final class Main {
       @Parameters(index = "2", paramLabel = "TO") String to,
       @Parameters(index = "3", paramLabel = "AMOUNT") long amount)
       throws IOException {
-    return propose(tenant, "transfer " + from + " " + to + " " + amount);
+    return propose(tenant, new Change.Transfer(from, to, amount));
   }
 
   @Command(
@@ -95,7 +98,7 @@ final class Main {
       @Parameters(index = "2", paramLabel = "AMOUNT") long amount)
       throws IOException {
     ProposeOptions how = ProposeOptions.DEFAULT.withRequiredVersion(Ledger.SPLIT_VERSION);
-    return propose(tenant, "split " + from + " " + amount, how);
+    return propose(tenant, new Change.Split(from, amount), how);
   }
 
   @Command(mixinStandardHelpOptions = true, description = "Prints one balance, or all of a tenant.")
@@ -104,21 +107,49 @@ final class Main {
       @Parameters(index = "1", paramLabel = "ACCOUNT", defaultValue = "") String account)
       throws IOException {
     try (Client client = Client.connect(tenant.nodes)) {
-      return print(client.group(tenant.name).query(account.getBytes(UTF_8)).join());
+      RemoteGroup group = client.group(tenant.name);
+      if (account.isEmpty()) {
+        printAll(group);
+      } else {
+        print(ask(group, new Question.One(account)));
+      }
+      return 0;
+    } catch (RefusedException refusal) {
+      return fail(REFUSED, TextFormat.REFUSED + refusal.getMessage());
     } catch (CompletionException failed) {
       return fail(REFUSED, "No balance: " + Objects.requireNonNull(failed.getCause()).getMessage());
     }
   }
 
-  private int propose(Tenant tenant, String command) throws IOException {
+  private void printAll(RemoteGroup group) {
+    try {
+      print(ask(group, new Question.All()));
+    } catch (RefusedException tooMany) {
+      spec.commandLine()
+          .getErr()
+          .println("The tenant is large, so its balances are read in pages, at different moments.");
+      List<Balance> page = ask(group, new Question.Page(""));
+      while (!page.isEmpty()) {
+        print(page);
+        page = ask(group, new Question.Page(page.get(page.size() - 1).account()));
+      }
+    }
+  }
+
+  private static List<Balance> ask(RemoteGroup group, Question question) {
+    return CODECS.result(group.query(CODECS.query(question)).join());
+  }
+
+  private int propose(Tenant tenant, Change command) throws IOException {
     return propose(tenant, command, ProposeOptions.DEFAULT);
   }
 
-  private int propose(Tenant tenant, String command, ProposeOptions how) throws IOException {
+  private int propose(Tenant tenant, Change command, ProposeOptions how) throws IOException {
     try (Client client = Client.connect(tenant.nodes)) {
-      ProposeResult result = client.group(tenant.name).propose(command.getBytes(UTF_8), how).join();
+      ProposeResult result = client.group(tenant.name).propose(CODECS.command(command), how).join();
       if (result.output() instanceof byte[] output) {
-        return print(output);
+        print(CODECS.result(output));
+        return 0;
       }
       return result.fate() == Status.Fate.NEVER
           ? fail(REFUSED, "Not executed: " + result.detail())
@@ -126,16 +157,13 @@ final class Main {
               UNKNOWN,
               "The result is unknown; check the balances before you repeat the command: "
                   + result.detail());
+    } catch (RefusedException refusal) {
+      return fail(REFUSED, TextFormat.REFUSED + refusal.getMessage());
     }
   }
 
-  private int print(byte[] result) {
-    String text = new String(result, UTF_8);
-    if (text.startsWith(Ledger.REFUSED)) {
-      return fail(REFUSED, text);
-    }
-    text.lines().forEach(spec.commandLine().getOut()::println);
-    return 0;
+  private void print(List<Balance> balances) {
+    TextFormat.writeBalances(balances).lines().forEach(spec.commandLine().getOut()::println);
   }
 
   private int fail(int exitCode, String message) {

@@ -1,21 +1,25 @@
 package io.github.skywalker.examples.ledger;
 
 import io.github.skywalker.api.Address;
+import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.examples.service.cli.AdminFlags;
 import io.github.skywalker.examples.service.cli.ServerLifetime;
+import io.github.skywalker.machine.rocksdb.RocksDatabase;
+import io.github.skywalker.machine.rocksdb.RocksEngine;
+import io.github.skywalker.machine.rocksdb.RocksGroupType;
+import io.github.skywalker.paxos.DataPaths;
 import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.paxos.admin.AdminOptions;
-import io.github.skywalker.paxos.admin.AdminServer;
 import java.io.IOException;
-import java.io.OutputStream;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -63,8 +67,9 @@ final class ServerCommand implements Callable<Integer> {
       description = "time until a node that is down is replaced; default: ${DEFAULT-VALUE}")
   private int replaceAfter = 300;
 
-  @Option(names = ServerLifetime.STOP_AT_END_OF_INPUT, hidden = true)
-  private boolean stopsAtEndOfInput;
+  @Mixin private ServerLifetime lifetime = new ServerLifetime();
+
+  @Mixin private TuningFlags tuning = new TuningFlags();
 
   @Mixin private RolloutFlags rollout = new RolloutFlags();
 
@@ -72,7 +77,10 @@ final class ServerCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Optional<AdminOptions> page = admin.options(Address.parse(address).host(), null).get();
+    Address own = Address.parse(address);
+    Optional<AdminOptions> page = admin.options(own.host(), null).get();
+    NodeOptions.Builder options = tuning.nodeOptions().dataDirectory(data);
+    RocksEngine engine = startEngine();
     ManagedOptions managed =
         ManagedOptions.builder()
             .address(address)
@@ -80,24 +88,33 @@ final class ServerCommand implements Callable<Integer> {
             .join(join)
             .mayFound(!joinsOnly)
             .groupType(
-                "ledger",
-                group ->
-                    group
-                        .machine(new Ledger(rollout.release))
-                        .autoRaiseVersions(!rollout.raisesManually))
+                "ledger", new RocksGroupType(engine, data.resolve("accounts"), this::configure))
             .replaceAfter(Duration.ofSeconds(replaceAfter))
             .maxClients(MAX_CLIENTS)
             .build();
-    Node node = PaxosNode.start(NodeOptions.builder().managed(managed).dataDirectory(data).build());
-    Runtime.getRuntime().addShutdownHook(new Thread(node::close, "close"));
-    if (page.isPresent()) {
-      AdminServer.start(node, page.get());
+    Node node = PaxosNode.start(options.managed(managed).build());
+    return lifetime.run(
+        node,
+        node.self().nodeId(),
+        InetSocketAddress.createUnresolved(own.host(), own.port()),
+        page.orElse(null),
+        () -> {
+          engine.beginStop();
+          node.close();
+          engine.close();
+        });
+  }
+
+  private RocksEngine startEngine() throws IOException {
+    RocksEngine.Builder engine = RocksEngine.builder();
+    if (Files.exists(data.resolve(DataPaths.NODE_FILE))) { // A new node needs an empty directory.
+      engine.libraryDirectory(data.resolve("native"));
     }
-    if (stopsAtEndOfInput) {
-      System.in.transferTo(OutputStream.nullOutputStream());
-    } else {
-      new CountDownLatch(1).await(); // Until a signal ends the process.
-    }
-    return 0;
+    return engine.build();
+  }
+
+  private void configure(GroupOptions.Builder group, RocksDatabase database) {
+    group.machine(new Ledger(database, rollout.release)).autoRaiseVersions(!rollout.raisesManually);
+    tuning.applyTo(group);
   }
 }

@@ -164,7 +164,7 @@ final class WalkThroughTest {
     if (output.startsWith("The result is unknown")) {
       return 3;
     }
-    return (output.startsWith(Ledger.REFUSED) || output.startsWith("Not executed")) ? 1 : 0;
+    return (output.startsWith(TextFormat.REFUSED) || output.startsWith("Not executed")) ? 1 : 0;
   }
 
   /** Returns the stable form of a table whose rows are in the order of random ids. */
@@ -190,9 +190,10 @@ final class WalkThroughTest {
             .directory(directory.toFile())
             .redirectOutput(directory.resolve("terminal").toFile())
             .redirectError(directory.resolve("errors").toFile());
+    // The first option saves processor time. Killed nodes leave their temporary files behind.
     builder
         .environment()
-        .put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1"); // Saves processor time.
+        .put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 '-Djava.io.tmpdir=" + directory + "'");
     cluster = builder.start();
   }
 

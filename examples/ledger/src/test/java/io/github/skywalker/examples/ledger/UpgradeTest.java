@@ -1,0 +1,229 @@
+package io.github.skywalker.examples.ledger;
+
+import static io.github.skywalker.examples.ledger.TextFormat.CODECS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.api.typed.RefusedException;
+import io.github.skywalker.client.Client;
+import io.github.skywalker.client.RemoteGroup;
+import io.github.skywalker.util.Await;
+import io.github.skywalker.util.FreePorts;
+import io.github.skywalker.util.Jvm;
+import io.github.skywalker.util.Releases;
+import io.github.skywalker.util.ServiceProcesses;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Takes real servers from the last release to this build, with their data, backups and clients. */
+@Tag("upgrade")
+final class UpgradeTest {
+  private static final int PATIENCE_SECONDS = 120;
+  private static final String TOKEN = "0123456789abcdef";
+  private static final Class<?> TOOL = io.github.skywalker.paxos.tool.Main.class;
+  private static final int RESTORED = 4;
+
+  @TempDir Path directory;
+
+  private final int basePort = FreePorts.findBase(IntStream.range(0, 2 * RESTORED).toArray());
+  private final ServiceProcesses nodes =
+      new ServiceProcesses(node -> directory.resolve(node + ".log"));
+  private long deposited;
+
+  @AfterEach
+  void killTheNodes() {
+    nodes.close();
+  }
+
+  @Test
+  void theAccountsSurviveARollbackARolloutAndARestore() throws Exception {
+    String released = Releases.jar("--ledger");
+    Files.writeString(directory.resolve("token"), TOKEN);
+    for (int node = 1; node <= 3; node++) {
+      start(node, released);
+    }
+    operate("create-group?name=acme&type=ledger&replicas=3");
+    try (Client client = connect(1)) {
+      RemoteGroup acme = client.group("acme");
+      open(acme, 0, 10_000);
+      checkpointAndDeposit(acme);
+      run(
+          released,
+          TOOL,
+          "backup",
+          "--to=backup",
+          "--admin=" + admin(1),
+          "--admin-token-file=token");
+      deposit(acme);
+
+      restart(1, Jvm.CLASS_PATH);
+      checkpointAndDeposit(acme);
+      restart(1, released);
+      deposit(acme);
+      restart(1, Jvm.CLASS_PATH);
+      restart(2, Jvm.CLASS_PATH);
+
+      // An empty node of the release gets a checkpoint of the new nodes, whose logs are short.
+      checkpointAndDeposit(acme);
+      checkpointAndDeposit(acme);
+      nodes.stop(3, PATIENCE_SECONDS);
+      Files.move(directory.resolve("node-3"), directory.resolve("lost"));
+      start(3, released);
+      Await.slowly(PATIENCE_SECONDS, "a checkpoint on node 3")
+          .ignoreExceptions()
+          .until(this::node3HasCheckpoint);
+      await(3, "GET", "/health/ready");
+      assertThrows(RefusedException.class, () -> open(acme, 10_000, 10_001));
+
+      restart(3, Jvm.CLASS_PATH);
+      operate("finalize-upgrade");
+      awaitNewVersion(acme);
+      checkpointAndDeposit(acme);
+      assertEquals(
+          "more 0",
+          run(released, Main.class, "open", "acme", "more", "--nodes=" + address(1)).strip());
+    }
+    nodes.close();
+    restoreAndGrow();
+  }
+
+  private void restoreAndGrow() throws Exception {
+    String only = address(RESTORED);
+    run(
+        Jvm.CLASS_PATH,
+        TOOL,
+        "restore-managed",
+        "--from=backup",
+        "--nodes=" + only + "=z4",
+        "--address=" + only,
+        "--data=node-4");
+    start(RESTORED, Jvm.CLASS_PATH);
+    await(RESTORED, "GET", "/health/ready");
+    try (Client client = connect(RESTORED)) {
+      awaitNewVersion(client.group("acme"));
+      open(client.group("acme"), 10_000, Ledger.MAX_AT_ONCE + 1);
+    }
+    StringWriter output = new StringWriter();
+    assertEquals(
+        0,
+        Main.program()
+            .setOut(new PrintWriter(output))
+            .execute("balance", "acme", "--nodes=" + only));
+    assertTrue(output.toString().startsWith("a0 1" + System.lineSeparator()));
+    assertEquals(Ledger.MAX_AT_ONCE + 1, output.toString().lines().count());
+  }
+
+  private boolean node3HasCheckpoint() throws IOException {
+    try (var files = Files.walk(directory.resolve("node-3"))) {
+      return files.anyMatch(file -> file.endsWith("state") && file.toString().contains("1000001"));
+    }
+  }
+
+  private static void awaitNewVersion(RemoteGroup tenant) {
+    byte[] harmless = CODECS.command(new Change.Open("a0"));
+    ProposeOptions how = ProposeOptions.DEFAULT.withRequiredVersion(1);
+    Await.slowly(PATIENCE_SECONDS, "version 1")
+        .until(() -> tenant.propose(harmless, how).join().status() == Status.OK);
+  }
+
+  private static void open(RemoteGroup tenant, int from, int to) {
+    var results =
+        IntStream.range(from, to)
+            .mapToObj(i -> tenant.propose(CODECS.command(new Change.Open("a" + i))))
+            .toList();
+    results.forEach(result -> assertEquals(0, CODECS.result(result.join()).get(0).amount()));
+  }
+
+  private void checkpointAndDeposit(RemoteGroup tenant) {
+    operate("checkpoint");
+    deposit(tenant);
+  }
+
+  private void deposit(RemoteGroup tenant) {
+    assertEquals(
+        List.of(new Balance("a0", ++deposited)),
+        CODECS.result(tenant.propose(CODECS.command(new Change.Deposit("a0", 1))).join()));
+  }
+
+  private Client connect(int node) throws IOException {
+    return Client.builder(address(node)).timeout(Duration.ofSeconds(PATIENCE_SECONDS)).connect();
+  }
+
+  private void restart(int node, String build) throws IOException, InterruptedException {
+    nodes.stop(node, PATIENCE_SECONDS);
+    start(node, build);
+    await(node, "GET", "/health/ready");
+  }
+
+  private void start(int node, String build) throws IOException {
+    String join =
+        node == RESTORED ? address(node) : String.join(",", address(1), address(2), address(3));
+    nodes.start(
+        node,
+        Jvm.of(
+                Main.class,
+                "server",
+                "--address=" + address(node),
+                "--zone=z" + node,
+                "--join=" + join,
+                "--data=node-" + node,
+                "--admin-port=" + admin(node),
+                "--admin-token-file=token")
+            .arguments(build.equals(Jvm.CLASS_PATH) ? List.of("--kept-instances=0") : List.of())
+            .classPath(build));
+  }
+
+  private String run(String build, Class<?> main, Object... arguments) throws Exception {
+    return Jvm.of(main, arguments).classPath(build).run(directory.resolve(arguments[0] + ".log"));
+  }
+
+  private void operate(String operation) {
+    await(2, "POST", "/operations/" + operation);
+  }
+
+  /** Repeats a request to an admin port until it succeeds. */
+  private void await(int node, String method, String path) {
+    Await.slowly(PATIENCE_SECONDS, path + " of node " + node)
+        .pollInterval(Duration.ofMillis(200))
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .untilAsserted(
+            () -> {
+              HttpURLConnection request =
+                  (HttpURLConnection)
+                      URI.create("http://" + admin(node) + path)
+                          .toURL()
+                          .openConnection(Proxy.NO_PROXY);
+              try {
+                request.setRequestMethod(method);
+                request.setRequestProperty("Authorization", "Bearer " + TOKEN);
+                assertEquals(HttpURLConnection.HTTP_OK, request.getResponseCode(), nodes::logs);
+              } finally {
+                request.disconnect();
+              }
+            });
+  }
+
+  private String address(int node) {
+    return "127.0.0.1:" + (basePort + node - 1);
+  }
+
+  private String admin(int node) {
+    return address(node + RESTORED);
+  }
+}
