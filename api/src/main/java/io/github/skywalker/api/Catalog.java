@@ -87,6 +87,26 @@ public interface Catalog {
   /** Ends the effect of {@link #drain}: the node gets its share of the replicas again. */
   CompletableFuture<Void> undrain(int nodeId);
 
+  /**
+   * Begins to move one replica of a group to another node; {@link #layout} shows the progress.
+   * Afterwards, the group is not moved for balance during {@link ManagedOptions#pinTime}.
+   *
+   * <p>The future fails with {@link Status#CONFLICT} if {@code from} is no member, {@code to} is
+   * one, the replicas would be spread less evenly over the zones, another move of the group is in
+   * progress, moves are paused, or the upgrade to format 4 is not finalized. It fails with {@link
+   * Status#UNAVAILABLE} if the group has no majority, or {@code to} is down, is drained or lacks
+   * room.
+   *
+   * @param from the id of the node that gives up its replica
+   * @param to the id of the node that gets one
+   * @throws IllegalArgumentException if the name is invalid, or the nodes are the same
+   */
+  default CompletableFuture<Void> moveReplica(String name, int from, int to) {
+    return CompletableFuture.failedFuture(
+        new UnsupportedOperationException(
+            getClass().getName() + " does not implement moveReplica"));
+  }
+
   /** Cancels the moves in progress, and starts no others until {@link #resumeMoves}. */
   CompletableFuture<Void> pauseMoves();
 

@@ -40,8 +40,29 @@ public record Layout(
    * @param isUp whether it has been heard from within the lease
    * @param replicas the number of groups that it is a member of or gets at present, with the
    *     catalog
+   * @param volume its disk; empty if it has not reported one
    */
-  public record Host(Member member, String zone, State state, boolean isUp, int replicas) {}
+  public record Host(
+      Member member,
+      String zone,
+      State state,
+      boolean isUp,
+      int replicas,
+      Optional<Volume> volume) {
+    /** Creates a node that has not reported a disk. */
+    public Host(Member member, String zone, State state, boolean isUp, int replicas) {
+      this(member, zone, state, isUp, replicas, Optional.empty());
+    }
+  }
+
+  /**
+   * The volume of a node's data directory.
+   *
+   * @param freeBytes the free space, to within 1 % of the capacity
+   * @param groupBytes the sum of the sizes of the groups that the node is a member of
+   * @param isFillingUp whether so little is free that groups leave for nodes with room
+   */
+  public record Volume(long capacityBytes, long freeBytes, long groupBytes, boolean isFillingUp) {}
 
   /**
    * A member of a group.
@@ -66,6 +87,9 @@ public record Layout(
    *
    * @param wantedReplicas the number of members that the group should have
    * @param master the id of the node that leads; 0 if none is known
+   * @param bytes the approximate size of one replica: that of its newest checkpoint, or of its log
+   *     before the first one. 0 if none was reported, as is usual below 1 MiB.
+   * @param isPinned whether it is not moved for balance, because of {@link Catalog#moveReplica}
    */
   public record Group(
       int id,
@@ -74,10 +98,24 @@ public record Layout(
       int wantedReplicas,
       List<Replica> replicas,
       int master,
-      Optional<Move> move) {
+      Optional<Move> move,
+      long bytes,
+      boolean isPinned) {
     /** Copies the list. */
     public Group {
       replicas = List.copyOf(replicas);
+    }
+
+    /** Creates a group that has no size and is not pinned. */
+    public Group(
+        int id,
+        String name,
+        String type,
+        int wantedReplicas,
+        List<Replica> replicas,
+        int master,
+        Optional<Move> move) {
+      this(id, name, type, wantedReplicas, replicas, master, move, 0, false);
     }
 
     /** Whether fewer members vote than the group should have. */

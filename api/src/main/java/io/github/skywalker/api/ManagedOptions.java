@@ -134,6 +134,16 @@ public final class ManagedOptions {
   }
 
   /**
+   * The time after {@link Catalog#moveReplica} in which the group is not moved for balance. A new
+   * master of the catalog counts from zero.
+   *
+   * <p>Default: 24 hours.
+   */
+  public Duration pinTime() {
+    return values.pinTime;
+  }
+
+  /**
    * The number of clients that may be connected to this node.
    *
    * <p>Default: 0, so that the node accepts no clients.
@@ -166,6 +176,7 @@ public final class ManagedOptions {
     private int maxDownPercent = 35;
     private int maxMovesPerNode = 8;
     private Duration moveTimeout = Duration.ofMinutes(30);
+    private Duration pinTime = Duration.ofDays(1);
     private int maxClients;
     private int maxClientValueBytes = 1 << 20;
 
@@ -241,6 +252,14 @@ public final class ManagedOptions {
       this.moveTimeout =
           Checks.between(
               "ManagedOptions.moveTimeout", time, Duration.ofMillis(100), Duration.ofDays(365));
+      return this;
+    }
+
+    /** Sets {@link ManagedOptions#pinTime}: 100 ms to 365 days. */
+    public Builder pinTime(Duration time) {
+      this.pinTime =
+          Checks.between(
+              "ManagedOptions.pinTime", time, Duration.ofMillis(100), Duration.ofDays(365));
       return this;
     }
 

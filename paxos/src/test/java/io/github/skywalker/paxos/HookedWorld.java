@@ -496,6 +496,11 @@ public final class HookedWorld implements World {
     }
 
     @Override
+    public long capacityBytes(Path directory) {
+      return disk.capacityBytes(directory);
+    }
+
+    @Override
     public long usableBytes(Path directory) throws IOException {
       long left = diskBytes == Long.MAX_VALUE ? diskBytes : diskBytes - usedPages.bytes();
       return full ? 0 : Math.max(0, Math.min(left, disk.usableBytes(directory)));

@@ -9,6 +9,7 @@ import static io.github.skywalker.paxos.ReleasedManagedWriter.data;
 import static io.github.skywalker.paxos.ReleasedNodes.bytes;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Catalog;
@@ -32,6 +33,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -82,6 +85,9 @@ class ReleasedManagedTest {
     assertEveryGroupAcceptsAValue();
     nodes.forEach(node -> assertEquals(format, node.formats().enabled()));
     List<String> changed = ReleasedNodes.content(nodes.get(1));
+    if (format < 4) {
+      assertTheCatalogGetsNoCommandOfFormat4();
+    }
 
     assertTrue(nodes.get(0).control().finalizeUpgrade().get(30, SECONDS).isFinalized());
     stopAll();
@@ -89,6 +95,7 @@ class ReleasedManagedTest {
 
     assertAllHoldThePlacement();
     assertEquals(changed, ReleasedNodes.content(nodes.get(2)));
+    Await.slowly(60, "the reports of the disks").until(() -> reportedDisks() == NODES);
     assertANewGroupGetsAnUnusedId();
   }
 
@@ -128,6 +135,19 @@ class ReleasedManagedTest {
     stopAll();
 
     assertEquals(lines(CONTENT), ReleasedNodes.content(restore(directory.resolve("new-backup"))));
+  }
+
+  private long reportedDisks() {
+    return nodes.get(0).control().catalog().layout().nodes().stream()
+        .filter(host -> host.volume().isPresent())
+        .count();
+  }
+
+  private void assertTheCatalogGetsNoCommandOfFormat4() {
+    CompletableFuture<Void> move = nodes.get(0).control().catalog().moveReplica("any", 1, 2);
+    String refusal = assertThrows(CompletionException.class, move::join).toString();
+    assertTrue(refusal.contains("needs format 4"), refusal);
+    assertEquals(0, reportedDisks());
   }
 
   private void assertAllHoldThePlacement() throws IOException {

@@ -72,7 +72,7 @@ public final class CheckpointScheduler {
   private long countsFrom;
 
   /** The size of the values that were decided since the last checkpoint. */
-  private long bytes;
+  private volatile long bytes;
 
   /** A random factor for the limits, so that not all groups and nodes take checkpoints at once. */
   private double share;
@@ -141,6 +141,7 @@ public final class CheckpointScheduler {
   }
 
   /** Called when a value was decided. */
+  @SuppressWarnings("NonAtomicVolatileUpdate") // Only the group loop writes the field.
   public void decided(int valueBytes) {
     bytes += valueBytes;
   }
@@ -465,6 +466,16 @@ public final class CheckpointScheduler {
   /** Returns the size of the newest checkpoint; 0 if there is none. Thread: any. */
   public long newestBytes() {
     return kept.newestBytes();
+  }
+
+  /** Returns the part of {@link #newestBytes} that each checkpoint copies. Thread: any. */
+  public long copiedBytes() {
+    return kept.copiedBytes();
+  }
+
+  /** Returns the size of the values that were decided since the last checkpoint. Thread: any. */
+  public long decidedBytes() {
+    return bytes;
   }
 
   /** Ends the scheduler and deletes all checkpoints, because the group was removed. */

@@ -11,6 +11,7 @@ import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogResult;
 import io.github.skywalker.proto.CreateGroup;
+import io.github.skywalker.proto.MoveReplica;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -174,6 +175,46 @@ final class CatalogCalls implements Catalog {
   @Override
   public CompletableFuture<Void> undrain(int nodeId) {
     return run(CatalogCommand.newBuilder().setUndrain(nodeId));
+  }
+
+  @Override
+  public CompletableFuture<Void> moveReplica(String name, int from, int to) {
+    if (from == to) {
+      throw new IllegalArgumentException(
+          "A move needs two different nodes; got node " + to + " twice");
+    }
+    MoveReplica move =
+        MoveReplica.newBuilder().setName(checkName(name)).setFrom(from).setTo(to).build();
+    return toUser(
+        access
+            .catchUp()
+            .thenRun(() -> requirePossible(move))
+            .thenCompose(possible -> access.run(CatalogCommand.newBuilder().setMove(move))));
+  }
+
+  /** Checks the conditions that are not in the catalog. {@link ManualMove} checks the others. */
+  private void requirePossible(MoveReplica move) {
+    if (!view.hasFormat4()) {
+      throw new NodeException(
+          Status.CONFLICT,
+          "a manual move needs format 4. Upgrade all nodes, and finalize the upgrade");
+    }
+    CatalogGroup group = view.catalog().group(move.getName());
+    int to = move.getTo();
+    if (group == null || view.catalog().node(to) == null || CatalogState.holds(group, to)) {
+      return;
+    }
+    if (!view.works(to)) {
+      throw new NodeException(
+          Status.UNAVAILABLE,
+          ManualMove.refusal(
+              group, "node " + to + " is down, or cannot write its log. Choose another node"));
+    }
+    if (!view.hasMajority(group)) {
+      throw new NodeException(
+          Status.UNAVAILABLE,
+          ManualMove.refusal(group, "it has no majority. Start its members, or recover it"));
+    }
   }
 
   @Override

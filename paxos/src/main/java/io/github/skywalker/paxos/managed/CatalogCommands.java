@@ -9,10 +9,12 @@ import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.CatalogPlan;
 import io.github.skywalker.proto.CatalogResult;
 import io.github.skywalker.proto.CreateGroup;
+import io.github.skywalker.proto.GroupSize;
 import io.github.skywalker.proto.KeptReplica;
 import io.github.skywalker.proto.PlacedNode;
 import io.github.skywalker.proto.RecoverGroup;
 import io.github.skywalker.proto.ReplicaFailure;
+import io.github.skywalker.proto.SizeReport;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +54,8 @@ final class CatalogCommands {
       case PLAN -> plan(command.getPlan());
       case SPACE -> space(command.getSpace());
       case REPLICA -> replica(command.getReplica());
+      case SIZES -> sizes(command.getSizes());
+      case MOVE -> ManualMove.begin(state, command.getMove());
       // A command of a later version must not take effect on some nodes only.
       case COMMAND_NOT_SET ->
           throw new IllegalStateException(
@@ -59,11 +63,11 @@ final class CatalogCommands {
     };
   }
 
-  private static CatalogResult refusal(Status status, String detail) {
+  static CatalogResult refusal(Status status, String detail) {
     return CatalogResult.newBuilder().setRefusal(status.name()).setDetail(detail).build();
   }
 
-  private static CatalogResult done(CatalogGroup group) {
+  static CatalogResult done(CatalogGroup group) {
     return CatalogResult.newBuilder().setGroup(group.getId()).build();
   }
 
@@ -120,6 +124,20 @@ final class CatalogCommands {
     CatalogNode node = state.node(reported.getMember().getNode());
     if (node != null) {
       state.put(node.toBuilder().setLacksSpace(reported.getLacksSpace()).build());
+    }
+    return DONE;
+  }
+
+  private CatalogResult sizes(SizeReport report) {
+    CatalogNode node = state.node(report.getNode());
+    if (node != null) {
+      state.put(node.toBuilder().setDisk(report.getDisk()).build());
+    }
+    for (GroupSize size : report.getGroupsList()) {
+      CatalogGroup group = state.group(size.getGroup());
+      if (group != null && SizeReports.isNewer(size, group.getSize())) {
+        state.put(group.toBuilder().setSize(size).build());
+      }
     }
     return DONE;
   }
@@ -259,6 +277,12 @@ final class CatalogCommands {
             .addAllKept(lost.getKeptList())
             .addAllCopied(copiedAfter(lost, asked))
             .build();
+    if (lost.hasSize()) { // The copy may be older, so any checkpoint of it replaces this size.
+      group =
+          group.toBuilder()
+              .setSize(lost.getSize().toBuilder().setGroup(group.getId()).clearCheckpoint())
+              .build();
+    }
     state.add(group); // First, so that no node sees only the deletion.
     state.remove(lost);
     return done(group);
@@ -351,6 +375,12 @@ final class CatalogCommands {
       CatalogGroup group = state.group(move.getGroup());
       if (group != null && group.getMove().equals(move)) {
         state.put(group.toBuilder().clearMove().build());
+      }
+    }
+    for (CatalogMove move : plan.getUnpinnedList()) {
+      CatalogGroup group = state.group(move.getGroup());
+      if (group != null && group.getPin().equals(move)) {
+        state.put(group.toBuilder().clearPin().build());
       }
     }
     for (CatalogMove move : plan.getStartedList()) {

@@ -27,12 +27,13 @@ final class CatalogMachine implements StateMachine, Checkpoint {
   private final Runnable changed;
   private volatile CatalogState state;
   private final AtomicLong changes = new AtomicLong();
+  private final AtomicLong reports = new AtomicLong();
   private volatile boolean isSealed = true;
 
   /**
    * Creates the machine of a node that has not joined a cluster, with an empty state.
    *
-   * @param changed called after each change
+   * @param changed called when {@link #changes} has risen
    */
   CatalogMachine(int self, Disk disk, Runnable changed) {
     this.self = self;
@@ -56,14 +57,19 @@ final class CatalogMachine implements StateMachine, Checkpoint {
     return state;
   }
 
-  /** A number that rises with each change. Thread: any. */
+  /** A number that rises with each change, except for reports of sizes. Thread: any. */
   long changes() {
     return changes.get();
   }
 
+  /** A number that rises with each report of sizes. Thread: any. */
+  long reports() {
+    return reports.get();
+  }
+
   /**
-   * Whether the last command had no effect. A member that restarts knows all other commands to be
-   * chosen without asking the others. Thread: any.
+   * Whether the last command, apart from reports of sizes, had no effect. A member that restarts
+   * knows all other commands to be chosen without asking the others. Thread: any.
    */
   boolean isSealed() {
     return isSealed;
@@ -73,6 +79,10 @@ final class CatalogMachine implements StateMachine, Checkpoint {
   public byte[] execute(Execution execution) throws IOException {
     CatalogCommand command = CatalogCommand.parseFrom(execution.value());
     CatalogResult result = new CatalogCommands(state).execute(command);
+    if (command.hasSizes()) {
+      reports.incrementAndGet();
+      return result.toByteArray();
+    }
     isSealed = command.hasPlan() && command.getPlan().getSerializedSize() == 0;
     changes.incrementAndGet();
     changed.run();

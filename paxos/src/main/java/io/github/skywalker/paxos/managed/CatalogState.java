@@ -187,8 +187,13 @@ final class CatalogState {
     } else {
       failing.remove(group.getId());
     }
-    count(before, -1);
-    count(group, 1);
+    // A new size must not let readers see a count that is too low for a moment.
+    if (before == null
+        || !before.getMembersList().equals(group.getMembersList())
+        || !before.getMove().equals(group.getMove())) {
+      count(before, -1);
+      count(group, 1);
+    }
     if (group.getId() != Catalog.GROUP) {
       ids.put(group.getName(), group.getId());
     }

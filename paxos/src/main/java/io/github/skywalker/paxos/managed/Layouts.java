@@ -4,20 +4,35 @@ import io.github.skywalker.api.Layout;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
 import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.proto.DiskUse;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** Describes the cluster for users. Thread: any. */
 final class Layouts {
+  /** The most groups that get a note on missing room. */
+  private static final int MAX_NOTES = 5;
+
   private Layouts() {}
 
   static Layout of(String clusterId, ClusterView view, List<String> notes) {
     CatalogState state = view.catalog();
+    Map<Integer, Long> bytes = new HashMap<>();
+    for (CatalogGroup group : state.groups()) {
+      group
+          .getMembersList()
+          .forEach(node -> bytes.merge(node, group.getSize().getBytes(), Long::sum));
+    }
     List<Layout.Host> nodes =
         state
             .nodes()
-            .map(node -> host(view, node))
+            .map(node -> host(view, node, bytes.getOrDefault(node.getMember().getNode(), 0L)))
             .sorted(
                 Comparator.comparing(Layout.Host::zone)
                     .thenComparing(host -> host.member().host())
@@ -36,7 +51,7 @@ final class Layouts {
         notes);
   }
 
-  private static Layout.Host host(ClusterView view, CatalogNode node) {
+  private static Layout.Host host(ClusterView view, CatalogNode node, long groupBytes) {
     int id = node.getMember().getNode();
     Layout.State state =
         switch (node.getState()) {
@@ -49,7 +64,19 @@ final class Layouts {
         node.getZone(),
         state,
         view.isUp(id),
-        view.catalog().replicasOn(id));
+        view.catalog().replicasOn(id),
+        volume(node.getDisk(), groupBytes));
+  }
+
+  private static Optional<Layout.Volume> volume(DiskUse disk, long groupBytes) {
+    return disk.getCapacityBytes() == 0
+        ? Optional.empty()
+        : Optional.of(
+            new Layout.Volume(
+                disk.getCapacityBytes(),
+                disk.getFreeBytes(),
+                groupBytes,
+                new DiskLoad(disk).isFillingUp()));
   }
 
   private static Layout.Group group(ClusterView view, CatalogGroup group, List<String> zones) {
@@ -69,6 +96,61 @@ final class Layouts {
         group.hasMove()
             ? Optional.of(
                 new Layout.Move(move.getFrom(), move.getTo(), learned, Math.max(learned, chosen)))
-            : Optional.empty());
+            : Optional.empty(),
+        group.getSize().getBytes(),
+        group.hasPin());
+  }
+
+  /** Names the full nodes, and those that lack room for a group which needs another member. */
+  static Stream<String> notesOnSpace(ClusterView view) {
+    CatalogState state = view.catalog();
+    List<Integer> usable =
+        view.runningNodes()
+            .filter(node -> node.getState() == CatalogNode.State.ACTIVE)
+            .map(node -> node.getMember().getNode())
+            .toList();
+    Set<Integer> staying = Set.copyOf(usable);
+    Map<Integer, DiskLoad> disks = DiskLoad.of(state);
+    Stream<String> waiting =
+        state.groups().stream()
+            .filter(group -> group.hasSize() && !group.hasMove())
+            .filter(
+                group ->
+                    group.getMembersList().stream().filter(staying::contains).count()
+                        < group.getReplicas())
+            .sorted(Comparator.comparingLong(group -> -group.getSize().getBytes()))
+            .limit(MAX_NOTES)
+            .flatMap(group -> nodesWithoutRoom(group, usable, disks));
+    return Stream.concat(fullNodes(state), waiting);
+  }
+
+  private static Stream<String> nodesWithoutRoom(
+      CatalogGroup group, List<Integer> nodes, Map<Integer, DiskLoad> disks) {
+    List<Integer> small = new ArrayList<>();
+    for (int node : nodes) {
+      DiskLoad disk = disks.get(node);
+      if (disk != null
+          && disk.hasCapacity()
+          && !disk.fits(group.getSize())
+          && !CatalogState.holds(group, node)) {
+        small.add(node);
+      }
+    }
+    return small.isEmpty()
+        ? Stream.empty()
+        : Stream.of(
+            "the nodes " + small + " have no room for the group \"" + group.getName() + '"');
+  }
+
+  private static Stream<String> fullNodes(CatalogState state) {
+    List<Integer> full =
+        state
+            .nodes()
+            .filter(CatalogNode::getLacksSpace)
+            .map(node -> node.getMember().getNode())
+            .toList();
+    return full.isEmpty()
+        ? Stream.empty()
+        : Stream.of("the nodes " + full + " get no further replicas, because their disks are full");
   }
 }

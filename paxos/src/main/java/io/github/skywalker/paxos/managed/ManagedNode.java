@@ -176,7 +176,14 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
         new CatalogCalls(
             resources, view, access, endings, new Sources(view, checkpoints), this::layout);
     this.joining = new Joining(resources, cluster, network, view, this::joined);
-    this.registration = new Registration(resources, joining.self(), view, tasks, access);
+    this.registration =
+        new Registration(
+            resources,
+            joining.self(),
+            view,
+            tasks,
+            access,
+            new SizeReports(options, view, groups, tasks, access));
   }
 
   /** Begins to look for the cluster, or opens the replicas of a node that has joined it before. */
@@ -401,24 +408,12 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
     List<String> notes =
         Stream.of(
                 Stream.of(whyNotStarted(), outages.held()),
-                fullNodes(),
+                Layouts.notesOnSpace(view),
                 FailedReplicas.report(view.catalog()).values().stream())
             .flatMap(part -> part)
             .filter(Objects::nonNull)
             .toList();
     return Layouts.of(cluster.id(), view, notes);
-  }
-
-  private Stream<String> fullNodes() {
-    List<Integer> full =
-        view.catalog()
-            .nodes()
-            .filter(CatalogNode::getLacksSpace)
-            .map(node -> node.getMember().getNode())
-            .toList();
-    return full.isEmpty()
-        ? Stream.empty()
-        : Stream.of("the nodes " + full + " get no further replicas, because their disks are full");
   }
 
   /* The network. Thread: network loop. */

@@ -5,15 +5,14 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
 import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.proto.DiskUse;
+import io.github.skywalker.proto.GroupSize;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.IntUnaryOperator;
@@ -22,10 +21,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides where replicas belong: in different zones first, then in equal numbers on all nodes, with
- * as few moves as possible. A pure function of the nodes and the groups. Rules G4, G13.
+ * Decides where replicas belong: in different zones first, then as {@link Balance} finds best. A
+ * pure function of the nodes and the groups. Rules G4, G13, G17.
  */
-final class Placement {
+final class Placement implements Balance.Moves {
 
   /**
    * A node.
@@ -34,6 +33,7 @@ final class Placement {
    * @param successor the node that should get them; 0 for any
    * @param isActive whether it is neither drained nor lost, even if it has been down for long
    * @param hasSpace whether its disk takes further replicas
+   * @param disk its last report; null if there is none
    */
   record Site(
       int id,
@@ -42,11 +42,12 @@ final class Placement {
       boolean isLeaving,
       int successor,
       boolean isActive,
-      boolean hasSpace) {
+      boolean hasSpace,
+      @Nullable DiskUse disk) {
 
     /** Creates a node with a working disk, which leaves only if it is drained or lost. */
     Site(int id, String zone, boolean isUp, boolean isLeaving, int successor) {
-      this(id, zone, isUp, isLeaving, successor, !isLeaving, true);
+      this(id, zone, isUp, isLeaving, successor, !isLeaving, true, null);
     }
 
     static Site of(CatalogNode node, boolean isUp, boolean isLeaving) {
@@ -57,11 +58,25 @@ final class Placement {
           isLeaving,
           node.getSuccessor(),
           node.getState() == CatalogNode.State.ACTIVE,
-          !node.getLacksSpace());
+          !node.getLacksSpace(),
+          node.hasDisk() ? node.getDisk() : null);
     }
 
     Site withoutSpace() {
-      return new Site(id, zone, isUp, isLeaving, successor, isActive, false);
+      return new Site(id, zone, isUp, isLeaving, successor, isActive, false, disk);
+    }
+
+    /** Returns a value that is equal for all reports of the disk. */
+    Site withoutFigures() {
+      return new Site(
+          id,
+          zone,
+          isUp,
+          isLeaving,
+          successor,
+          isActive,
+          hasSpace,
+          disk == null ? null : DiskUse.getDefaultInstance());
     }
 
     boolean takesReplicas() {
@@ -126,80 +141,7 @@ final class Placement {
     }
   }
 
-  /** A node, as if all moves that are planned so far had ended. */
-  private static final class Spot {
-    final Site site;
-    int load;
-    int moves;
-
-    /** The number of groups other than the catalog in which the node is a member now. */
-    int held;
-
-    /** The groups on this node that may be moved for balance. */
-    final Set<Spread> movable = new LinkedHashSet<>();
-
-    /** The nodes that can take none of them. */
-    final Set<Spot> excluded = new HashSet<>();
-
-    Spot(Site site) {
-      this.site = site;
-    }
-  }
-
-  /** A group and the nodes of its members. */
-  private static final class Spread {
-    final CatalogGroup group;
-    final List<Spot> members;
-
-    /** The members that are down, or do not vote. */
-    final List<Spot> silent;
-
-    Spread(CatalogGroup group, List<Spot> members, Votes votes) {
-      this.group = group;
-      this.members = members;
-      this.silent =
-          members.stream()
-              .filter(member -> !member.site.isUp || !votes.votes(member.site.id, group.getId()))
-              .toList();
-    }
-
-    boolean isCatalog() {
-      return group.getId() == Catalog.GROUP;
-    }
-
-    /** Whether a member must be replaced. Rules G5, G12. */
-    boolean leaves(Spot member) {
-      return member.site.isLeaving
-          || (group.getFailedList().contains(member.site.id)
-              && silent.contains(member)
-              && !FailedReplicas.isGivenUp(group));
-    }
-
-    /** Returns the group with other members. */
-    Spread with(Stream<Spot> others) {
-      return new Spread(
-          group,
-          others.toList(),
-          (node, id) -> silent.stream().noneMatch(each -> each.site.id == node));
-    }
-
-    boolean survivesAnyZone() {
-      return CatalogSize.allowsLossOfAnyZone(
-          members.stream().map(member -> member.site.zone).toList(), members.size());
-    }
-
-    /** The number of members in a zone that do not leave. */
-    int in(String zone) {
-      int count = 0;
-      for (Spot member : members) {
-        count += !leaves(member) && member.site.zone.equals(zone) ? 1 : 0;
-      }
-      return count;
-    }
-  }
-
   private final Map<Integer, Spot> spots = new TreeMap<>();
-  private final List<Spot> targets;
   private final int maxMovesPerNode;
   private final Setbacks setbacks;
   private final List<CatalogMove> planned = new ArrayList<>();
@@ -207,7 +149,6 @@ final class Placement {
   private Placement(Collection<Site> sites, Setbacks setbacks, int maxMovesPerNode) {
     this.setbacks = setbacks;
     sites.forEach(site -> spots.put(site.id, new Spot(site)));
-    this.targets = spots.values().stream().filter(spot -> spot.site.takesReplicas()).toList();
     this.maxMovesPerNode = maxMovesPerNode;
   }
 
@@ -220,6 +161,7 @@ final class Placement {
         Comparator.<Site, Boolean>comparing(site -> !site.isUp || !site.hasSpace)
             .thenComparingLong(
                 site -> chosen.stream().filter(other -> other.zone.equals(site.zone)).count())
+            .thenComparing(site -> new DiskLoad(site.disk).isFillingUp())
             .thenComparingInt(site -> load.applyAsInt(site.id))
             .thenComparingInt(site -> scatter(group, site.id));
     while (chosen.size() < replicas) {
@@ -276,11 +218,13 @@ final class Placement {
     List<String> zones = sites.stream().filter(Site::isActive).map(Site::zone).toList();
     for (Spread spread : idle) {
       boolean isSettled = !placement.repair(spread, wantedReplicas(spread.group, zones));
-      if (isSettled && spread.silent.isEmpty() && !spread.isCatalog()) {
-        spread.members.forEach(member -> member.movable.add(spread));
+      if (isSettled && !spread.isCatalog()) {
+        spread.members.stream()
+            .filter(member -> spread.silent.stream().allMatch(member::equals))
+            .forEach(member -> member.movable.add(spread));
       }
     }
-    placement.balance();
+    new Balance(placement.spots.values(), placement, maxMovesPerNode).plan();
     return placement.planned;
   }
 
@@ -295,6 +239,7 @@ final class Placement {
     for (Spot member : spread.members) {
       member.load += weight(spread);
       member.held += weight(spread);
+      member.disk.hold(spread.size());
     }
     CatalogMove move = group.getMove();
     count(
@@ -313,23 +258,26 @@ final class Placement {
     if (from != null) {
       from.load -= weight(spread);
       from.moves += moves;
+      from.disk.send(spread.size());
     }
     if (to != null) {
       to.load += weight(spread);
       to.moves += moves;
+      to.disk.receive(spread.size());
     }
   }
 
   /**
-   * Starts a move if its nodes have room. Otherwise only its effect counts, so that no other move
-   * is started for the same purpose.
+   * Starts a move if its nodes may take part in another one. Otherwise only its effect counts, so
+   * that no other move is started for the same purpose.
    */
-  private void move(Spread spread, @Nullable Spot from, @Nullable Spot to) {
+  @Override
+  public void move(Spread spread, @Nullable Spot from, @Nullable Spot to) {
     move(spread, from, to, 0);
   }
 
   private void move(Spread spread, @Nullable Spot from, @Nullable Spot to, int second) {
-    boolean starts = hasRoom(from) && hasRoom(to);
+    boolean starts = mayStart(from) && mayStart(to);
     count(spread, from, to, starts ? 1 : 0);
     if (starts) {
       planned.add(
@@ -343,7 +291,7 @@ final class Placement {
     }
   }
 
-  private boolean hasRoom(@Nullable Spot spot) {
+  private boolean mayStart(@Nullable Spot spot) {
     return spot == null || !spot.site.isUp || spot.moves < maxMovesPerNode;
   }
 
@@ -380,6 +328,8 @@ final class Placement {
     return Comparator.<Spot, Boolean>comparing(spread.silent::contains)
         .thenComparing(spread::leaves)
         .thenComparingInt(member -> spread.in(member.site.zone))
+        .thenComparing(member -> member.disk.isFillingUp())
+        .thenComparingLong(member -> member.disk.savingOf(spread.size()))
         .thenComparingInt(member -> member.load);
   }
 
@@ -441,67 +391,53 @@ final class Placement {
   }
 
   private @Nullable Spot target(Spread spread, Spot replaced) {
+    GroupSize size = spread.size();
     Spot successor = spots.get(replaced.site.successor);
     if (successor != null
         && !successor.site.isLeaving
         && successor.site.hasSpace
-        && mayGet(successor, spread)) {
-      return successor.site.isUp ? successor : null;
+        && mayGet(successor, spread)
+        && (successor.site.disk == null || successor.disk.fits(size))) {
+      return successor.site.isUp && successor.disk.fits(size) ? successor : null;
     }
-    return targets.stream()
-        .filter(spot -> mayGet(spot, spread))
+    Comparator<Spot> safer =
+        Comparator.<Spot, Boolean>comparing(
+                spot ->
+                    spread.leaves(replaced)
+                        && setbacks.hasTimedOut(spread.group.getId(), spot.site.id))
+            .thenComparingInt(spot -> spread.in(spot.site.zone));
+    List<Spot> candidates =
+        spots.values().stream()
+            .filter(spot -> spot.site.takesReplicas() || spot.lacksOnlyRoom())
+            .filter(spot -> mayGet(spot, spread))
+            .toList();
+    return candidates.stream()
+        .filter(spot -> spot.site.hasSpace && spot.disk.fits(size))
         .min(
-            Comparator.<Spot, Boolean>comparing(
-                    spot ->
-                        spread.leaves(replaced)
-                            && setbacks.hasTimedOut(spread.group.getId(), spot.site.id))
-                .thenComparingInt(spot -> spread.in(spot.site.zone))
+            safer
+                .thenComparing(spot -> !spot.disk.hasAmpleRoomFor(size))
+                .thenComparingLong(spot -> spot.disk.costOf(size))
                 .thenComparingInt(spot -> spot.load)
                 .thenComparingInt(spot -> scatter(spread.group.getId(), spot.site.id)))
+        // A member that works waits for room in a better zone.
+        .filter(
+            best ->
+                !weakens(spread, replaced, best)
+                    || safer.compare(best, Collections.min(candidates, safer)) == 0)
         .orElse(null);
   }
 
-  /** Moves replicas from the fullest nodes to the emptiest, as far as the zones allow it. */
-  private void balance() {
-    List<Spot> byLoad = new ArrayList<>(targets);
-    for (int left = targets.size() * maxMovesPerNode; left > 0; left--) {
-      byLoad.sort(Comparator.comparingInt(spot -> spot.load));
-      if (byLoad.stream().noneMatch(target -> fill(target, byLoad))) {
-        return;
-      }
-    }
+  /** Whether a move takes a leaving member that votes to a zone with more other members. */
+  private static boolean weakens(Spread spread, Spot from, Spot to) {
+    return spread.leaves(from)
+        && !spread.silent.contains(from)
+        && spread.in(to.site.zone) > spread.in(from.site.zone);
   }
 
-  /** Plans one move to a node. Returns false if none would improve the balance. */
-  private boolean fill(Spot target, List<Spot> byLoad) {
-    for (int i = byLoad.size() - 1; byLoad.get(i).load >= target.load + 2; i--) {
-      Spot source = byLoad.get(i);
-      Spread spread =
-          source.excluded.contains(target)
-              ? null
-              : source.movable.stream()
-                  .filter(each -> mayMove(each, source, target))
-                  .findFirst()
-                  .orElse(null);
-      if (spread != null) {
-        spread.members.forEach(member -> member.movable.remove(spread));
-        move(spread, source, target);
-        return true;
-      }
-      source.excluded.add(target);
-    }
-    return false;
-  }
-
-  private boolean mayGet(Spot spot, Spread spread) {
+  @Override
+  public boolean mayGet(Spot spot, Spread spread) {
     return !spread.members.contains(spot)
         && !spread.group.getFailedList().contains(spot.site.id)
         && !setbacks.avoids(spread.group.getId(), spot.site.id);
-  }
-
-  private boolean mayMove(Spread spread, Spot from, Spot to) {
-    return mayGet(to, spread)
-        && (from.site.zone.equals(to.site.zone)
-            || spread.in(to.site.zone) < spread.in(from.site.zone));
   }
 }

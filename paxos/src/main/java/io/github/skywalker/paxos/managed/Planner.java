@@ -30,13 +30,18 @@ final class Planner {
   private final CatalogAccess catalog;
   private final FailedReplicas failed;
   private final MoveTimeouts timeouts;
+  private final Pins pins;
   private final int maxMovesPerNode;
   private final long pauseNanos;
+
+  /** The longer pause if only sizes have changed, which they do all the time in a busy cluster. */
+  private final long reportPauseNanos;
 
   /** The input of the last plan that had nothing to do. */
   private List<Placement.Site> settledSites = List.of();
 
   private long settledChanges = -1;
+  private long settledReports;
   private long plannedAt;
 
   /** Whether the last plan has depended on replicas that do not vote, or on versions. */
@@ -58,7 +63,9 @@ final class Planner {
     this.catalog = catalog;
     this.failed = new FailedReplicas(options, view);
     this.timeouts = new MoveTimeouts(options.managed().orElseThrow().moveTimeout());
+    this.pins = new Pins(options.managed().orElseThrow().pinTime());
     this.maxMovesPerNode = options.managed().orElseThrow().maxMovesPerNode();
+    this.reportPauseNanos = 2 * options.lease().toNanos();
     this.pauseNanos = options.heartbeatPeriod().toNanos() / 2;
   }
 
@@ -67,16 +74,20 @@ final class Planner {
     if (own == null || !own.readOnly().leads()) {
       failed.clear();
       timeouts.clear();
+      pins.clear();
       settledSites = List.of();
       return;
     }
     timeouts.noteProgress(view.catalog(), view::positionOfTarget, now);
     long changes = machine.changes();
+    boolean hasNewSizes = machine.reports() != settledReports || !sites.equals(settledSites);
     boolean isSettled =
         !failed.check(now)
             && !isIncomplete
             && changes == settledChanges
-            && sites.equals(settledSites)
+            && withoutFigures(sites).equals(withoutFigures(settledSites))
+            && (!hasNewSizes || now - plannedAt < reportPauseNanos)
+            && !pins.isDue(now)
             && !timeouts.isDue(now);
     if (isSettled
         || tasks.isBusy(Tasks.PLAN)
@@ -85,6 +96,7 @@ final class Planner {
     }
     plannedAt = now;
     settledChanges = changes;
+    settledReports = machine.reports();
     CatalogPlan plan = plan(sites, now);
     if (plan.getSerializedSize() == 0 && machine.isSealed()) {
       settledSites = sites;
@@ -113,6 +125,10 @@ final class Planner {
         () -> catalog.submit(CatalogCommand.newBuilder().setPlan(plan)));
   }
 
+  private static List<Placement.Site> withoutFigures(List<Placement.Site> sites) {
+    return sites.stream().map(Placement.Site::withoutFigures).toList();
+  }
+
   private CatalogPlan plan(List<Placement.Site> sites, long now) {
     CatalogState state = view.catalog();
     CatalogPlan.Builder plan = CatalogPlan.newBuilder();
@@ -125,6 +141,7 @@ final class Planner {
     isIncomplete = false;
     timeouts.update(state, now);
     versions.update();
+    pins.update(groups, now).stream().limit(MAX_MOVES).forEach(plan::addUnpinned);
     failed.takeChanges().stream().limit(MAX_MOVES).forEach(plan::addReplicas);
     for (CatalogGroup group : groups) {
       isIncomplete |=

@@ -4,15 +4,18 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.proto.DiskUse;
 import io.github.skywalker.proto.PlacedNode;
 import java.io.IOException;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the row of this node in the catalog up to date: its address, its zone, and whether its disk
- * has room for further replicas. Rule G14.
+ * has room for further replicas. It passes each measurement of the disk to {@link SizeReports}.
+ * Rule G14.
  *
  * <p>Thread: management loop.
  */
@@ -25,6 +28,7 @@ final class Registration {
   private final ClusterView view;
   private final Tasks tasks;
   private final CatalogAccess catalog;
+  private final SizeReports sizes;
   private @Nullable Long measuredAt;
 
   /** Thread: any. */
@@ -35,12 +39,14 @@ final class Registration {
       PlacedNode self,
       ClusterView view,
       Tasks tasks,
-      CatalogAccess catalog) {
+      CatalogAccess catalog,
+      SizeReports sizes) {
     this.resources = resources;
     this.self = self;
     this.view = view;
     this.tasks = tasks;
     this.catalog = catalog;
+    this.sizes = sizes;
   }
 
   /** Makes the next step. Returns whether the catalog knows this node. */
@@ -75,15 +81,26 @@ final class Registration {
   /** A disk is full if the log cannot make another file. It has room again if two files fit. */
   private void measure(long now) {
     NodeOptions options = resources.options();
-    if (options.storage() == NodeOptions.Storage.MEMORY
-        || (measuredAt != null && now - measuredAt < options.lease().toNanos() / 4)) {
+    if (measuredAt != null && now - measuredAt < options.lease().toNanos() / 4) {
       return;
     }
     measuredAt = now;
+    if (options.storage() == NodeOptions.Storage.MEMORY) {
+      sizes.measured(DiskUse.getDefaultInstance(), now);
+      return;
+    }
     try {
-      long room =
-          resources.world().disk().usableBytes(options.dataDirectory().toAbsolutePath())
-              - options.diskReserveBytes();
+      Path directory = options.dataDirectory().toAbsolutePath();
+      long free = resources.world().disk().usableBytes(directory);
+      long capacity = resources.world().disk().capacityBytes(directory);
+      sizes.measured(
+          DiskUse.newBuilder()
+              .setCapacityBytes(capacity)
+              .setFreeBytes(Math.min(free, capacity))
+              .setReserveBytes(options.diskReserveBytes())
+              .build(),
+          now);
+      long room = free - options.diskReserveBytes();
       lacksSpace = room < (lacksSpace ? 2L : 1L) * resources.world().segmentBytes(options);
     } catch (IOException failed) {
       if (!lacksSpace) {

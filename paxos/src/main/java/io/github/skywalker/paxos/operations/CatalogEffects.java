@@ -71,6 +71,42 @@ final class CatalogEffects {
                     .with("address", Address.of(host.member())));
   }
 
+  /** Begins a manual move, and returns a row that describes it. */
+  static CompletableFuture<Row> move(Catalog catalog, Request request) {
+    Layout layout = catalog.layout();
+    String name = groupName(layout, request.text(Parameter.NAMED_GROUP));
+    Member from = find(layout, request.text(Parameter.FROM)).member();
+    Member to = find(layout, request.text(Parameter.TO)).member();
+    return catalog
+        .moveReplica(name, from.nodeId(), to.nodeId())
+        .thenApply(
+            done ->
+                new Row()
+                    .with("name", name)
+                    .with("from", from.nodeId())
+                    .with("fromAddress", Address.of(from))
+                    .with("to", to.nodeId())
+                    .with("toAddress", Address.of(to)));
+  }
+
+  /** A word stands for a number only if no group has it as its name. */
+  private static String groupName(Layout layout, String word) {
+    Optional<Layout.Group> found =
+        layout
+            .group(word)
+            .or(
+                () ->
+                    layout.groups().stream()
+                        .filter(group -> word.equals(Integer.toString(group.id())))
+                        .findFirst());
+    if (found.isPresent() && found.get().id() == Catalog.GROUP) {
+      throw new NodeException(
+          Status.CONFLICT,
+          "The catalog chooses its members itself. \"drain\" moves it away from a node");
+    }
+    return found.map(Layout.Group::name).orElse(word);
+  }
+
   private static Layout.Host find(Layout layout, String target) {
     // A lost node has the address of its successor.
     Layout.Host found =

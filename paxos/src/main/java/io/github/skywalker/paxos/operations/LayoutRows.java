@@ -130,6 +130,13 @@ public final class LayoutRows {
             .with("masters", counts.masters)
             .with("arriving", counts.arriving)
             .with("leaving", counts.leaving);
+    host.volume()
+        .ifPresent(
+            volume ->
+                row.with("groupBytes", volume.groupBytes())
+                    .with("freeBytes", volume.freeBytes())
+                    .with("capacityBytes", volume.capacityBytes())
+                    .with("fillingUp", volume.isFillingUp()));
     if (host.state() == Layout.State.ACTIVE || host.replicas() == 0) {
       return row;
     }
@@ -182,6 +189,8 @@ public final class LayoutRows {
     Row row =
         named(group)
             .with("type", group.type())
+            .with("bytes", group.bytes())
+            .with("pinned", group.isPinned())
             .with("wanted", group.wantedReplicas())
             .with("voting", voting(group))
             .with("majority", group.hasMajority())

@@ -32,6 +32,34 @@ final class LayoutViews {
     return table.toString();
   }
 
+  static String disks(List<Row> rows) {
+    TextTable table =
+        new TextTable("zone", "node", "address", "state", "groups", "free", "capacity", "");
+    for (Row row : rows) {
+      table.add(
+          row.text("zone"),
+          row.text("node"),
+          row.text("address"),
+          state(row),
+          size(row, "groupBytes"),
+          row.has("freeBytes") ? bytes(row.number("freeBytes")) : "-",
+          size(row, "capacityBytes"),
+          row.is("fillingUp", true) ? "filling up" : "");
+    }
+    return table.toString();
+  }
+
+  /** Returns a dash for a size that was not reported. */
+  private static String size(Row row, String field) {
+    return row.has(field) && row.number(field) > 0 ? bytes(row.number(field)) : "-";
+  }
+
+  private static String bytes(long bytes) {
+    int unit = Math.max(1, (Long.SIZE - 1 - Long.numberOfLeadingZeros(bytes)) / 10);
+    return String.format(
+        Locale.ROOT, "%.1f %ciB", bytes / Math.pow(1024, unit), "KMGTPE".charAt(unit - 1));
+  }
+
   private static String state(Row node) {
     String life = node.is("up", true) ? "up" : "down";
     if (node.is("state", Layout.State.DRAINING)) {
@@ -47,7 +75,7 @@ final class LayoutViews {
       return which
           + (request.text(Parameter.LACKING).equals("true") ? " lacks replicas.\n" : " exists.\n");
     }
-    TextTable table = new TextTable("group", "name", "type", "replicas", "nodes", "");
+    TextTable table = new TextTable("group", "name", "type", "replicas", "nodes", "size", "");
     for (Row row : rows) {
       table.add(
           row.text("group"),
@@ -57,6 +85,7 @@ final class LayoutViews {
           IntStream.range(0, row.all("members").size())
               .mapToObj(i -> member(row, i))
               .collect(Collectors.joining("  ")),
+          size(row, "bytes"),
           remarks(row));
     }
     return table.toString();
@@ -85,6 +114,9 @@ final class LayoutViews {
     }
     if (group.is("majority", false)) {
       remarks.add("no majority");
+    }
+    if (group.is("pinned", true)) {
+      remarks.add("pinned");
     }
     if (group.has("from")) {
       remarks.add("leaves " + group.text("fromAddress"));

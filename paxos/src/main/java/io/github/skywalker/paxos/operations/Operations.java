@@ -3,14 +3,17 @@ package io.github.skywalker.paxos.operations;
 import static io.github.skywalker.paxos.operations.Operation.Scope.EACH_NODE;
 import static io.github.skywalker.paxos.operations.Operation.Scope.NAMED_NODE;
 import static io.github.skywalker.paxos.operations.Parameter.ANY_GROUP;
+import static io.github.skywalker.paxos.operations.Parameter.FROM;
 import static io.github.skywalker.paxos.operations.Parameter.GROUP;
 import static io.github.skywalker.paxos.operations.Parameter.ID;
 import static io.github.skywalker.paxos.operations.Parameter.LACKING;
 import static io.github.skywalker.paxos.operations.Parameter.MEMBER;
 import static io.github.skywalker.paxos.operations.Parameter.NAME;
+import static io.github.skywalker.paxos.operations.Parameter.NAMED_GROUP;
 import static io.github.skywalker.paxos.operations.Parameter.REPLICAS;
 import static io.github.skywalker.paxos.operations.Parameter.SEARCH;
 import static io.github.skywalker.paxos.operations.Parameter.TARGET;
+import static io.github.skywalker.paxos.operations.Parameter.TO;
 import static io.github.skywalker.paxos.operations.Parameter.TYPE;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -292,6 +295,11 @@ public final class Operations {
                 (node, layout, request) -> completedFuture(layout.nodes()))
             .shows((request, rows) -> LayoutViews.nodes(rows)),
         readsLayout(
+                "disks",
+                "Prints the free space of each managed node, and the size of its groups.",
+                (node, layout, request) -> completedFuture(layout.nodes()))
+            .shows((request, rows) -> LayoutViews.disks(rows)),
+        readsLayout(
                 "placement",
                 "Prints the nodes of each managed group, and the replicas that it lacks.",
                 (node, layout, request) ->
@@ -372,6 +380,14 @@ public final class Operations {
                     CatalogEffects.onNode(catalog, request.text(TARGET), catalog::undrain))
             .says("Node {node} at {address} takes replicas again.")
             .takes(TARGET),
+        changesCatalog(
+                "move",
+                "Moves one replica of a managed group to another node.",
+                CatalogEffects::move)
+            .says(
+                "Group \"{name}\" moves from {fromAddress} to {toAddress}. \"moves\" shows the"
+                    + " progress.")
+            .takes(NAMED_GROUP, FROM, TO),
         changesCatalog(
                 "pause-moves",
                 "Cancels the moves of replicas, and starts no others.",

@@ -54,19 +54,13 @@ public record Parameter(
 
   /** A node of a managed cluster. */
   static final Parameter TARGET =
-      new Parameter(
-          "target",
-          "the id of a node, or its host:port for other nodes",
-          Kind.TEXT,
-          false,
-          word -> {
-            if (word.contains(":")) {
-              var unused = Address.parse(word);
-            } else {
-              number("target", "the id of a node, or its host:port", 1).check.accept(word);
-            }
-          });
+      node("target", "the id of a node, or its host:port for other nodes");
 
+  static final Parameter FROM =
+      node("from", "the node that gives up its replica: its id or host:port");
+  static final Parameter TO = node("to", "the node that gets the replica: its id or host:port");
+
+  static final Parameter NAMED_GROUP = name("group", "the name or the number of a group");
   static final Parameter NAME = name("name", "the name of a group");
   static final Parameter TYPE = name("type", "the type of a group");
   static final Parameter REPLICAS =
@@ -126,6 +120,21 @@ public record Parameter(
     List<String> ids = Splitter.on(',').trimResults().omitEmptyStrings().splitToList(word);
     ids.forEach(ID.check);
     return ids.stream().map(Integer::valueOf).collect(Collectors.toSet());
+  }
+
+  private static Parameter node(String name, String help) {
+    return new Parameter(
+        name,
+        help,
+        Kind.TEXT,
+        false,
+        word -> {
+          if (word.contains(":")) {
+            var unused = Address.parse(word);
+          } else {
+            number(name, "the id of a node, or its host:port", 1).check.accept(word);
+          }
+        });
   }
 
   private static Parameter name(String name, String help) {

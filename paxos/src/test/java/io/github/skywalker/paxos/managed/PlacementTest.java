@@ -70,7 +70,8 @@ final class PlacementTest {
 
   /** Lets a node be down for longer than the delay of its replacement. */
   private void stayDown(int node) {
-    sites.put(node, new Placement.Site(node, sites.get(node).zone(), false, true, 0, true, true));
+    sites.put(
+        node, new Placement.Site(node, sites.get(node).zone(), false, true, 0, true, true, null));
   }
 
   private void drain(int node) {

@@ -85,6 +85,11 @@ public interface Disk {
   /** Returns the free space in bytes. */
   long usableBytes(Path directory) throws IOException;
 
+  /** Returns the size of the volume in bytes; 0 if it is unknown. */
+  default long capacityBytes(Path directory) {
+    return 0;
+  }
+
   /**
    * Locks a file against other processes, until the result is closed.
    *

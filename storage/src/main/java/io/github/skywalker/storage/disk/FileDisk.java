@@ -158,6 +158,11 @@ public final class FileDisk implements Disk {
     return usableBytesAt(directory);
   }
 
+  @Override
+  public long capacityBytes(Path directory) {
+    return directory.toFile().getTotalSpace();
+  }
+
   /**
    * Returns the free space. Does not use a {@link java.nio.file.FileStore}, because looking one up
    * opens files.

@@ -1,6 +1,7 @@
 package io.github.skywalker.api.metrics;
 
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeStatistics;
 import io.github.skywalker.api.NodeStatistics.Queue;
@@ -10,7 +11,9 @@ import io.micrometer.core.instrument.Tags;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.ToDoubleBiFunction;
 import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The meters of a node, with their names, units and descriptions. */
@@ -151,21 +154,70 @@ final class NodeMeters {
         "skywalker.groups.moving",
         "Managed groups of the cluster with a move in progress",
         group -> group.move().isPresent());
+    ofLayout(
+        "skywalker.nodes.filling.up",
+        null,
+        "Nodes of a managed cluster whose disks are filling up",
+        (node, layout) ->
+            (double)
+                layout.nodes().stream()
+                    .filter(Layout.Host::isUp)
+                    .flatMap(host -> host.volume().stream())
+                    .filter(Layout.Volume::isFillingUp)
+                    .count());
+    ofVolume(
+        "skywalker.disk.capacity",
+        "Size of the volume of the data directory",
+        Layout.Volume::capacityBytes);
+    ofVolume(
+        "skywalker.disk.free",
+        "Free space that the node has reported to the catalog",
+        Layout.Volume::freeBytes);
+    ofVolume(
+        "skywalker.disk.groups",
+        "Sum of the sizes of the managed groups of this node",
+        Layout.Volume::groupBytes);
+  }
+
+  private void ofVolume(String name, String description, ToLongFunction<Layout.Volume> value) {
+    ofLayout(
+        name,
+        "bytes",
+        description,
+        (node, layout) ->
+            layout.nodes().stream()
+                .filter(host -> host.member().nodeId() == node.self().nodeId())
+                .flatMap(host -> host.volume().stream())
+                .mapToLong(value)
+                .asDoubleStream()
+                .findFirst()
+                .orElse(Double.NaN));
   }
 
   private void countManagedGroups(
       String name, String description, Predicate<Layout.Group> condition) {
+    ofLayout(
+        name,
+        null,
+        description,
+        (node, layout) -> (double) layout.groups().stream().filter(condition).count());
+  }
+
+  private void ofLayout(
+      String name,
+      @Nullable String unit,
+      String description,
+      ToDoubleBiFunction<Node, Layout> value) {
     numbers.add(
         new NumberMeter(
             name,
             Meter.Type.GAUGE,
-            null,
+            unit,
             Tags.empty(),
             description + "; NaN in a static cluster",
             node -> {
               try {
-                return (double)
-                    node.control().catalog().layout().groups().stream().filter(condition).count();
+                return value.applyAsDouble(node, node.control().catalog().layout());
               } catch (NodeException notManaged) {
                 return Double.NaN;
               }

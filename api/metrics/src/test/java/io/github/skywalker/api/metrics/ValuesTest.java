@@ -62,7 +62,19 @@ final class ValuesTest {
     Layout.Group complete =
         new Layout.Group(
             3, "c", "t", 1, List.of(new Layout.Replica(7, true, 0)), 7, Optional.empty());
-    return new Layout("", List.of(), List.of(resting, moving, moving, complete), false, List.of());
+    return new Layout(
+        "",
+        List.of(
+            host(6, new Layout.Volume(9, 0, 8, true)),
+            host(7, new Layout.Volume(73, 72, 71, false))),
+        List.of(resting, moving, moving, complete),
+        false,
+        List.of());
+  }
+
+  private static Layout.Host host(int id, Layout.Volume volume) {
+    return new Layout.Host(
+        new Member(id, "127.0.0.1", id), "a", Layout.State.ACTIVE, true, 1, Optional.of(volume));
   }
 
   private static <T> T returning(Class<T> type, Object result) {
@@ -126,6 +138,10 @@ final class ValuesTest {
     values.put("certificate_expiry_timestamp_seconds", 61.0);
     values.put("groups_lacking_replicas", 3.0);
     values.put("groups_moving", 2.0);
+    values.put("nodes_filling_up", 1.0);
+    values.put("disk_capacity_bytes", 73.0);
+    values.put("disk_free_bytes", 72.0);
+    values.put("disk_groups_bytes", 71.0);
     values.put("proposals_total{status=OK}", 11.0);
     values.put("proposals_total{status=TIMEOUT}", 12.0);
     values.put("proposal_duration_seconds_bucket{le=0.001}", 1.0);

@@ -50,14 +50,15 @@ function showZones(zones, hosts) {
 
 function createHost(host) {
   const button = element("button", "", "",
-    element("b"), element("span", "bar", "", element("i", "replicas"), element("i", "masters")), element("small"), element("small", "state"));
+    element("b"), element("span", "bar", "", element("i", "replicas"), element("i", "masters")), element("small"),
+    element("span", "bar disk", "", element("i", "used"), element("i")), element("small"), element("small", "state"));
   button.type = "button";
   button.addEventListener("click", () => selectHost(placement.node === host.node ? 0 : host.node));
   return button;
 }
 
 function showHost(button, host, most) {
-  const [address, bar, numbers, state] = button.children;
+  const [address, bar, numbers, disk, space, state] = button.children;
   const leaving = { DRAINING: host.replicas ? "draining" : "drained", LOST: "lost" }[host.state];
   button.className = `host${host.up ? "" : " down"}${leaving ? " leaving" : ""}`;
   button.setAttribute("aria-pressed", placement.node === host.node);
@@ -65,9 +66,17 @@ function showHost(button, host, most) {
   bar.children[0].style.width = `${100 * host.replicas / most}%`;
   bar.children[1].style.width = `${100 * host.masters / most}%`;
   text(numbers, `${counted(host.replicas, "replica")}, ${counted(host.masters, "master")}`);
-  text(state, [!host.up && "down", leaving, host.arriving && `${host.arriving} in`, host.leaving && `${host.leaving} out`,
+  disk.hidden = !host.capacityBytes;
+  disk.classList.toggle("filling", Boolean(host.fillingUp));
+  if (host.capacityBytes) {
+    disk.children[0].style.width = `${100 - 100 * host.freeBytes / host.capacityBytes}%`;
+    disk.children[1].style.width = `${100 * host.groupBytes / host.capacityBytes}%`;
+  }
+  text(space, [host.capacityBytes && `${bytes(host.freeBytes)} of ${bytes(host.capacityBytes)} free`,
+    host.groupBytes && `groups ${bytes(host.groupBytes)}`].filter(Boolean).join("\n"));
+  text(state, [!host.up && "down", leaving, host.fillingUp && "filling up", host.arriving && `${host.arriving} in`, host.leaving && `${host.leaving} out`,
     ...host.obstacle ?? []].filter(Boolean).join(", "));
-  button.title = `Node ${host.node} at ${host.address}: ${numbers.textContent}`;
+  button.title = `Node ${host.node} at ${host.address}: ${numbers.textContent}\n${space.textContent}`.trim();
 }
 
 function selectHost(node) {
@@ -101,7 +110,7 @@ function showPlacement(zones, layout) {
   text($("lacking-label"), `Only those that lack replicas (${count(layout.lacking)} of ${count(layout.all)})`);
   $("all-nodes").hidden = !node;
   text($("all-nodes"), `Only on ${hosts.get(node)?.address ?? node}; show all`);
-  match($("placement").tBodies[0], layout.groups, group => group.group, () => row($("placement"), 3),
+  match($("placement").tBodies[0], layout.groups, group => group.group, () => row($("placement"), 4),
     (line, group) => showPlacedGroup(line, group, zones, hosts));
   text($("placement-range"), layout.groups.length
     ? `${count(first + 1)} to ${count(first + layout.groups.length)} of ${count(layout.found)}` : "No group matches.");
@@ -111,8 +120,9 @@ function showPlacement(zones, layout) {
 }
 
 function showPlacedGroup(line, group, zones, hosts) {
-  const [name, replicas, places] = line.cells;
+  const [name, size, replicas, places] = line.cells;
   fill(name, groupName(group), [group.type, group.group].filter(Boolean).join(", "));
+  fill(size, group.bytes ? bytes(group.bytes) : "–", group.pinned ? "pinned" : "");
   const lacking = Math.max(0, group.wanted - group.voting);
   const dots = element("span", "dots", "", ...Array.from({ length: group.voting + lacking }, (_, i) => element("i", i < group.voting ? "" : "missing")));
   const state = !group.majority ? ", no majority" : lacking ? `, lacks ${lacking}` : "";

@@ -158,6 +158,9 @@ final class ManagedPageTest {
     awaitCount("#placement .master", 5);
     awaitCount("#placement .missing", 0);
     awaitText("moving", "No move is in progress.");
+    awaitCount(".disk:not([hidden])", 6);
+    awaitText("zones", " free\\ngroups 4.88 MiB");
+    awaitText("placement", "4.88 MiB");
 
     browser.run(
         "sessionStorage.setItem('token', '"
@@ -175,7 +178,7 @@ final class ManagedPageTest {
     assertTrue(get("/operations/moves").contains("% of a checkpoint of 5,000 KiB"));
     assertMetric("skywalker_groups_moving", 1);
     browser.run("scrollTo(0, 0)");
-    picture("drain", 1280, 1160);
+    picture("drain", 1280, 1240);
 
     catalog.pauseMoves().get(30, TimeUnit.SECONDS);
     catalog.createGroup(NAME, ManagedCluster.TYPE, 5).get(30, TimeUnit.SECONDS);
@@ -212,6 +215,7 @@ final class ManagedPageTest {
     open(withLayout(cluster.startFirst(3).node(0), largeLayout()));
     awaitCount(".host", 100);
     awaitCount(".host.down", 33);
+    awaitCount(".disk.filling", 16);
     awaitCount("#moves li", 20);
     awaitCount("#placement tbody tr", 20);
     awaitText("moving", "250 moves in progress");
@@ -269,7 +273,8 @@ final class ManagedPageTest {
                 List.of("a", "b", "<b>c</b>").get(zone),
                 Layout.State.ACTIVE,
                 zone < 2,
-                id == 100 ? 250 : 303));
+                id == 100 ? 250 : 303,
+                Optional.of(new Layout.Volume(100L << 30, (104L - id) << 29, 30L << 30, id > 84))));
       }
     }
     return new Layout("large", hosts, groups, false, List.of());

@@ -71,6 +71,8 @@ public final class CrashDisk implements Disk {
   private DiskCorruption corruption = new DiskCorruption() {};
   private long capacity = Long.MAX_VALUE;
   private long reportedSpace = Long.MAX_VALUE;
+  private long volumeBytes;
+  private long foreignBytes;
   private int life;
   private long crashes;
   private long crashesWithUnsyncedWrites;
@@ -109,6 +111,15 @@ public final class CrashDisk implements Disk {
    */
   public synchronized void setReportedSpace(long bytes) {
     this.reportedSpace = bytes;
+  }
+
+  /**
+   * Makes the disk report a size, and the free space that its files and those of other programs
+   * leave. Writes do not fail because of it.
+   */
+  public synchronized void setReportedVolume(long bytes, long foreignBytes) {
+    this.volumeBytes = bytes;
+    this.foreignBytes = foreignBytes;
   }
 
   /** Returns the number of power failures. */
@@ -366,7 +377,15 @@ public final class CrashDisk implements Disk {
   @Override
   public synchronized long usableBytes(Path directory) {
     long left = capacity == Long.MAX_VALUE ? capacity : Math.max(0, capacity - used());
+    if (volumeBytes > 0) {
+      left = Math.min(left, Math.max(0, volumeBytes - foreignBytes - used()));
+    }
     return Math.min(left, reportedSpace);
+  }
+
+  @Override
+  public synchronized long capacityBytes(Path directory) {
+    return volumeBytes;
   }
 
   @Override

@@ -232,6 +232,43 @@ class ManagedCommandsTest {
   }
 
   @Test
+  void aGroupHasASizeAndMovesByHand() throws Exception {
+    start(3);
+    int group = cluster.catalog(0).createGroup("big", ManagedCluster.TYPE, 3).join();
+    for (int i = 0; i < 3; i++) {
+      assertEquals(Status.OK, cluster.node(0).propose(group, new byte[700 << 10]).join().status());
+    }
+    cluster.start(3);
+    Layout reported =
+        cluster.awaitSettled(
+            0,
+            layout ->
+                layout.group("big").orElseThrow().bytes() > 1 << 20
+                    && layout.nodes().stream().filter(host -> host.volume().isPresent()).count()
+                        == 4);
+    assertEquals(
+        directory.toFile().getTotalSpace(),
+        reported.nodes().get(0).volume().orElseThrow().capacityBytes());
+    expect(0, "placement big", " MiB");
+    expect(0, "disks", " MiB");
+
+    String ends = " " + cluster.address(0) + " " + cluster.id(3);
+    expect(1, "move small" + ends, "no group with the name");
+    expect(1, "move 1000000" + ends, "The catalog chooses its members itself");
+    expect(1, "move big 7 8", "The cluster has no node 7");
+    expect(2, "move big here there", "Expected the id of a node");
+    expect(1, "move big " + cluster.id(0) + " " + cluster.address(0), "two different nodes");
+    await(1, "move big " + cluster.id(1) + " " + cluster.id(3), "would have 2 of its replicas");
+    await(
+        0,
+        "move " + group + ends,
+        "moves from " + cluster.address(0) + " to " + cluster.address(3));
+    cluster.awaitSettled(0, layout -> layout.group("big").orElseThrow().hasMember(cluster.id(3)));
+    expect(0, "move big" + ends, "moves from");
+    expect(0, "placement big", "pinned");
+  }
+
+  @Test
   void drainShowsTheProgressUntilTheNodeIsEmpty() throws Exception {
     start(3);
     expect(0, "create-group slow list 3", "");

@@ -11,21 +11,28 @@ import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** A machine whose checkpoint has as many bytes as all values that it has executed. */
+/** A machine whose checkpoint grows with the bytes of the values that it executes. */
 @NullMarked
 public final class BulkyMachine implements StateMachine, Checkpoint {
   private static final String FILE = "bytes";
 
   private final Disk disk;
+  private final int factor;
   private long bytes;
 
   public BulkyMachine(Disk disk) {
+    this(disk, 1);
+  }
+
+  /** Creates a machine that grows by {@code factor} bytes for each byte of a value. */
+  public BulkyMachine(Disk disk, int factor) {
+    this.factor = factor;
     this.disk = disk;
   }
 
   @Override
   public @Nullable Object execute(Execution execution) {
-    bytes += execution.value().remaining();
+    bytes += (long) factor * execution.value().remaining();
     return null;
   }
 

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -31,6 +32,9 @@ final class ManagedScript {
 
   /** The time after which a node that is down, or a replica that has failed, is replaced. */
   static final int REPLACE_LEASES = 3;
+
+  /** The time for which a manual move pins its group. */
+  static final int PIN_LEASES = 15;
 
   private static final String TYPE = "counter";
 
@@ -55,6 +59,10 @@ final class ManagedScript {
   /** Runs after each execution on any replica. */
   Runnable onExecution = () -> {};
 
+  /** Adds the machine to the options of a replica. */
+  BiConsumer<Place, GroupOptions.Builder> machines =
+      (place, group) -> group.machine(new Counter(place));
+
   private final Script script;
 
   ManagedScript(Script script) {
@@ -70,6 +78,7 @@ final class ManagedScript {
         .join(join.stream().map(ManagedHosts::address).toArray(String[]::new))
         .foundingDelay(Duration.ofNanos(script.swarm.leaseNanos / 2))
         .replaceAfter(Duration.ofNanos(REPLACE_LEASES * script.swarm.leaseNanos))
+        .pinTime(Duration.ofNanos(PIN_LEASES * script.swarm.leaseNanos))
         .groupType(
             TYPE,
             new GroupType() {
@@ -79,7 +88,7 @@ final class ManagedScript {
                 if (unopenable.contains(place)) {
                   throw new IllegalStateException("The machine cannot be created");
                 }
-                limits.apply(group).machine(new Counter(place));
+                machines.accept(place, limits.apply(group));
               }
 
               @Override

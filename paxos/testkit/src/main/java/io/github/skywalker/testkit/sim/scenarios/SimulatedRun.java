@@ -114,7 +114,7 @@ public final class SimulatedRun {
   /** Null in all other scenarios. */
   private final SendersRun senders;
 
-  /** Null except in the scenarios of {@link CatalogRun} and {@link RepairsRun}. */
+  /** Null unless {@link Scenario#hasManagedScript}. */
   private final ManagedScript scripted;
 
   /** Null unless {@link Scenario#hasReleases}. */
@@ -146,10 +146,7 @@ public final class SimulatedRun {
     script = new Script(swarm, fabric, hosts, draws.of("script"), this::step);
     senders = seed.scenario() == Scenario.SENDERS ? new SendersRun(script) : null;
     files = seed.scenario() == Scenario.FILES ? new SharedFiles(script) : null;
-    scripted =
-        seed.scenario() == Scenario.CATALOGS || seed.scenario() == Scenario.REPAIRS
-            ? new ManagedScript(script)
-            : null;
+    scripted = seed.scenario().hasManagedScript() ? new ManagedScript(script) : null;
     if (!seed.scenario().isScripted() && !seed.scenario().isManaged()) {
       hosts.forEach(oracle::watchDisk);
     }
@@ -261,6 +258,7 @@ public final class SimulatedRun {
       case FILES -> files.play();
       case CATALOGS -> new CatalogRun(script, scripted).play();
       case REPAIRS -> new RepairsRun(script, scripted).play();
+      case SIZES -> new SizesRun(script, scripted).play();
       case LINKS -> new SlowLink(script).play();
       case MANAGED, RETURNS -> managed.play();
       case RELEASES, ROLLOUTS -> releases.play();

@@ -193,6 +193,17 @@ public final class HostDisk {
     disk.setReportedSpace(bytes);
   }
 
+  /** See {@link CrashDisk#setReportedVolume}. */
+  public void reportVolume(long bytes, long foreignBytes) {
+    disk.setReportedVolume(bytes, foreignBytes);
+  }
+
+  /** Reports a volume that other programs fill, except for some bytes. */
+  public void leaveFree(long volumeBytes, long freeBytes) {
+    reportVolume(volumeBytes, 0);
+    reportVolume(volumeBytes, disk.usableBytes(DATA) - freeBytes);
+  }
+
   /** Fills the disk. */
   public void fill() {
     hasFailed = true;

@@ -89,7 +89,10 @@ public enum Scenario {
   ROLLOUTS,
 
   /** Files that machines share with their checkpoints are damaged; see {@code SharedFiles}. */
-  FILES;
+  FILES,
+
+  /** Managed groups grow, disks fill up, and an operator moves replicas; see {@code SizesRun}. */
+  SIZES;
 
   /** Finds a scenario by its name in lower case. */
   public static Scenario named(String name) {
@@ -123,8 +126,12 @@ public enum Scenario {
         || this == NAMESAKES
         || this == FILES
         || this == SENDERS
-        || this == CATALOGS
-        || this == REPAIRS;
+        || hasManagedScript();
+  }
+
+  /** Whether a {@code ManagedScript} runs the cluster. */
+  public boolean hasManagedScript() {
+    return this == CATALOGS || this == REPAIRS || this == SIZES;
   }
 
   /**
@@ -136,11 +143,7 @@ public enum Scenario {
 
   /** Whether the time of day may jump. A jump ends sessions, which some scripts rely on. */
   boolean hasWrongClocks() {
-    return !placesMasters()
-        && !hasReleases()
-        && this != SENDERS
-        && this != CATALOGS
-        && this != REPAIRS;
+    return !placesMasters() && !hasReleases() && this != SENDERS && !hasManagedScript();
   }
 
   /** The random draws that differ from those of {@link #SWARM}. */
@@ -343,7 +346,7 @@ public enum Scenario {
               .yes("followers")
               .no("no forwarding")
               .part("load", 0.2, 0.6);
-      case SENDERS, CATALOGS, REPAIRS ->
+      case SENDERS, CATALOGS, REPAIRS, SIZES ->
           small()
               .always(Fault.CHANGES)
               .part("cluster", 0, 0)
@@ -504,7 +507,7 @@ public enum Scenario {
       case NAMESAKES -> List.of("values in groups with one id");
       case FILES -> List.of("shared files damaged", "immutable files that were not sent");
       case SENDERS -> List.of("steps of senders", "connections of clients");
-      case CATALOGS, REPAIRS -> List.of("steps of managed scripts");
+      case CATALOGS, REPAIRS, SIZES -> List.of("steps of managed scripts");
       case FOLLOWERS -> List.of("proposals of followers executed");
       case LINKS -> List.of("kilobytes caught up over slow links");
       case MANAGED ->
