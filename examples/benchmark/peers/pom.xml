@@ -23,6 +23,7 @@
     <jraft.version>1.4.1</jraft.version>
     <netty.version>4.1.42.Final</netty.version>
     <protobuf.version>3.25.5</protobuf.version>
+    <rheakv.version>1.3.14</rheakv.version>
     <!-- Additional options for "benchmark table"; see its help. -->
     <peers.options/>
     <peers.command>table</peers.command>
@@ -52,6 +53,19 @@
       <artifactId>jraft-core</artifactId>
       <version>${jraft.version}</version>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.alipay.sofa</groupId>
+      <artifactId>jraft-rheakv-core</artifactId>
+      <version>${rheakv.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <!-- Pins threads to processors, which is off by default. -->
+        <exclusion>
+          <groupId>net.openhft</groupId>
+          <artifactId>affinity</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.aeron</groupId>
@@ -91,4 +105,16 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Compares key-value stores. RheaKV runs only with the SOFAJRaft of its own version. -->
+    <profile>
+      <id>stores</id>
+      <properties>
+        <jraft.version>${rheakv.version}</jraft.version>
+        <peers.command>store compare</peers.command>
+        <peers.systems>etcd,rheakv</peers.systems>
+      </properties>
+    </profile>
+  </profiles>
 </project>

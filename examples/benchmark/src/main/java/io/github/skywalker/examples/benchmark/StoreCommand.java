@@ -223,6 +223,7 @@ final class StoreCommand {
             positive("--rounds", rounds));
     List<String> options = new ArrayList<>(List.of(javaOptions.split(" ", -1)));
     options.removeIf(String::isEmpty);
+    options.add("--add-opens=java.base/java.lang=ALL-UNNAMED"); // for the serializer of RheaKV
     options.add("-D" + ETCD + "=" + etcd);
     Map<String, List<String>> programs = new LinkedHashMap<>();
     programs.put("skywalker", program(ChildProcess.java(), options, RemoteStore.class.getName()));

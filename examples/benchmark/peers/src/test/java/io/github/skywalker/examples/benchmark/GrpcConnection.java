@@ -1,0 +1,138 @@
+package io.github.skywalker.examples.benchmark;
+
+import com.google.protobuf.ByteString;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.codec.http2.DefaultHttp2DataFrame;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
+import io.netty.handler.codec.http2.Http2DataFrame;
+import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
+import io.netty.handler.codec.http2.Http2HeadersFrame;
+import io.netty.handler.codec.http2.Http2MultiplexHandler;
+import io.netty.handler.codec.http2.Http2StreamChannelBootstrap;
+import io.netty.handler.flush.FlushConsolidationHandler;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Unary gRPC calls on one connection over loopback. Concurrent calls share writes. Thread: any. */
+final class GrpcConnection implements Closeable {
+  static final String HOST = "127.0.0.1";
+
+  /** Each message follows a flag for compression and its length. */
+  private static final int PREFIX_BYTES = 1 + Integer.BYTES;
+
+  private static final int MAX_COMBINED_FLUSHES = 256;
+
+  private final EventLoopGroup loop = new NioEventLoopGroup(1);
+  private final Channel connection;
+
+  GrpcConnection(int port) throws IOException {
+    ChannelFuture connected =
+        new Bootstrap()
+            .group(loop)
+            .channel(NioSocketChannel.class)
+            .handler(
+                new ChannelInitializer<Channel>() {
+                  @Override
+                  protected void initChannel(Channel channel) {
+                    channel
+                        .pipeline()
+                        .addLast(
+                            new FlushConsolidationHandler(MAX_COMBINED_FLUSHES, true),
+                            Http2FrameCodecBuilder.forClient().build(),
+                            new Http2MultiplexHandler(new ChannelInboundHandlerAdapter()));
+                  }
+                })
+            .connect(HOST, port)
+            .awaitUninterruptibly();
+    connection = connected.channel();
+    if (!connected.isSuccess()) {
+      close();
+      throw new IOException("Cannot connect to port " + port, connected.cause());
+    }
+  }
+
+  CompletableFuture<ByteString> call(String path, ByteString request) {
+    Call call = new Call(path, request);
+    var unused =
+        new Http2StreamChannelBootstrap(connection)
+            .handler(call)
+            .open()
+            .addListener(
+                opened -> {
+                  if (!opened.isSuccess()) {
+                    call.answer.completeExceptionally(opened.cause());
+                  }
+                });
+    return call.answer;
+  }
+
+  @Override
+  public void close() {
+    loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+  }
+
+  private static final class Call extends SimpleChannelInboundHandler<Object> {
+    private final CompletableFuture<ByteString> answer = new CompletableFuture<>();
+    private final String path;
+    private final ByteString request;
+    private ByteString received = ByteString.EMPTY;
+
+    Call(String path, ByteString request) {
+      this.path = path;
+      this.request = request;
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext stream) {
+      stream
+          .write(
+              new DefaultHttp2HeadersFrame(
+                  new DefaultHttp2Headers()
+                      .method("POST")
+                      .scheme("http")
+                      .authority(HOST)
+                      .path(path)
+                      .add("content-type", "application/grpc")))
+          .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+      ByteBuf body = stream.alloc().buffer(PREFIX_BYTES + request.size());
+      body.writeBoolean(false).writeInt(request.size()).writeBytes(request.toByteArray());
+      stream
+          .writeAndFlush(new DefaultHttp2DataFrame(body, true))
+          .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext stream, Object frame) {
+      if (frame instanceof Http2DataFrame data) {
+        received = received.concat(ByteString.copyFrom(data.content().nioBuffer()));
+      } else if (frame instanceof Http2HeadersFrame last && last.isEndStream()) {
+        if (last.headers().contains("grpc-status", "0")) {
+          answer.complete(received.substring(PREFIX_BYTES));
+        } else {
+          answer.completeExceptionally(new IOException(path + " has answered " + last.headers()));
+        }
+      }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext stream) {
+      if (!answer.isDone()) {
+        answer.completeExceptionally(new IOException(path + " has ended without an answer"));
+      }
+    }
+  }
+}
