@@ -59,7 +59,7 @@ final class BulkWriter {
     this.progress = progress;
   }
 
-  /** Writes all keys in their order. */
+  /** Writes all keys in descending order, which causes few compactions in a {@link StoreMachine}. */
   void fill() throws IOException {
     int each = Math.max(1, Math.min(FILL_KEYS, FILL_BYTES / data.valueBytes()));
     var unused =
@@ -67,7 +67,7 @@ final class BulkWriter {
             (data.keys() - 1L) / each + 1,
             i ->
                 LongStream.range(i * each, Math.min((i + 1) * each, data.keys()))
-                    .mapToObj(data::put)
+                    .mapToObj(earlier -> data.put(data.keys() - 1 - earlier))
                     .toList());
   }
 
