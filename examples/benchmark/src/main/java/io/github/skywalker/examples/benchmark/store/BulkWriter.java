@@ -59,7 +59,9 @@ final class BulkWriter {
     this.progress = progress;
   }
 
-  /** Writes all keys in descending order, which causes few compactions in a {@link StoreMachine}. */
+  /**
+   * Writes all keys in descending order, which causes few compactions in a {@link StoreMachine}.
+   */
   void fill() throws IOException {
     int each = Math.max(1, Math.min(FILL_KEYS, FILL_BYTES / data.valueBytes()));
     var unused =

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToLongFunction;
@@ -38,15 +37,15 @@ public final class CheckpointBenchmark {
         LocalStore largeStore = new LocalStore(directory.resolve("large"))) {
       fill(smallStore, small);
       fill(largeStore, large);
-      for (int round = 1; round <= rounds; round++) {
+      // Round 0 does not count: its checkpoints read the output of the compactions after filling.
+      for (int round = 0; round <= rounds; round++) {
         smallRounds.add(measure(round, smallStore, small));
         largeRounds.add(measure(round, largeStore, large));
       }
       small.check(smallStore);
       large.check(largeStore);
     }
-    out.printf("%n%-40s%27s%27s%n", "", "median", "mean");
-    out.printf("%-40s%s%n", "", "     small     large  ratio".repeat(2));
+    out.printf("%n%-40s%10s%10s%7s%n", "means without round 0", "small", "large", "ratio");
     print("checkpoint: ms", 1e6, Round::checkpointNanos);
     print(
         "checkpoint: MB read by the library", DataSet.MB, round -> round.checkpoint.libraryRead());
@@ -97,19 +96,14 @@ public final class CheckpointBenchmark {
   }
 
   private void print(String label, double unit, ToLongFunction<Round> figure) {
-    double[] small =
-        smallRounds.stream().mapToDouble(round -> figure.applyAsLong(round) / unit).toArray();
-    double[] large =
-        largeRounds.stream().mapToDouble(round -> figure.applyAsLong(round) / unit).toArray();
+    double small = mean(smallRounds, figure) / unit;
+    double large = mean(largeRounds, figure) / unit;
     out.printf(
-        "%-40s%s%s%n",
-        label,
-        columns(Figures.median(Arrays.stream(small)), Figures.median(Arrays.stream(large))),
-        columns(Arrays.stream(small).sum() / rounds, Arrays.stream(large).sum() / rounds));
+        Locale.ROOT, "%-40s%,10.2f%,10.2f%7s%n", label, small, large, Figures.ratio(large, small));
   }
 
-  private static String columns(double small, double large) {
-    return String.format(
-        Locale.ROOT, "%,10.2f%,10.2f%7s", small, large, Figures.ratio(large, small));
+  /** A median would hide the rounds with a compaction. */
+  private static double mean(List<Round> all, ToLongFunction<Round> figure) {
+    return all.stream().skip(1).mapToLong(figure).average().orElseThrow();
   }
 }
