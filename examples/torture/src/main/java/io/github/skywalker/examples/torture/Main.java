@@ -98,7 +98,8 @@ final class Main {
       @Option(
               names = "--groups",
               paramLabel = "N",
-              description = "number of Paxos groups; default 3, and 4 for managed; saber has 1")
+              description =
+                  "number of Paxos groups; default 3, 2 for ledger, and 4 for managed; saber has 1")
           Optional<Integer> groups,
       @Option(
               names = "--clients",
@@ -131,16 +132,17 @@ final class Main {
               names = "--checkpoint-instances",
               paramLabel = "N",
               description =
-                  "number of instances between two checkpoints; default 300, 100 for managed, and"
-                      + " 1000 for journey and saber, which compare their digests equally often")
+                  "number of instances between two checkpoints; default 300, 100 for managed, 200"
+                      + " for ledger, and 1000 for journey and saber, which compare their digests"
+                      + " equally often")
           Optional<Integer> checkpointInstances,
       @Option(
               names = "--kept-instances",
               paramLabel = "N",
               description =
                   "number of instances before the newest checkpoint that stay in the logs; default"
-                      + " 1000000, 100 for managed, and 1000 for journey; saber keeps a tenth of"
-                      + " --checkpoint-instances")
+                      + " 1000000, 100 for managed and ledger, and 1000 for journey; saber keeps a"
+                      + " tenth of --checkpoint-instances")
           Optional<Integer> keptInstances,
       @Option(
               names = "--keep",

@@ -19,13 +19,15 @@ final class ServiceFlags {
   @Option(
       names = "--jar",
       paramLabel = "FILE",
-      description = "jar of journey or saber; default: the one that this checkout has built")
+      description =
+          "jar of journey, saber or ledger; default: the one that this checkout has built")
   private @Nullable Path jar;
 
   @Option(
       names = "--heap-mb",
       paramLabel = "MIB",
-      description = "heap of a node; default 192, and 96 for journey and managed")
+      description =
+          "heap of a node; default 192, 128 for growth and ledger, and 96 for journey and managed")
   private @Nullable Integer heapMebibytes;
 
   @Option(

@@ -9,6 +9,7 @@ import io.github.skywalker.examples.torture.cluster.Resources;
 import io.github.skywalker.examples.torture.cluster.Results;
 import io.github.skywalker.examples.torture.cluster.RunSettings;
 import io.github.skywalker.examples.torture.cluster.Service;
+import io.github.skywalker.examples.torture.cluster.ServiceSettings;
 import io.github.skywalker.examples.torture.fault.FaultInjector;
 import io.github.skywalker.examples.torture.fault.NodeRecovery;
 import io.github.skywalker.examples.torture.history.History;
@@ -17,6 +18,7 @@ import io.github.skywalker.examples.torture.history.Linearizability;
 import io.github.skywalker.examples.torture.service.LibraryService;
 import io.github.skywalker.examples.torture.service.journey.GrowthService;
 import io.github.skywalker.examples.torture.service.journey.JourneyService;
+import io.github.skywalker.examples.torture.service.ledger.LedgerService;
 import io.github.skywalker.examples.torture.service.managed.ManagedService;
 import io.github.skywalker.examples.torture.service.saber.SaberService;
 import io.github.skywalker.examples.torture.workload.Keys;
@@ -66,6 +68,9 @@ final class Torture {
   Results run() throws IOException, InterruptedException {
     Files.createDirectories(settings.directory());
     long began = System.nanoTime();
+    if (settings.service().kind() == ServiceSettings.Kind.LEDGER) {
+      Addresses.resolveInThisJvm(settings.directory());
+    }
     Addresses addresses = Addresses.find();
     Cluster cluster = new Cluster(settings, addresses, service(addresses), results);
     Thread hook = new Thread(() -> interrupted(cluster), "interrupted");
@@ -103,6 +108,7 @@ final class Torture {
       case MANAGED -> new ManagedService(settings, addresses);
       case JOURNEY -> new JourneyService(settings, addresses, results);
       case GROWTH -> new GrowthService(settings, addresses);
+      case LEDGER -> new LedgerService(settings, addresses);
       case SABER -> new SaberService(settings, addresses);
     };
   }
@@ -201,6 +207,7 @@ final class Torture {
     }
     printProgress(workload, injector, faultsBegan);
     recovery.restart(cluster.nodes());
+    recovery.awaitRepairs();
     checks.awaitEqual();
     Map<String, String> last = checks.readAll(workload, keys.all());
     checks.compare(before);

@@ -6,8 +6,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.function.IntFunction;
 
 /**
  * The addresses of the nodes. All nodes use the same host name for a node, but each node resolves
@@ -95,11 +98,30 @@ public record Addresses(int port, int clientPort, int adminPort) {
     return "127.0." + from + "." + to;
   }
 
+  /**
+   * Makes this JVM resolve the names of the nodes to their own addresses.
+   *
+   * @throws IOException if the JVM has used the network before, and so keeps its name service
+   */
+  public static void resolveInThisJvm(Path directory) throws IOException {
+    String probe = host(SPARE_NODE, SPARE_NODE);
+    Path file = directory.resolve("clients.hosts");
+    Files.writeString(file, hosts(node -> host(node, node)) + probe + " localhost\n");
+    System.setProperty("jdk.net.hosts.file", file.toString());
+    if (!InetAddress.getAllByName("localhost")[0].getHostAddress().equals(probe)) {
+      throw new IOException("This service needs a JVM of its own; use the command \"torture run\"");
+    }
+  }
+
   /** Returns the host names for one node, in the format of {@code /etc/hosts}. */
   static String hosts(int node) {
+    return hosts(other -> host(node, other));
+  }
+
+  private static String hosts(IntFunction<String> hostOf) {
     StringBuilder lines = new StringBuilder();
     for (int other = 1; other <= MOST_NODES; other++) {
-      lines.append(host(node, other)).append(' ').append(name(other)).append('\n');
+      lines.append(hostOf.apply(other)).append(' ').append(name(other)).append('\n');
     }
     return lines.toString();
   }

@@ -243,6 +243,7 @@ public final class Cluster {
 
   /** Deletes all data of a node whose process has exited. */
   public void emptyDisk(int node) throws IOException {
+    incidents.diskEmptied(node);
     FileTrees.delete(data(node));
     Files.createDirectories(data(node));
   }
@@ -310,6 +311,7 @@ public final class Cluster {
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
+    service.close();
     proxy.close();
     List<String> failures = new ArrayList<>();
     for (Map.Entry<Integer, MemoryDisk> each : disks.entrySet()) {

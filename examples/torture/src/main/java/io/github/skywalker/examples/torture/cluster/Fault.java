@@ -44,6 +44,8 @@ public enum Fault {
   DELETED_FILE(2, Needs.NOTHING),
   /** Replaces a file with that of another node while the node is down. */
   SWAPPED_FILE(2, Needs.NOTHING),
+  /** Flips a bit in a table of RocksDB, or truncates it, while the node is down. */
+  DAMAGED_TABLE(8, Needs.NOTHING),
   /** Removes a member, and adds it again. */
   LEAVE_AND_RETURN(4, Needs.NOTHING),
   /** Replaces a member with a new node. */
@@ -90,8 +92,10 @@ public enum Fault {
     boolean isManaged = service == ServiceSettings.Kind.MANAGED;
     return switch (this) {
       case KILL_ZONE, LOSE_ZONE, EMPTY_DISK, EMPTY_ZONE, EMPTY_JOIN_NODES, DRAIN -> isManaged;
-      case FLIPPED_BIT, CUT_FILE, DELETED_FILE, SWAPPED_FILE, LEAVE_AND_RETURN, REPLACE ->
-          !service.isManaged();
+      case FLIPPED_BIT, CUT_FILE, DELETED_FILE, SWAPPED_FILE ->
+          !service.isManaged() || service == ServiceSettings.Kind.LEDGER;
+      case DAMAGED_TABLE -> service == ServiceSettings.Kind.LEDGER;
+      case LEAVE_AND_RETURN, REPLACE -> !service.isManaged();
       case RETIRE -> service != ServiceSettings.Kind.GROWTH;
       default -> true;
     };

@@ -41,6 +41,11 @@ public final class Incidents {
     damaged.add(node);
   }
 
+  /** Records that a node has an empty disk now. */
+  void diskEmptied(int node) {
+    damaged.remove(node);
+  }
+
   public boolean hasDamagedFiles(int node) {
     return damaged.contains(node);
   }

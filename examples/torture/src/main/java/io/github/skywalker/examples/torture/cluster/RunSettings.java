@@ -51,6 +51,9 @@ public record RunSettings(
     if (service.kind() == ServiceSettings.Kind.MANAGED) {
       require("--nodes of managed", nodes, 6, 9);
     }
+    if (service.kind() == ServiceSettings.Kind.LEDGER) {
+      require("--nodes of ledger", nodes, 3, 3);
+    }
     for (Fault fault : faults) {
       if (!fault.fits(service.kind())) {
         throw new IllegalArgumentException(

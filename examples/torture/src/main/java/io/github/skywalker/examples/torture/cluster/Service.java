@@ -28,6 +28,12 @@ public interface Service {
   /** Returns the directory of the library's files, within the data directory of a node. */
   Path libraryDirectory(Path data);
 
+  /** Returns the files that the service writes itself. */
+  default List<Path> ownFiles(Path data) {
+    Path library = libraryDirectory(data);
+    return FileTrees.files(data).stream().filter(file -> !file.startsWith(library)).toList();
+  }
+
   /** Returns the size of the disk that a node needs. */
   int diskMebibytes();
 
@@ -59,4 +65,7 @@ public interface Service {
 
   /** Returns the work that runs beside the clients of the history. Called once. */
   Background background(Cluster cluster, Results results);
+
+  /** Closes the clients that the service holds in this process. */
+  default void close() {}
 }

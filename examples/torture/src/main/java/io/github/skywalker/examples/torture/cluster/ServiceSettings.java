@@ -8,7 +8,7 @@ import java.util.Optional;
  * The options that select and size the service under test.
  *
  * @param kind the service
- * @param jar the jar of journey or saber; empty for the one that this checkout has built
+ * @param jar the jar of the servers; empty for the one that this checkout has built
  * @param heapMebibytes the heap of a node
  * @param dataMebibytes the size of the data that journey gets before the first fault
  */
@@ -26,7 +26,9 @@ public record ServiceSettings(Kind kind, Optional<Path> jar, int heapMebibytes, 
     JOURNEY(96, 3, 3, 1000, 1000),
     /** A managed cluster of journey that gets more servers and groups. */
     GROWTH(128, 3, 12, 300, 300),
-    SABER(192, 3, 1, 1000, 100);
+    SABER(192, 3, 1, 1000, 100),
+    /** A managed cluster whose state is in RocksDB. */
+    LEDGER(128, 3, 2, 200, 100);
 
     public final int heapMebibytes;
     public final int nodes;
@@ -44,7 +46,7 @@ public record ServiceSettings(Kind kind, Optional<Path> jar, int heapMebibytes, 
 
     /** Whether the library places the groups, and changes their members. */
     public boolean isManaged() {
-      return this == MANAGED || this == GROWTH;
+      return this == MANAGED || this == GROWTH || this == LEDGER;
     }
 
     /** The name of the program that the nodes run. */
@@ -63,7 +65,7 @@ public record ServiceSettings(Kind kind, Optional<Path> jar, int heapMebibytes, 
     RunSettings.require("--heap-mb", heapMebibytes, 32, 16_384);
     RunSettings.require("--data-mb", dataMebibytes, 1, 65_536);
     if ((kind == Kind.LIBRARY || kind == Kind.MANAGED) && jar.isPresent()) {
-      throw new IllegalArgumentException("--jar needs --service journey or --service saber");
+      throw new IllegalArgumentException("--jar needs --service journey, growth, saber or ledger");
     }
   }
 

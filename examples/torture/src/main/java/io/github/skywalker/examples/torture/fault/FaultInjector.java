@@ -127,7 +127,7 @@ public final class FaultInjector {
       case WRITE_ERROR -> diskErrors(randomNode(), false);
       case SLOW_DISKS -> slowDisks(10, 200, false);
       case POWER_CUT -> slowDisks(20, 400, true);
-      case FLIPPED_BIT, CUT_FILE, DELETED_FILE, SWAPPED_FILE ->
+      case FLIPPED_BIT, CUT_FILE, DELETED_FILE, SWAPPED_FILE, DAMAGED_TABLE ->
           fileDamage.damageAndRestart(fault, randomNode());
       case LEAVE_AND_RETURN -> leaveAndReturn(randomNode());
       case REPLACE -> recovery.replace(randomNode());

@@ -6,6 +6,7 @@ import io.github.skywalker.examples.torture.cluster.FileTrees;
 import io.github.skywalker.examples.torture.cluster.GroupStatus;
 import io.github.skywalker.examples.torture.cluster.MembershipClient;
 import io.github.skywalker.examples.torture.cluster.Results;
+import io.github.skywalker.examples.torture.service.ledger.LedgerService;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -57,8 +58,10 @@ final class FileDamage {
     if (cluster.nodes().size() < 3) {
       return;
     }
+    recovery.awaitRepairs();
     cluster.stop(node);
-    String what = damage(fault, node);
+    String what =
+        fault == Fault.DAMAGED_TABLE ? damageTable(node) : damage(fault, node, file(node));
     cluster.incidents.filesDamaged(node);
     recovery.start(node);
     String outcome = what + ": node " + node;
@@ -75,8 +78,11 @@ final class FileDamage {
       results.note(outcome + " continues");
     } else {
       results.note(outcome + " continues, except for " + halts);
-      recovery.replace(node);
+      if (!(cluster.service instanceof LedgerService)) {
+        recovery.replace(node);
+      }
     }
+    recovery.awaitRepairs();
   }
 
   /**
@@ -103,8 +109,40 @@ final class FileDamage {
     return halts;
   }
 
-  private String damage(Fault fault, int node) throws IOException {
-    Path file = file(node);
+  /**
+   * Damages a table in place, so that all its hard links have the damage. It is mostly one that a
+   * database shares with a checkpoint, because only another node can repair that.
+   */
+  private String damageTable(int node) throws IOException {
+    List<Path> tables = new ArrayList<>();
+    for (Path file : cluster.service.ownFiles(cluster.data(node))) {
+      if (isTable(file) && links(file) > 1) {
+        tables.add(file);
+      }
+    }
+    if (tables.isEmpty() || random.nextInt(4) == 0) {
+      tables = FileTrees.files(cluster.data(node)).stream().filter(FileDamage::isTable).toList();
+    }
+    if (tables.isEmpty()) {
+      return "there is no table to damage";
+    }
+    Path table = tables.get(random.nextInt(tables.size()));
+    Fault how = random.nextInt(4) == 0 ? Fault.CUT_FILE : Fault.FLIPPED_BIT;
+    return damage(how, node, table) + " (links: " + links(table) + ")";
+  }
+
+  private static int links(Path file) throws IOException {
+    return (Integer) Files.getAttribute(file, "unix:nlink");
+  }
+
+  private static boolean isTable(Path file) {
+    return file.toString().endsWith(".sst");
+  }
+
+  private String damage(Fault fault, int node, Path file) throws IOException {
+    if (!isTable(file) && !cluster.service.ownFiles(cluster.data(node)).contains(file)) {
+      recovery.allowLoss(node);
+    }
     String name = cluster.data(node).relativize(file).toString();
     switch (fault) {
       case FLIPPED_BIT -> {
@@ -152,10 +190,7 @@ final class FileDamage {
    */
   private Path file(int node) {
     Path library = cluster.service.libraryDirectory(cluster.data(node));
-    List<Path> own =
-        FileTrees.files(cluster.data(node)).stream()
-            .filter(file -> !file.startsWith(library))
-            .toList();
+    List<Path> own = cluster.service.ownFiles(cluster.data(node));
     if (!own.isEmpty() && random.nextBoolean()) {
       return own.get(random.nextInt(own.size()));
     }

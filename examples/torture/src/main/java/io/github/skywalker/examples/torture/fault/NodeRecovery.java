@@ -1,24 +1,32 @@
 package io.github.skywalker.examples.torture.fault;
 
+import io.github.skywalker.examples.torture.cluster.BrokenCluster;
 import io.github.skywalker.examples.torture.cluster.Cluster;
 import io.github.skywalker.examples.torture.cluster.FaultyDisk;
-import io.github.skywalker.examples.torture.cluster.GroupStatus;
 import io.github.skywalker.examples.torture.cluster.MembershipClient;
 import io.github.skywalker.examples.torture.cluster.NodeProcess;
 import io.github.skywalker.examples.torture.cluster.Results;
+import io.github.skywalker.examples.torture.service.ledger.LedgerService;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /** Restarts and replaces nodes as an operator would, and ends faults. */
 public final class NodeRecovery {
 
   /** The time limit for a membership change, and for a new node to catch up. */
   private static final int REPLACE_MILLIS = 120_000;
+
+  private static final int POLL_MILLIS = 200;
+
+  /** A node may find damage only after its first restart. */
+  private static final int RESTARTS_BEFORE_REPLACEMENT = 2;
 
   private final Cluster cluster;
   private final MembershipClient membership;
@@ -27,6 +35,9 @@ public final class NodeRecovery {
 
   /** The nodes with damaged files that have given up once, and were started again. */
   private final Set<Integer> retried = new HashSet<>();
+
+  /** The nodes with damage outside their databases and tables. Only they may need an empty disk. */
+  private final Set<Integer> mayBeLost = new HashSet<>();
 
   public NodeRecovery(Cluster cluster, MembershipClient membership, Results results, long seed) {
     this.cluster = cluster;
@@ -92,6 +103,11 @@ public final class NodeRecovery {
     if (cluster.nodes().size() < 3) {
       return;
     }
+    if (cluster.service instanceof LedgerService) {
+      emptyDisk(node);
+      awaitRepairs();
+      return;
+    }
     int fresh = cluster.make();
     start(fresh);
     restart(List.of(fresh));
@@ -105,18 +121,71 @@ public final class NodeRecovery {
     }
   }
 
+  /** Records damage that a node need not repair by itself. */
+  void allowLoss(int node) {
+    mayBeLost.add(node);
+  }
+
+  /** Replaces a node of a managed cluster by a new one at the same address. */
+  private void emptyDisk(int node) throws IOException, InterruptedException {
+    if (!mayBeLost.remove(node)) {
+      throw new BrokenCluster(
+          "node "
+              + node
+              + " does not recover, although its log is intact: "
+              + cluster.process(node).lastLines());
+    }
+    results.note("node " + node + " gets an empty disk");
+    kill(List.of(node));
+    cluster.emptyDisk(node);
+    retried.remove(node);
+    start(node);
+    restart(List.of(node));
+  }
+
+  /**
+   * Waits until all replicas of the ledger work. Its servers keep running when a tenant halts, so
+   * this restarts them, and replaces them if that does not help. Does nothing for other services.
+   */
+  public void awaitRepairs() throws IOException, InterruptedException {
+    if (!(cluster.service instanceof LedgerService ledger)) {
+      return;
+    }
+    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(REPLACE_MILLIS);
+    Map<Integer, Integer> halts = new HashMap<>();
+    for (String why = ledger.weakness(); !why.isEmpty(); why = ledger.weakness()) {
+      if (System.nanoTime() > end) {
+        throw new BrokenCluster("the replicas are not repaired in time: " + why);
+      }
+      for (int node : nodesWithHalts()) {
+        if (halts.merge(node, 1, Integer::sum) > RESTARTS_BEFORE_REPLACEMENT) {
+          emptyDisk(node);
+        } else {
+          cluster.stop(node);
+        }
+      }
+      restart(cluster.nodes());
+      Thread.sleep(POLL_MILLIS);
+    }
+  }
+
+  private List<Integer> nodesWithHalts() {
+    return membership.statuses().entrySet().stream()
+        .filter(status -> status.getValue().stream().anyMatch(group -> !group.halted().isEmpty()))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
   /**
    * Restarts every node on which a group has halted. Half of these nodes are stopped normally, the
    * others are killed.
    */
   public void restartHalted() throws IOException, InterruptedException {
-    for (Map.Entry<Integer, List<GroupStatus>> status : membership.statuses().entrySet()) {
-      if (status.getValue().stream().anyMatch(group -> !group.halted().isEmpty())) {
-        if (random.nextBoolean()) {
-          cluster.stop(status.getKey());
-        } else {
-          kill(List.of(status.getKey()));
-        }
+    for (int node : nodesWithHalts()) {
+      if (random.nextBoolean()) {
+        cluster.stop(node);
+      } else {
+        kill(List.of(node));
       }
     }
     restart(cluster.nodes());
@@ -144,5 +213,6 @@ public final class NodeRecovery {
     }
     restart(cluster.nodes());
     restartHalted();
+    awaitRepairs();
   }
 }

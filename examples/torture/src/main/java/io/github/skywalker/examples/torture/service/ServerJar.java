@@ -84,7 +84,7 @@ public final class ServerJar {
     return command;
   }
 
-  /** See {@link Service#isReady}. Both servers open their admin page last. */
+  /** See {@link Service#isReady}. All servers open their admin page last. */
   public static boolean isReady(String line) {
     return line.matches("node \\d+ has an admin page on .*");
   }

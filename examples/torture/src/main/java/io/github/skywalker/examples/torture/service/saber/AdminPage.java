@@ -1,17 +1,12 @@
 package io.github.skywalker.examples.torture.service.saber;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.github.skywalker.examples.torture.cluster.Addresses;
 import io.github.skywalker.examples.torture.cluster.GroupStatus;
-import io.github.skywalker.examples.torture.service.Sockets;
+import io.github.skywalker.examples.torture.service.AdminPort;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Asks the admin page of a node for the facts that the protocol of ZooKeeper lacks. */
@@ -54,32 +49,15 @@ record AdminPage(Addresses addresses, int node, int answerMillis) {
   }
 
   String get(String path) throws IOException {
-    return request("GET " + path, "");
+    return port().get(path);
   }
 
   /** Asks the master to hand over. */
   void transfer(int successor, String token) throws IOException {
-    request(
-        "POST /actions/transfer?group=0&node=" + successor,
-        "Authorization: Bearer " + token + "\r\nContent-Length: 0\r\n");
+    port().post("/actions/transfer?group=0&node=" + successor, token);
   }
 
-  private String request(String line, String headers) throws IOException {
-    InetSocketAddress address = addresses.admin(node);
-    try (Socket socket = Sockets.connect(address, answerMillis)) {
-      String request =
-          line + " HTTP/1.1\r\nHost: " + Addresses.words(address) + "\r\nConnection: close\r\n";
-      socket.getOutputStream().write((request + headers + "\r\n").getBytes(ISO_8859_1));
-      String response = new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
-      Matcher length = Pattern.compile("(?i)content-length: (\\d+)").matcher(response);
-      String body =
-          response.substring(Math.min(response.length(), response.indexOf("\r\n\r\n") + 4));
-      if (!response.startsWith("HTTP/1.1 200")
-          || !length.find()
-          || Integer.parseInt(length.group(1)) != body.length()) {
-        throw new IOException("node " + node + " has answered " + line + " with " + response);
-      }
-      return body;
-    }
+  private AdminPort port() {
+    return new AdminPort(addresses, node, answerMillis);
   }
 }
