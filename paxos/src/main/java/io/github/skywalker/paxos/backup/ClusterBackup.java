@@ -20,6 +20,7 @@ import io.github.skywalker.util.SuspensionClocks;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -178,6 +179,8 @@ public final class ClusterBackup {
    * or a callback.
    *
    * @param directory an empty directory, or a new one. If the backup fails, its content is deleted.
+   *     It may also hold an earlier backup of the same cluster, which serves as the {@link #base},
+   *     and is replaced only by a complete backup.
    * @return the content of the backup, which is also in the directory, as {@link
    *     BackupManifest#FILE}
    * @throws IncompleteBackupException if the backup of a managed cluster lacks groups. The
@@ -189,6 +192,28 @@ public final class ClusterBackup {
     if (base != null) {
       var unused = BackupManifest.read(base);
     }
+    if (!Files.exists(directory.resolve(BackupManifest.FILE))) {
+      return writeNew(directory);
+    }
+    try (BackupUpdate update = new BackupUpdate(directory)) {
+      ClusterBackup newer =
+          of(source)
+              .bytesPerSecond(bytesPerSecond)
+              .onProgress(progress)
+              .base(base == null ? directory : base);
+      try {
+        return update.complete(newer.writeNew(update.begin(source)));
+      } catch (IncompleteBackupException incomplete) {
+        IOException refusal =
+            update.refusal(
+                "the groups " + incomplete.manifest().omittedGroups() + " cannot be read now");
+        refusal.addSuppressed(incomplete);
+        throw refusal;
+      }
+    }
+  }
+
+  private BackupManifest writeNew(Path directory) throws IOException {
     try (TargetDirectory target = TargetDirectory.open(directory)) {
       byte[] id = new byte[ID_BYTES];
       new SecureRandom().nextBytes(id);

@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Membership;
+import io.github.skywalker.machine.BuiltInState;
+import io.github.skywalker.machine.Value;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DurableFiles;
@@ -31,13 +35,16 @@ final class BaseBackupTest {
     final List<String> files = new ArrayList<>();
     final List<String> read = new ArrayList<>();
 
+    String name = "cluster";
+    int founder = 1;
+
     Source(Path data) throws IOException {
       checkpoints = GroupCheckpoints.open(new FileDisk(), data, 0);
     }
 
     @Override
     public String clusterName() {
-      return "cluster";
+      return name;
     }
 
     @Override
@@ -47,13 +54,21 @@ final class BaseBackupTest {
 
     @Override
     public long checkpoint(int group) throws IOException {
+      if (files.isEmpty()) {
+        return checkpoints.newest();
+      }
       long instance = checkpoints.newest() + 1;
       Path directory = checkpoints.begin(instance, List.of());
       for (String name : files) {
         Files.writeString(directory.resolve(name), name);
       }
       read.clear();
-      return checkpoints.seal(instance, new byte[0], name -> true).instance();
+      BuiltInState state =
+          new BuiltInState(Membership.founding(List.of(new Member(founder, "127.0.0.1", 1))));
+      for (long each = 1; each <= instance; each++) {
+        var unused = state.execute(each, Value.NOOP);
+      }
+      return checkpoints.seal(instance, state.image().encode(), name -> true).instance();
     }
 
     @Override
@@ -112,5 +127,49 @@ final class BaseBackupTest {
     IOException refused = assertThrows(IOException.class, () -> backup.writeTo(tuesday));
     assertTrue(refused.getMessage().contains("it is not a backup"), refused.getMessage());
     assertFalse(Files.exists(tuesday));
+  }
+
+  @Test
+  void anExistingBackupGetsOnlyTheNewFiles() throws IOException {
+    Files.createDirectories(monday.resolve("update.tmp/groups")); // These two are left by a crash.
+    Files.createDirectories(monday.resolve("groups/0/checkpoint-2"));
+
+    BackupManifest content = ClusterBackup.of(source).writeTo(monday);
+
+    assertEquals(List.of("immutable", "new"), source.read);
+    assertEquals(content, BackupManifest.read(monday));
+    assertEquals(List.of(2L), GroupCheckpoints.openReadOnly(monday, 0).instances());
+    assertEquals(List.of(BackupManifest.FILE, "groups"), new FileDisk().list(monday));
+    verify(monday);
+  }
+
+  @Test
+  void anUpdateRepairsAGroupThatHasNotChanged() throws IOException {
+    source.files.clear();
+    ClusterBackup.of(source).writeTo(monday);
+    Files.writeString(monday.resolve("groups/0/checkpoint-1/old"), "bad");
+
+    ClusterBackup.of(source).writeTo(monday);
+
+    verify(monday);
+  }
+
+  @Test
+  void anotherClusterReplacesNoBackup() throws IOException {
+    source.founder = 2;
+    assertNotReplaced("group 0 is from another cluster");
+    source.name = "other";
+    assertNotReplaced("with the name \"cluster\"");
+    source = new Source(directory.resolve("emptied"));
+    assertNotReplaced("the cluster is only at 0");
+  }
+
+  private void assertNotReplaced(String reason) throws IOException {
+    BackupManifest before = BackupManifest.read(monday);
+    IOException refused =
+        assertThrows(IOException.class, () -> ClusterBackup.of(source).writeTo(monday));
+    assertTrue(refused.getMessage().contains(reason), refused::getMessage);
+    assertEquals(before, BackupManifest.read(monday));
+    verify(monday);
   }
 }

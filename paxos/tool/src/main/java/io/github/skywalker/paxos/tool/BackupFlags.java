@@ -19,7 +19,7 @@ public final class BackupFlags {
       names = "--to",
       paramLabel = "DIR",
       required = true,
-      description = "an empty directory, or a new one")
+      description = "an empty or new directory, or an earlier backup, which is then replaced")
   private Path target = Path.of("");
 
   @Option(
