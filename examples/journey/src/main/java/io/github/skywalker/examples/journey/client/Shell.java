@@ -71,6 +71,7 @@ public final class Shell implements ShellLoop.Commands {
     String name = words.get(0);
     boolean isOwn =
         parser.getSubcommands().containsKey(name)
+            && !(name.equals("move") && words.size() == 3) // MOVE of Redis.
             && !(redis.isInTransaction() && RedisCommands.ALIASES.containsKey(name));
     int code = isOwn ? parser.execute(words.toArray(String[]::new)) : executeInRedis(words);
     parser.getOut().flush();
