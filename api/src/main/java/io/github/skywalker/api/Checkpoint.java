@@ -6,6 +6,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.ProviderMismatchException;
+import java.util.OptionalInt;
 
 /** Saves the state of a machine to files, and loads it from them. */
 public interface Checkpoint {
@@ -89,6 +90,17 @@ public interface Checkpoint {
      */
     default boolean isImmutable(String name) {
       return false;
+    }
+
+    /**
+     * Returns the CRC32C of an {@linkplain #isImmutable immutable} file, if the machine has
+     * computed it while it wrote the file. The library then does not read the file for the
+     * checkpoint. A wrong number counts as damage. Thread: checkpoint loop.
+     *
+     * @return empty by default
+     */
+    default OptionalInt crc32c(String name) {
+      return OptionalInt.empty();
     }
 
     /**

@@ -17,9 +17,25 @@ import java.time.Instant;
  * @param version the version in which the machine must execute the value: the group's version of
  *     this machine before the instance. It is the same on every node and after a restart, never
  *     decreases, and is at most {@link StateMachine#version}. Each group begins with 0.
+ * @param isDiskFull whether the state of the group should stop growing, because no majority of its
+ *     members has disk space for more. It is the same on every node and after a restart. A machine
+ *     that then refuses commands which add data keeps the group running, so that data can be
+ *     deleted. Otherwise the disks fill up, and the group pauses.
  */
 public record Execution(
-    int group, long instance, int origin, ByteBuffer value, Instant time, int version) {
+    int group,
+    long instance,
+    int origin,
+    ByteBuffer value,
+    Instant time,
+    int version,
+    boolean isDiskFull) {
+
+  /** Creates an execution in a group with enough disk space. */
+  public Execution(
+      int group, long instance, int origin, ByteBuffer value, Instant time, int version) {
+    this(group, instance, origin, value, time, version, false);
+  }
 
   /** Creates an execution in version 0. */
   public Execution(int group, long instance, int origin, ByteBuffer value, Instant time) {

@@ -175,6 +175,11 @@ public final class Applier {
     queue.setLoggedUpTo(instance);
   }
 
+  /** Returns whether {@link #setLoggedUpTo} holds the value of an instance back. Thread: any. */
+  public boolean waitsForLog(long instance) {
+    return queue.waitsForLog(instance);
+  }
+
   /** Sets the commands that are not executed. Call it before their values are added. */
   public void skip(Skips known) {
     skips = known;
@@ -448,7 +453,7 @@ public final class Applier {
     @Nullable Object[] outputs = new @Nullable Object[0];
     applying = callers;
     try {
-      outputs = machines.execute(instance, time, entries, verdicts, skips);
+      outputs = machines.execute(instance, time, value, verdicts, skips);
     } catch (MachineFailedException failed) {
       stopped = true;
       listener.machineFailed(failed.failure(entries, verdicts));

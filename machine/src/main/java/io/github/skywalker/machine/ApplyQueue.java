@@ -300,4 +300,9 @@ final class ApplyQueue {
       return backlog.isCovered();
     }
   }
+
+  /** See {@link Applier#waitsForLog}. */
+  boolean waitsForLog(long instance) {
+    return instance > gate.loggedUpTo();
+  }
 }

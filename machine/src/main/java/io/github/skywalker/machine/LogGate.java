@@ -27,7 +27,7 @@ final class LogGate {
   /** The first task that waits for the log, and all later tasks. */
   private final ArrayDeque<Runnable> held = new ArrayDeque<>(0);
 
-  private long loggedUpTo = Long.MAX_VALUE;
+  private volatile long loggedUpTo = Long.MAX_VALUE;
   private boolean abandoned;
 
   LogGate(Executor loop) {
@@ -56,6 +56,11 @@ final class LogGate {
   void setLoggedUpTo(long instance) {
     loggedUpTo = instance;
     release();
+  }
+
+  /** Thread: any. */
+  long loggedUpTo() {
+    return loggedUpTo;
   }
 
   /** Stops waiting for the log. */

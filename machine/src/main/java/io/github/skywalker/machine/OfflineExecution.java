@@ -57,7 +57,7 @@ public final class OfflineExecution {
     long instance = state.executedUpTo() + 1;
     List<BuiltInState.Verdict> verdicts = state.execute(instance, value);
     try {
-      machines.execute(instance, state.time(), value.entries(), verdicts, skips);
+      machines.execute(instance, state.time(), value, verdicts, skips);
     } catch (StateMachines.ExecutionFailedException failed) {
       if (failed instanceof MachineFailedException call) {
         failure = call.failure(value.entries(), verdicts);

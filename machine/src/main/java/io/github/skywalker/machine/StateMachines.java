@@ -74,6 +74,9 @@ final class StateMachines {
   /** The era of the last value or checkpoint; see {@link Timestamp}. */
   private int era;
 
+  /** The mark of the present value; see {@link Value#isDiskFull}. */
+  private boolean isDiskFull;
+
   private volatile long heldUpTo;
 
   /** The indexes of the entries of the present value that an operator has skipped. Rule K3. */
@@ -150,8 +153,10 @@ final class StateMachines {
    *     FirstResult} if it belongs to a request that is not executed again
    */
   @Nullable Object[] execute(
-      long instance, long timestamp, List<Entry> entries, List<Verdict> verdicts, Skips skips)
+      long instance, long timestamp, Value value, List<Verdict> verdicts, Skips skips)
       throws ExecutionFailedException {
+    List<Entry> entries = value.entries();
+    isDiskFull = value.isDiskFull();
     long time = Timestamp.millis(timestamp);
     if (Timestamp.era(timestamp) != era) {
       era = Timestamp.era(timestamp);
@@ -204,7 +209,8 @@ final class StateMachines {
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);
       executions.add(
-          new Execution(group, instance, entry.node(), payloads.of(entry), now, version));
+          new Execution(
+              group, instance, entry.node(), payloads.of(entry), now, version, isDiskFull));
     }
     return calls.execute(machine, instance, executions);
   }
@@ -359,7 +365,8 @@ final class StateMachines {
         }
       }
       indexes[executions.size()] = i;
-      executions.add(new Execution(group, instance, entry.node(), entry.payload(), now, version));
+      executions.add(
+          new Execution(group, instance, entry.node(), entry.payload(), now, version, isDiskFull));
     }
     StateMachine machine = machines.get(id);
     if (machine == null) {

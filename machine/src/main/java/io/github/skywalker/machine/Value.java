@@ -75,7 +75,7 @@ public final class Value {
 
   /** Returns a value with these entries and without a time. Copies their payloads. */
   public static Value batch(List<Entry> entries) {
-    return ValueCodec.batch(entries, 0);
+    return batch(entries, 0);
   }
 
   /**
@@ -86,7 +86,12 @@ public final class Value {
    *     2.
    */
   public static Value batch(List<Entry> entries, long time) {
-    return ValueCodec.batch(entries, time);
+    return batch(entries, time, false);
+  }
+
+  /** Like {@link #batch(List, long)}, for a value that may be {@linkplain #isDiskFull marked}. */
+  public static Value batch(List<Entry> entries, long time, boolean isDiskFull) {
+    return ValueCodec.batch(entries, time, isDiskFull);
   }
 
   public static Value change(Change change) {
@@ -127,6 +132,11 @@ public final class Value {
   /** Returns the {@link Timestamp}; 0 if the value has none. Rule T1. */
   public long time() {
     return time;
+  }
+
+  /** Returns whether the proposer knew no majority with space for a larger state. Rule C15. */
+  public boolean isDiskFull() {
+    return ValueCodec.isDiskFull(bytes);
   }
 
   /** Returns the entries of a batch; empty for the other kinds. */

@@ -36,6 +36,9 @@ final class ValueCodec {
   /** The format of batches with a time or a request id. */
   private static final byte FORMAT_WITH_TIME = 2;
 
+  /** Marks a batch as {@link Value#isDiskFull}. The layout is that of format 2. */
+  private static final byte FORMAT_DISK_FULL = 3;
+
   private static final int FENCED = 1;
 
   /** The entry has a request id. Only in format 2. */
@@ -49,11 +52,16 @@ final class ValueCodec {
     return new Value(Value.Kind.NOOP, new byte[] {FORMAT, Value.Kind.NOOP.code()}, 0, null);
   }
 
-  static Value batch(List<Entry> entries, long time) {
+  static boolean isDiskFull(byte[] value) {
+    return value[0] == FORMAT_DISK_FULL;
+  }
+
+  static Value batch(List<Entry> entries, long time, boolean isDiskFull) {
     if (entries.isEmpty() && time == 0) {
       throw new IllegalArgumentException("A batch without a time needs at least one entry");
     }
-    boolean isExtended = time != 0 || entries.stream().anyMatch(each -> each.request() != null);
+    boolean isExtended =
+        isDiskFull || time != 0 || entries.stream().anyMatch(each -> each.request() != null);
     int size = isExtended ? 2 + size(time) : 2;
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);
@@ -66,7 +74,8 @@ final class ValueCodec {
     // The exact size, so that the bytes of a large value are not copied again.
     byte[] bytes = new byte[size];
     ByteBuffer out = ByteBuffer.wrap(bytes);
-    out.put(isExtended ? FORMAT_WITH_TIME : FORMAT).put(Value.Kind.BATCH.code());
+    byte format = isExtended ? FORMAT_WITH_TIME : FORMAT;
+    out.put(isDiskFull ? FORMAT_DISK_FULL : format).put(Value.Kind.BATCH.code());
     if (isExtended) {
       put(out, time);
     }
@@ -175,14 +184,14 @@ final class ValueCodec {
     ByteBuffer in = ByteBuffer.wrap(bytes);
     try {
       byte format = in.get();
-      if (format != FORMAT && format != FORMAT_WITH_TIME) {
+      if (format < FORMAT || format > FORMAT_DISK_FULL) {
         throw new MalformedValueException(
             "value has format "
                 + format
                 + ", but this version reads only formats up to "
-                + FORMAT_WITH_TIME);
+                + FORMAT_DISK_FULL);
       }
-      Value value = decode(kind(in.get()), format == FORMAT_WITH_TIME, bytes, in);
+      Value value = decode(kind(in.get()), format != FORMAT, bytes, in);
       if (in.hasRemaining()) {
         throw new MalformedValueException(
             "value is followed by " + in.remaining() + " extra bytes");
@@ -217,7 +226,9 @@ final class ValueCodec {
             time != 0 && !in.hasRemaining()
                 ? List.of()
                 : entries(bytes, hasTime ? FENCED | REQUEST : FENCED, in);
-        if (hasTime && time == 0 && entries.stream().allMatch(each -> each.request() == null)) {
+        if (bytes[0] == FORMAT_WITH_TIME
+            && time == 0
+            && entries.stream().allMatch(each -> each.request() == null)) {
           throw new MalformedValueException(
               "value of format 2 has neither a time nor a request id");
         }

@@ -191,4 +191,17 @@ class ValueCodecTest {
     assertThrows(IllegalArgumentException.class, () -> Value.batch(List.of()));
     assertThrows(MalformedValueException.class, () -> Value.decode(new byte[] {1, 1}));
   }
+
+  @Test
+  void theMarkOfAFullDiskIsKeptWithAndWithoutATime() throws MalformedValueException {
+    List<Entry> entries = List.of(Entry.tombstone(1, 1, 1));
+    for (long time : new long[] {0, 77}) {
+      for (boolean isFull : new boolean[] {false, true}) {
+        Value read = Value.decode(Value.batch(entries, time, isFull).bytes()).withoutContent();
+        assertEquals(isFull, read.isDiskFull());
+        assertEquals(time, read.time());
+        assertEquals(1, read.entries().size());
+      }
+    }
+  }
 }

@@ -86,7 +86,7 @@ final class WakeUpTest {
       machines.execute(
           instance,
           NOW + instance * 1_000,
-          has ? List.of(entry) : List.of(),
+          has ? Value.batch(List.of(entry)) : Value.NOOP,
           has ? List.of(Verdict.EXECUTE) : List.of(),
           Skips.NONE);
     }
@@ -124,7 +124,7 @@ final class WakeUpTest {
     run(machines, 190, Set.of(190L));
     int before = job.asked;
     stopped[0] = true;
-    machines.execute(200, NOW + 300_000, List.of(), List.of(), Skips.NONE);
+    machines.execute(200, NOW + 300_000, Value.NOOP, List.of(), Skips.NONE);
     assertEquals(before, job.asked);
   }
 

@@ -14,6 +14,7 @@ import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.stages.LogWatch;
 import io.github.skywalker.storage.disk.Disk;
+import io.github.skywalker.util.Await;
 import io.github.skywalker.util.LogLines;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -61,6 +62,9 @@ final class DiskSpaceTest {
     /** The disk on which each checkpoint gets a large file; null for small checkpoints. */
     private volatile Disk ballast;
 
+    /** Whether the state grows by each value, until the disk is full. An empty value clears it. */
+    private boolean grows;
+
     @Override
     public int machineId() {
       return COUNTER;
@@ -68,7 +72,10 @@ final class DiskSpaceTest {
 
     @Override
     public Object execute(Execution execution) {
-      return executed.incrementAndGet();
+      if (grows && !execution.value().hasRemaining()) {
+        return executed.getAndSet(0);
+      }
+      return grows && execution.isDiskFull() ? "refused" : executed.incrementAndGet();
     }
 
     @Override
@@ -84,7 +91,9 @@ final class DiskSpaceTest {
                   Files.writeString(to.resolve("executed"), Long.toString(now));
                   if (ballast != null) {
                     try (Disk.DiskFile file = ballast.open(to.resolve("ballast"))) {
-                      file.write(ByteBuffer.allocate(LARGE_STATE_BYTES), 0);
+                      file.write(
+                          ByteBuffer.allocate(grows ? (int) now * VALUE_BYTES : LARGE_STATE_BYTES),
+                          0);
                     }
                   }
                 }
@@ -151,7 +160,7 @@ final class DiskSpaceTest {
     prepare(1);
     cluster.world(1).diskBytes = SMALL_DISK_BYTES;
     long cleanedAbove = SMALL_DISK_BYTES - RESERVE_BYTES - 4L * SEGMENT_BYTES;
-    try (LogLines log = new LogLines(LogWatch.class)) {
+    try (LogLines log = new LogLines(LogWatch.class.getPackageName())) {
       cluster.startFounders();
       for (int i = 0; i < 50; i++) {
         load(cluster.master(), 2 << 20, FEW_IN_FLIGHT);
@@ -194,6 +203,41 @@ final class DiskSpaceTest {
               world.diskBytes - world.usedPages.bytes() >= LARGE_STATE_BYTES + 3L * SEGMENT_BYTES);
     }
     assertEquals(Map.of(Status.OK, 16 * SEGMENT_BYTES / VALUE_BYTES), statuses);
+  }
+
+  /** Rule C15, for a machine that copies its state. */
+  @Test
+  void aStateThatNoLongerFitsCanBeDeleted() throws Exception {
+    prepare(1);
+    HookedWorld world = cluster.world(1);
+    world.diskBytes = 4L * LARGE_STATE_BYTES;
+    Counter counter = new Counter();
+    counter.ballast = world.disk();
+    counter.grows = true;
+    cluster.groupOptions =
+        group ->
+            group
+                .machine(counter)
+                .maxProposalBytes(64 << 10)
+                .maxValueBytes(64 << 10)
+                .checkpointBytes(4 << 20);
+    cluster.startFounders();
+    load(cluster.master(), LARGE_STATE_BYTES, FEW_IN_FLIGHT);
+
+    // The load is slow, because the reserve is only a sixty-fourth of the default.
+    Await.slowly(120, "a refusal")
+        .until(
+            () -> {
+              load(1, 16 * VALUE_BYTES, FEW_IN_FLIGHT);
+              return "refused".equals(proposeAt(1).output());
+            });
+    assertTrue(counter.executed.get() * VALUE_BYTES > LARGE_STATE_BYTES);
+    var deletion =
+        cluster.node(1).propose(0, new byte[0], ProposeOptions.DEFAULT.withMachine(COUNTER));
+
+    assertEquals(Status.OK, deletion.get(60, TimeUnit.SECONDS).status());
+    Await.slowly(60, "space").until(() -> proposeAt(1).output() instanceof Long);
+    await(() -> cluster.node(1).health().warnings().isEmpty());
   }
 
   /** This load does not wait, so a node pauses if one of its checkpoints is slow. */

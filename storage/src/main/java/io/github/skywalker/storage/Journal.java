@@ -104,7 +104,7 @@ public final class Journal implements LogStore {
   private @Nullable List<LogRecord> copies;
 
   /** Whether the last batch could not be written for lack of space. */
-  private boolean lacksSpace;
+  private volatile boolean lacksSpace;
 
   private volatile boolean nearLimit;
   private boolean closed;
@@ -539,13 +539,29 @@ public final class Journal implements LogStore {
   }
 
   @Override
-  public void keepRoom(long bytes) {
-    files.keepRoom(bytes);
+  public void keepRoom(long bytes, long leadBytes) {
+    files.keepRoom(bytes, leadBytes);
   }
 
   @Override
   public boolean isDiskNearlyFull() {
     return nearLimit && files.wasDiskNearlyFull();
+  }
+
+  @Override
+  public long measureHeadroom() throws IOException {
+    nearLimit = files.isNearLimit() || lacksSpace;
+    return files.headroom();
+  }
+
+  @Override
+  public void releaseUnusedFiles() throws IOException {
+    files.releaseUnused();
+  }
+
+  @Override
+  public void lendReserve() {
+    files.lendReserve();
   }
 
   @Override

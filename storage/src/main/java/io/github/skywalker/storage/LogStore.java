@@ -121,8 +121,31 @@ public interface LogStore extends Closeable {
   /**
    * Sets the space that the next checkpoint needs. The disk counts as nearly full before the log
    * grows into that space. Thread: any.
+   *
+   * @param leadBytes how much earlier it counts as nearly full, because other files grow too
    */
-  default void keepRoom(long bytes) {}
+  default void keepRoom(long bytes, long leadBytes) {}
+
+  /**
+   * Looks at the free space, which changes without a write of the log if machines have files. This
+   * updates {@link #isDiskNearlyFull} and {@link #groupsToClean}. Thread: any that may wait for the
+   * disk.
+   *
+   * @return the bytes by which other files could grow if the log were cleaned, without using the
+   *     reserve or the {@linkplain #keepRoom room}; negative if they have used some
+   */
+  default long measureHeadroom() throws IOException {
+    return Long.MAX_VALUE;
+  }
+
+  /**
+   * Lets the next segment use a part of the reserve, because the checkpoint that frees space waits
+   * for records. Thread: any.
+   */
+  default void lendReserve() {}
+
+  /** Deletes most of the unused files that the log keeps for speed. Thread: any. */
+  default void releaseUnusedFiles() throws IOException {}
 
   /** Returns whether the disk was nearly full when the log last looked. Thread: any. */
   default boolean isDiskNearlyFull() {

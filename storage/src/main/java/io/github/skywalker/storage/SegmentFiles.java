@@ -45,6 +45,9 @@ final class SegmentFiles {
   /** The log is near its maximum size when {@code 1 / SPARE_SHARE} of that size is left. */
   private static final int SPARE_SHARE = 4;
 
+  /** A segment that is made from the reserve has {@code 1 / SHORT_SEGMENT_SHARE} of the size. */
+  private static final int SHORT_SEGMENT_SHARE = 8;
+
   private static final Logger log = LoggerFactory.getLogger(SegmentFiles.class);
 
   private final Disk disk;
@@ -55,7 +58,12 @@ final class SegmentFiles {
   private final RunLoop background;
   private final OpenFiles open;
   private final ArrayDeque<SegmentFile> free = new ArrayDeque<>();
+
+  /** See {@link LogStore#lendReserve}. */
+  private volatile boolean isReserveLent;
+
   private volatile long roomBytes;
+  private volatile long leadBytes;
   private volatile boolean wasDiskNearlyFull;
 
   /**
@@ -162,13 +170,15 @@ final class SegmentFiles {
    * Returns a file for the next segment.
    *
    * @param minBytes the minimum size of the file
-   * @param frees whether the next batch helps to free segments. Then half of the reserve may be
+   * @param frees whether the next batch helps to free segments. Then a part of the reserve may be
    *     used, because the log could otherwise not get out of a lack of space.
    * @throws NoSpaceException if no file is free, and a new one would use the reserve
    * @throws IOException if the file cannot be created
    */
   SegmentFile take(int minBytes, boolean frees) throws IOException {
     long reserve = frees ? reserveBytes / 2 : reserveBytes;
+    boolean isLent = isReserveLent;
+    isReserveLent = false;
     synchronized (this) {
       for (SegmentFile file : free) {
         if (file.capacity() >= minBytes && mayBegin(file, reserve)) {
@@ -180,6 +190,11 @@ final class SegmentFiles {
     }
     int bytes = Math.max(segmentBytes, minBytes);
     long usable = usableBytes();
+    if (usable - bytes < reserve && (frees || isLent)) {
+      // Files of the machines may have used the reserve. The last part of it is kept for cleaning.
+      bytes = Math.max(segmentBytes / SHORT_SEGMENT_SHARE / Long.BYTES * Long.BYTES, minBytes);
+      reserve = frees ? reserveBytes / 8 : reserveBytes / 4;
+    }
     if (usable - bytes < reserve) {
       deleteSmaller(bytes);
       throw new NoSpaceException(
@@ -263,6 +278,22 @@ final class SegmentFiles {
     return usableBytes() - reserveBytes / 2;
   }
 
+  /** See {@link LogStore#measureHeadroom}. A cleaned log keeps one file, and the free ones. */
+  synchronized long headroom() throws IOException {
+    long cleanable = Math.max(0, totalBytes - (MIN_FREE + 1L) * segmentBytes);
+    long kept = Math.max(reserveBytes, reserveBytes / 2 + roomBytes);
+    return Math.min(usableBytes(), Long.MAX_VALUE - cleanable) - kept + cleanable;
+  }
+
+  /** Deletes all free files except the minimum. */
+  synchronized void releaseUnused() throws IOException {
+    while (free.size() > MIN_FREE) {
+      SegmentFile file = free.removeLast();
+      file.close();
+      background.execute(() -> delete(file));
+    }
+  }
+
   /** Returns the total length of the files that are not free. */
   synchronized long usedBytes() {
     return totalBytes - unusedBytes();
@@ -276,9 +307,14 @@ final class SegmentFiles {
     return unused;
   }
 
+  void lendReserve() {
+    isReserveLent = true;
+  }
+
   /** See {@link LogStore#keepRoom}. */
-  void keepRoom(long bytes) {
+  void keepRoom(long bytes, long lead) {
     roomBytes = bytes;
+    leadBytes = lead;
   }
 
   /** Returns whether the last {@link #isNearLimit} has found too little free space. */
@@ -296,9 +332,8 @@ final class SegmentFiles {
     long low = (long) LOW_SEGMENTS * segmentBytes;
     long beyondReserve = roomBytes - reserveBytes / 2;
     wasDiskNearlyFull =
-        usable + unused - reserveBytes < low
-            || (beyondReserve > 0
-                && usable + Math.min(unused, low) - reserveBytes - beyondReserve < low);
+        usable - leadBytes - reserveBytes - Math.max(0, beyondReserve)
+            < low - Math.min(unused, low);
     return wasDiskNearlyFull || totalBytes - unused > maxLogBytes - maxLogBytes / SPARE_SHARE;
   }
 

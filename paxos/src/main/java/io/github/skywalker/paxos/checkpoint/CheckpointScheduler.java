@@ -23,7 +23,6 @@ import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,6 +56,7 @@ public final class CheckpointScheduler {
   private final Executor background;
   private final LogCleaner cleaner;
   private final CheckpointPins inUse;
+  private final CheckpointSpace space;
   private final Clock clock;
   private final Executor callbacks;
   private final NodeObserver observer;
@@ -69,7 +69,7 @@ public final class CheckpointScheduler {
   private List<CompletableFuture<Long>> asked = new ArrayList<>();
 
   /** The instance of the last checkpoint. */
-  private long countsFrom;
+  private volatile long countsFrom;
 
   /** The size of the values that were decided since the last checkpoint. */
   private volatile long bytes;
@@ -78,7 +78,7 @@ public final class CheckpointScheduler {
   private double share;
 
   /** Whether a checkpoint is being taken. */
-  private boolean running;
+  private volatile boolean running;
 
   /** Whether the log must free space, so that the next checkpoint is due at once. */
   private volatile boolean spaceNeeded;
@@ -89,8 +89,8 @@ public final class CheckpointScheduler {
    */
   private boolean hasTried;
 
-  /** Whether a task of {@link #dropOld} waits. */
-  private final AtomicBoolean isDropping = new AtomicBoolean();
+  /** The earliest time of a checkpoint that only {@linkplain #measureState measures the state}. */
+  private long measureAt;
 
   /** Whether the last checkpoint has failed, and when. */
   private boolean lastFailed;
@@ -128,7 +128,11 @@ public final class CheckpointScheduler {
     this.background = context.checkpointLoop();
     this.cleaner = cleaner;
     this.inUse = inUse;
+    this.space =
+        new CheckpointSpace(
+            kept, inUse, cleaner, background, () -> closed, applier.storesOwnState(), () -> bytes);
     this.clock = context.clock();
+    this.measureAt = clock.nanos();
     this.callbacks = context.callbacks();
     this.observer = context.observer();
     this.random = new SplittableRandom(seed);
@@ -208,48 +212,55 @@ public final class CheckpointScheduler {
    */
   public void freeSpace() {
     cleaner.cleanAll();
-    boolean wanted = !running && !pauses() && cleaner.needsCheckpoint();
-    // A fast load may have used the margin of roomBytes, and only a checkpoint frees space.
-    if (wanted && cleaner.hasRoomFor(hasTried ? kept.copiedBytes() : 0)) {
+    if (cleaner.needsCheckpoint()) {
+      takeForSpace();
+    }
+  }
+
+  /**
+   * Takes a checkpoint, and then keeps only that one. If it links files, it may replace one of the
+   * same instance, which frees the files that the machines have deleted. Rule C14.
+   */
+  public void takeForSpace() {
+    // A fast load may have used the margin of the room, and only a checkpoint frees space.
+    long copied = hasTried ? kept.copiedBytes() : 0;
+    if (!running && !pauses() && (space.linkedBytes() > copied || cleaner.hasRoomFor(copied))) {
       spaceNeeded = true;
       consider();
     }
   }
 
-  /** Returns the space that the next checkpoint probably needs. Thread: any. */
-  public long roomBytes() {
-    long copied = kept.copiedBytes();
-    return copied + copied / 4;
-  }
-
-  /** Returns the approximate size of the checkpoints that {@link #dropOld} deletes. Thread: any. */
-  public long oldBytes() {
-    return kept.newestBytes() * Math.max(0, kept.instances().size() - 1);
-  }
-
-  /**
-   * Deletes all checkpoints except the newest one and those in use, and the log that the newest one
-   * covers. Rule C13. Thread: any.
-   */
-  public void dropOld() {
-    if (isDropping.compareAndSet(false, true)) {
-      background.execute(
-          () -> {
-            isDropping.set(false);
-            if (!closed && !kept.isDamaged() && !cleaner.isPaused()) {
-              keepOnlyNewest();
-            }
-          });
+  /** Takes a checkpoint now and then, because only that shows whether the state has shrunk. */
+  public void measureState() {
+    if (replica.chosenUpTo() > kept.newest()
+        && clock.nanos() - measureAt >= 0
+        && !cleaner.isPaused()) {
+      takeForSpace();
     }
   }
 
-  private void keepOnlyNewest() {
-    try {
-      kept.keep(1, inUse::mustKeep);
-    } catch (IOException failed) {
-      log.warn("Group {}: old checkpoints could not be deleted.", options.id(), failed);
-    }
-    cleaner.cleanAll();
+  /** Thread: any. */
+  public CheckpointSpace space() {
+    return space;
+  }
+
+  /** Returns whether a checkpoint is being taken. Thread: any. */
+  public boolean isRunning() {
+    return running;
+  }
+
+  /** Returns whether the capture waits until the log has written its values. Thread: any. */
+  public boolean waitsForLog() {
+    return running && applier.waitsForLog(countsFrom);
+  }
+
+  private boolean mayReplace(long instance) {
+    return spaceNeeded
+        && instance == kept.newest()
+        && space.linkedBytes() > 0
+        && !kept.isDamaged()
+        && !applier.isStopped()
+        && !inUse.mustKeep(instance);
   }
 
   private void refuseAll(String reason) {
@@ -280,15 +291,20 @@ public final class CheckpointScheduler {
     return nothing ? "nothing was executed yet" : null;
   }
 
+  /**
+   * The time of a capture, the size of the previous copy, and the size of the values since then.
+   */
+  private record Start(long nanos, long copiedBytes, long loggedBytes) {}
+
   private void take(GroupImage image) {
     List<CompletableFuture<Long>> waiting = asked;
     asked = new ArrayList<>();
-    long began = clock.nanos();
+    Start began = new Start(clock.nanos(), kept.copiedBytes(), bytes);
     running = true;
     bytes = 0;
     countsFrom = image.instance();
     share = drawShare();
-    if (kept.newest() >= image.instance()) {
+    if (kept.newest() >= image.instance() && !mayReplace(image.instance())) {
       succeeded(waiting, image.instance());
       return;
     }
@@ -318,7 +334,7 @@ public final class CheckpointScheduler {
       GroupImage image,
       Capture capture,
       NewMachines.Completion completion,
-      long began,
+      Start began,
       List<CompletableFuture<Long>> waiting) {
     new CheckpointWriter(
             kept,
@@ -331,6 +347,11 @@ public final class CheckpointScheduler {
             background,
             () -> !closed && loaded <= image.instance(),
             new CheckpointWriter.Listener() {
+              @Override
+              public boolean mayReplace(long instance) {
+                return CheckpointScheduler.this.mayReplace(instance);
+              }
+
               @Override
               public void written(CheckpointManifest manifest) {
                 tidy();
@@ -363,8 +384,10 @@ public final class CheckpointScheduler {
   }
 
   private void written(
-      CheckpointManifest manifest, long began, List<CompletableFuture<Long>> waiting) {
-    Duration time = Duration.ofNanos(Math.max(0, clock.nanos() - began));
+      CheckpointManifest manifest, Start began, List<CompletableFuture<Long>> waiting) {
+    Duration time = Duration.ofNanos(Math.max(0, clock.nanos() - began.nanos));
+    measureAt = clock.nanos() + Math.max(LONG_TIME.toNanos(), 4 * time.toNanos());
+    space.written(began.copiedBytes, began.loggedBytes);
     observer.checkpointed(options.id(), manifest.instance(), manifest.totalBytes(), time);
     String text =
         String.format(

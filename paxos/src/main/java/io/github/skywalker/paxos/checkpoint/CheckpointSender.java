@@ -46,6 +46,9 @@ public final class CheckpointSender {
   private final int maxPieceBytes;
   private @Nullable Sent last;
 
+  /** The {@link GroupCheckpoints#replacements} when that manifest was read. */
+  private int replacements;
+
   /** The result of the last {@link #offerWithLog}; null if there was none. */
   private @Nullable Sent withLog;
 
@@ -93,7 +96,13 @@ public final class CheckpointSender {
       gone(node, name);
       return 0;
     }
-    inUse.sending(name.getInstance());
+    // A node without room for the files asks for their lists again and again. That must not keep
+    // this node from replacing its only checkpoint. Rule C14.
+    if (wanted.getFile() > 1
+        || !checkpoints.hasImmutableFiles()
+        || checkpoints.instances().size() > 1) {
+      inUse.sending(name.getInstance());
+    }
     try {
       Sent sent = read(name.getInstance());
       if (sent.crc != name.getManifestCrc()) {
@@ -167,11 +176,13 @@ public final class CheckpointSender {
 
   private Sent read(long instance) throws IOException {
     Sent known = last;
-    if (known == null || known.manifest.instance() != instance) {
+    int replaced = checkpoints.replacements();
+    if (known == null || replaced != replacements || known.manifest.instance() != instance) {
       CheckpointManifest manifest = checkpoints.manifest(instance);
       byte[] bytes = manifest.encode();
       known = new Sent(manifest, bytes, Checksum.of(bytes), null);
       last = known;
+      replacements = replaced;
     }
     return known;
   }

@@ -5,6 +5,7 @@ import io.github.skywalker.machine.Capture;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
+import io.github.skywalker.storage.checkpoint.DeclaredFiles;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.util.MemoryAlarm;
 import java.io.IOException;
@@ -12,7 +13,9 @@ import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,8 +31,11 @@ final class CheckpointWriter {
 
   private static final Logger log = LoggerFactory.getLogger(CheckpointWriter.class);
 
-  /** Receives the result. One of the two methods is called, once. */
+  /** Receives the result. Either {@code written} or {@code failed} is called, once. */
   interface Listener {
+    /** Returns whether the checkpoint may take the place of one with the same instance. */
+    boolean mayReplace(long instance);
+
     void written(CheckpointManifest manifest);
 
     void failed(Throwable why);
@@ -93,7 +99,8 @@ final class CheckpointWriter {
       }
       completion.complete(into);
       CheckpointManifest manifest =
-          checkpoints.seal(image.instance(), image.encode(), this::isImmutable);
+          checkpoints.seal(
+              image.instance(), image.encode(), new Declarations(), listener::mayReplace);
       closeCapture();
       listener.written(manifest);
     } catch (Throwable why) {
@@ -104,14 +111,27 @@ final class CheckpointWriter {
   }
 
   /** Asks the machine that has written a file of the checkpoint. */
-  private boolean isImmutable(String name) {
-    for (Map.Entry<Integer, Checkpoint.Snapshot> machine : capture.snapshots().entrySet()) {
-      String prefix = GroupCheckpoints.machinePrefix(machine.getKey());
-      if (name.startsWith(prefix)) {
-        return machine.getValue().isImmutable(name.substring(prefix.length()));
-      }
+  private final class Declarations implements DeclaredFiles {
+    @Override
+    public boolean isImmutable(String name) {
+      return ask(name, Checkpoint.Snapshot::isImmutable, false);
     }
-    return false;
+
+    @Override
+    public OptionalInt crc32c(String name) {
+      return ask(name, Checkpoint.Snapshot::crc32c, OptionalInt.empty());
+    }
+
+    private <T> T ask(
+        String name, BiFunction<Checkpoint.Snapshot, String, T> question, T otherwise) {
+      for (Map.Entry<Integer, Checkpoint.Snapshot> machine : capture.snapshots().entrySet()) {
+        String prefix = GroupCheckpoints.machinePrefix(machine.getKey());
+        if (name.startsWith(prefix)) {
+          return question.apply(machine.getValue(), name.substring(prefix.length()));
+        }
+      }
+      return otherwise;
+    }
   }
 
   private void closeCapture() {

@@ -33,6 +33,7 @@ public final class LogCleaner {
   private final LongConsumer cleaned;
   private final Consumer<IOException> failed;
   private boolean paused;
+  private volatile long keptAfter = Long.MAX_VALUE;
 
   /** The instance up to which the log writer was asked to clean. */
   private long asked;
@@ -71,6 +72,11 @@ public final class LogCleaner {
     return paused;
   }
 
+  /** Keeps the instances above this one for another node, even if disk space is short. */
+  public void keepAfter(long instance) {
+    keptAfter = instance;
+  }
+
   /** Ends a {@link #pause}. */
   public synchronized void resume() {
     paused = false;
@@ -91,7 +97,7 @@ public final class LogCleaner {
   synchronized void cleanAll() {
     List<Long> kept = checkpoints.instances();
     if (!kept.isEmpty()) {
-      clean(kept.get(0));
+      clean(Math.min(kept.get(0), keptAfter));
     }
   }
 

@@ -64,6 +64,13 @@ public final class HeartbeatCodec {
     return Envelope.newBuilder().setHeartbeat(out).build();
   }
 
+  /** Adds to an encoded heartbeat that this node has no space for a larger state. */
+  public static Envelope withDiskFull(Envelope encoded) {
+    return encoded.toBuilder()
+        .setHeartbeat(encoded.getHeartbeat().toBuilder().setDiskFull(true))
+        .build();
+  }
+
   /** Adds to an encoded heartbeat that this node has failed to open some of its managed groups. */
   public static Envelope withCannotOpen(Envelope encoded) {
     return encoded.toBuilder()

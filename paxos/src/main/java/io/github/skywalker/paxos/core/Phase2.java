@@ -4,6 +4,7 @@ import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.core.Message.Accept;
+import io.github.skywalker.paxos.peers.FullDisks;
 import io.github.skywalker.paxos.peers.Grants;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,7 @@ final class Phase2 {
   private final EntryQueues entryQueues;
   private final PendingChanges changes;
   private final GroupTime time;
+  private final FullDisks fullDisks;
   private final StepOutput out;
   private final Window window;
   private final RetryTimer retry;
@@ -107,6 +109,7 @@ final class Phase2 {
     this.entryQueues = requests.entryQueues();
     this.changes = requests.changes();
     this.time = replica.time();
+    this.fullDisks = replica.fullDisks();
     this.out = replica.out();
     this.window = new Window(first, voters, phase1.self());
     this.retry =
@@ -179,7 +182,11 @@ final class Phase2 {
     }
     boolean eager = window.size() < EAGER_INSTANCES;
     List<Entry> batch = eager || entryQueues.hasFullBatch() ? entryQueues.next() : List.of();
-    return batch.isEmpty() ? null : Value.batch(batch, time.give(window.next(), voters, now));
+    if (batch.isEmpty()) {
+      return null;
+    }
+    boolean isDiskFull = fullDisks.areNeededBy(voters.nodes()); // Rule C15.
+    return Value.batch(batch, time.give(window.next(), voters, now), isDiskFull);
   }
 
   /** Returns true once, when the wait for the leases of lower ballots is over. Rule F3. */

@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.core;
 
 import io.github.skywalker.machine.BuiltInState;
+import io.github.skywalker.paxos.peers.FullDisks;
 
 /**
  * The data on which all roles of a replica work.
@@ -14,4 +15,5 @@ record ReplicaState(
     BuiltInState builtIn,
     Instances instances,
     GroupTime time,
+    FullDisks fullDisks,
     StepOutput out) {}

@@ -6,6 +6,7 @@ import io.github.skywalker.paxos.checkpoint.CheckpointTransport;
 import io.github.skywalker.paxos.core.ElectionLimit;
 import io.github.skywalker.paxos.core.LagBudget;
 import io.github.skywalker.paxos.digest.StateComparison;
+import io.github.skywalker.paxos.peers.FullDisks;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.RoundTrips;
 import io.github.skywalker.paxos.peers.WallClocks;
@@ -55,6 +56,7 @@ public record NodeServices(
       Network network,
       Grants grants,
       WallClocks clocks,
+      FullDisks fullDisks,
       RoundTrips roundTrips,
       CatchUpServer catchUp,
       CheckpointTransport checkpoints,

@@ -40,6 +40,7 @@ final class HeartbeatLoop {
   /** The first pause before a newly connected node that has granted nothing is asked again. */
   private static final long FIRST_PAUSE_NANOS = 10_000_000;
 
+  private final int self;
   private final Heartbeats heartbeats;
   private final Grants grants;
   private final WallClocks clocks;
@@ -89,6 +90,7 @@ final class HeartbeatLoop {
       Runnable onBeat,
       BooleanSupplier cannotOpen,
       Map<Integer, Long> fetched) {
+    this.self = resources.nodeId();
     this.peers = peers;
     this.heartbeats = peers.heartbeats;
     this.grants = peers.grants;
@@ -175,6 +177,9 @@ final class HeartbeatLoop {
   private void send(int node, Heartbeats.Heartbeat beat) {
     Envelope encoded =
         HeartbeatCodec.write(beat, log.syncedBatch(), peers.steadyClock.jumpMillis());
+    if (peers.fullDisks.contains(self)) {
+      encoded = HeartbeatCodec.withDiskFull(encoded);
+    }
     if (cannotOpen.getAsBoolean()) {
       encoded = HeartbeatCodec.withCannotOpen(encoded);
     }

@@ -1,28 +1,22 @@
 package io.github.skywalker.paxos.stages;
 
 import io.github.skywalker.api.Member;
-import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
-import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
-import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.LogWriter;
 import io.github.skywalker.util.Clock;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Objects;
-import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects a disk that is nearly full or does not answer. If the log needs space, it asks groups for
- * checkpoints. While the log takes no writes, the groups neither vote nor lead on this node, so
- * that other nodes can lead (Rule L14). They continue when the log takes writes again.
+ * Detects a disk that is nearly full or does not answer. While the log takes no writes, the groups
+ * neither vote nor lead on this node, so that other nodes can lead (Rule L14). They continue when
+ * the log takes writes again.
  *
  * <p>Thread: heartbeat loop.
  */
@@ -48,18 +42,13 @@ public final class LogWatch {
   /** For how long the log may wait for space that cleaning frees, before the groups pause. */
   private static final long MAX_CLEANING_NANOS = 1_000_000_000;
 
-  /** Old checkpoints stay on a full disk if all together are smaller than this. */
-  private static final long MIN_OLD_BYTES = 1 << 20;
-
   private final Member self;
   private final LogWriter writer;
-  private final LogStore store;
+
+  private final SpaceWatch space;
   private final Collection<Group> groups;
   private final Loops loops;
   private final Clock clock;
-
-  /** The newest batch of the log when the room for checkpoints was last set. */
-  private long roomSetAtBatch = -1;
 
   /** When the next check is due. */
   private long dueAt;
@@ -77,9 +66,6 @@ public final class LogWatch {
 
   private boolean full;
 
-  /** Whether it was logged that groups clean their logs early. */
-  private boolean cleaningLogged;
-
   /** Whether the log lacked space for so long that the groups have paused. */
   private boolean paused;
 
@@ -87,10 +73,11 @@ public final class LogWatch {
   private boolean stalled;
 
   /** Creates the watch of a node, with a view of its open groups. */
-  LogWatch(NodeResources resources, Collection<Group> groups) {
+  LogWatch(NodeResources resources, Collection<Group> groups, SpaceWatch space) {
+    this.space = space;
     this.self = resources.options().self();
     this.writer = resources.writer();
-    this.store = resources.storage().log();
+
     this.groups = groups;
     this.loops = resources.loops();
     this.clock = resources.clock();
@@ -113,8 +100,7 @@ public final class LogWatch {
       awakeSince = now;
     }
     checkLater();
-    keepRoom();
-    freeSpace();
+    space.check(writer.lackOfSpace() != null);
     long blocked = Math.min(writer.blockedNanos(), now - awakeSince);
     logSlowWrite(blocked);
     notePause(writer.lackOfSpace());
@@ -125,53 +111,6 @@ public final class LogWatch {
     if ((reason != null) != stalled) {
       stalled = reason != null;
       tell(reason);
-    }
-  }
-
-  /** Keeps the room for the largest next checkpoint, at the cost of old ones. Rule C13. */
-  private void keepRoom() {
-    if (store.newestBatch() != roomSetAtBatch) { // An idle node does not visit its groups.
-      roomSetAtBatch = store.newestBatch();
-      store.keepRoom(schedulers().mapToLong(CheckpointScheduler::roomBytes).max().orElse(0));
-    }
-    if ((store.isDiskNearlyFull() || writer.lackOfSpace() != null)
-        && schedulers().mapToLong(CheckpointScheduler::oldBytes).sum() >= MIN_OLD_BYTES) {
-      logCleaning();
-      schedulers().filter(each -> each.oldBytes() > 0).forEach(CheckpointScheduler::dropOld);
-    }
-  }
-
-  private Stream<CheckpointScheduler> schedulers() {
-    return groups.stream()
-        .map(Group::checkpointing)
-        .filter(Objects::nonNull)
-        .map(GroupCheckpointing::checkpoints);
-  }
-
-  /** Asks the groups that keep the most log space in use to clean their logs. */
-  private void freeSpace() {
-    Set<Integer> holders = store.groupsToClean();
-    if (holders.isEmpty()) {
-      return;
-    }
-    logCleaning();
-    for (Group group : groups) {
-      GroupCheckpointing checkpointing = group.checkpointing();
-      if (checkpointing != null && holders.contains(group.id())) {
-        loops.ofGroup(group.id()).execute(checkpointing.checkpoints()::freeSpace);
-      }
-    }
-  }
-
-  private void logCleaning() {
-    if (!cleaningLogged) {
-      cleaningLogged = true;
-      log.warn(
-          "Node {}: the log is near NodeOptions.maxLogBytes, or the disk near diskReserveBytes and"
-              + " the room for the next checkpoint. From now on, groups take checkpoints early when"
-              + " space is needed, and delete older ones and the part of the log that they cover."
-              + " Nodes that lag may then need checkpoints.",
-          self);
     }
   }
 

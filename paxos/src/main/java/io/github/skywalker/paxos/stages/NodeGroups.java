@@ -102,6 +102,7 @@ public final class NodeGroups {
         peers.network,
         peers.grants,
         peers.clocks,
+        peers.fullDisks,
         peers.heartbeats.roundTrips(),
         new CatchUpServer(resources.storage().log(), peers.transferRate, peers.network),
         new CheckpointTransport(
@@ -126,7 +127,8 @@ public final class NodeGroups {
   }
 
   private void start() throws IOException {
-    new LogWatch(resources, open.values()).start();
+    SpaceWatch space = new SpaceWatch(resources, open.values(), peers);
+    new LogWatch(resources, open.values(), space).start();
     // Rule D7. A group that is being opened notices the failure at its first write.
     var unused =
         resources

@@ -22,6 +22,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -30,6 +31,9 @@ import java.util.stream.Stream;
  * <p>Thread: any, unless a method says otherwise.
  */
 public final class NodeMonitors {
+  static final String FULL_DISK =
+      "the disk has no space for a larger state. Groups that need this node for their majority may"
+          + " refuse commands that add data. Delete data, or enlarge the disk";
 
   final LinkWatch links;
   public final ReplicaCheck replicas;
@@ -40,6 +44,7 @@ public final class NodeMonitors {
   private final TimeCheck time;
   private final WarningLog warningLog;
   private final ServiceMonitor service;
+  private final BooleanSupplier isDiskFull;
   private final Collection<ReadOnlyGroup> groups;
 
   NodeMonitors(NodeServices services, NodePeers peers, Map<Integer, ReadOnlyGroup> groups) {
@@ -47,6 +52,7 @@ public final class NodeMonitors {
     int self = resources.nodeId();
     Clock clock = resources.clock();
     Loops loops = resources.loops();
+    this.isDiskFull = () -> peers.fullDisks.contains(self);
     this.groups = groups.values();
     this.links = new LinkWatch(self, peers.heartbeats, peers.network, clock);
     this.certificate =
@@ -69,9 +75,13 @@ public final class NodeMonitors {
   }
 
   private List<Health.Problem> warnings() {
-    return Stream.of(time.warnings(), certificate.warnings(), versionWarnings())
+    return Stream.of(time.warnings(), certificate.warnings(), versionWarnings(), diskWarnings())
         .flatMap(List::stream)
         .toList();
+  }
+
+  private List<Health.Problem> diskWarnings() {
+    return isDiskFull.getAsBoolean() ? List.of(Health.Problem.ofNode(FULL_DISK)) : List.of();
   }
 
   private List<Health.Problem> versionWarnings() {

@@ -15,6 +15,7 @@ import io.github.skywalker.paxos.digest.StateComparison;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.JoinedCluster;
 import io.github.skywalker.paxos.monitoring.PeerGroups;
+import io.github.skywalker.paxos.peers.FullDisks;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.Heartbeats;
 import io.github.skywalker.paxos.peers.LeaseTime;
@@ -50,6 +51,7 @@ public final class NodePeers {
   public final Grants grants;
   final SteadyClock steadyClock;
   public final WallClocks clocks;
+  final FullDisks fullDisks;
   final Heartbeats heartbeats;
   final TransferRate transferRate;
   final StateComparison comparison;
@@ -77,6 +79,10 @@ public final class NodePeers {
     this.clocks = new WallClocks(steadyClock, storage::allowsTime);
     this.storedLease = new StoredLease(options, storage, clock);
     this.grants = storedLease.grants();
+    this.fullDisks =
+        new FullDisks(
+            node -> node == resources.nodeId() || grants.hears(node, clock.nanos()),
+            () -> storage.directory().finalizedFormat() >= 4);
     this.cluster = new JoinedCluster(storage.directory(), options);
     this.admission = new PeerAdmission(resources, exclusion, grants, cluster);
     this.router = new MessageRouter(resources.observer());
@@ -136,6 +142,7 @@ public final class NodePeers {
   private void receivedHeartbeat(int node, int boot, Envelope message) {
     admission.reported(node, message.getHeartbeat());
     clocks.heardJump(node, message.getHeartbeat().getClockJumpMillis());
+    fullDisks.set(node, message.getHeartbeat().getDiskFull());
   }
 
   private void connected(Member peer) {

@@ -20,6 +20,7 @@ import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.core.ElectionLimit;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.machines.NewMachines;
+import io.github.skywalker.paxos.peers.FullDisks;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.WallClocks;
 import io.github.skywalker.paxos.runtime.GroupContext;
@@ -73,6 +74,7 @@ final class CheckpointSchedulerTest {
             ALONE,
             new Grants(1, 1, 0),
             WallClocks.unused(),
+            FullDisks.unused(),
             new ElectionLimit(1));
     Applier applier =
         new Applier(

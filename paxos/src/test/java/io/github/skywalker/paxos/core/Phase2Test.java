@@ -17,6 +17,7 @@ import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.core.Message.Accept;
 import io.github.skywalker.paxos.core.Message.Promise;
 import io.github.skywalker.paxos.core.Message.Report;
+import io.github.skywalker.paxos.peers.FullDisks;
 import io.github.skywalker.paxos.peers.GrantStamp;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.WallClocks;
@@ -59,7 +60,12 @@ class Phase2Test {
           out);
   private final ReplicaState replica =
       new ReplicaState(
-          options, state, instances, new GroupTime(1, WallClocks.unused(), state), out);
+          options,
+          state,
+          instances,
+          new GroupTime(1, WallClocks.unused(), state),
+          FullDisks.unused(),
+          out);
   private final Requests requests = Requests.of(replica);
   private final OwnEntries ownEntries = requests.ownEntries();
   private final PendingChanges changes = requests.changes();

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.paxos.peers.FullDisks;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.WallClocks;
 import java.util.List;
@@ -78,6 +79,7 @@ class ReplicaTest {
         members(3),
         new Grants(1, 1, Long.MIN_VALUE),
         WallClocks.unused(),
+        FullDisks.unused(),
         new ElectionLimit(1));
   }
 

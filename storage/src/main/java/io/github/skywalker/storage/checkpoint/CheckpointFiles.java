@@ -116,11 +116,9 @@ final class CheckpointFiles {
     if (!found.equals(item)) {
       throw new DamagedException(
           path
-              + " has "
-              + found.size()
-              + " bytes instead of "
-              + item.size()
-              + ", or has a wrong checksum");
+              + (found.size() == item.size()
+                  ? " has a wrong checksum"
+                  : " has " + found.size() + " bytes instead of " + item.size()));
     }
   }
 

@@ -44,6 +44,7 @@ public final class GroupCheckpoints {
   private static final String SEALED = "checkpoint-";
   private static final String TAKING = "taking-";
   private static final String DELETED = "deleted-";
+  private static final String REPLACED = "replaced-";
   private static final String LOADING = "loading";
   private static final String DISPUTED = "disputed";
   private static final String SKIPPED = "skipped";
@@ -62,6 +63,15 @@ public final class GroupCheckpoints {
 
   /** The newest checkpoint whose manifest was read or written; null if there is none. */
   private volatile @Nullable CheckpointSize measured;
+
+  /** The checkpoint that an unfinished replacement has renamed; 0 if there is none. */
+  private volatile long displaced;
+
+  /** Held while a checkpoint is replaced. */
+  private final Object replacementLock = new Object();
+
+  /** Guarded by {@link #replacementLock}. */
+  private int replacements;
 
   private volatile boolean hasSkipped;
 
@@ -106,6 +116,11 @@ public final class GroupCheckpoints {
         if (sealed > 0) {
           found.instances.add(sealed);
         }
+        long replaced = instanceOf(REPLACED, name);
+        if (replaced > 0 && !disk.exists(directory.resolve(SEALED + replaced))) {
+          found.instances.add(replaced);
+          found.displaced = replaced;
+        }
       }
     }
     return found;
@@ -140,6 +155,7 @@ public final class GroupCheckpoints {
   }
 
   private void deleteIncomplete() throws IOException {
+    undoReplacement();
     List<String> names = disk.list(directory);
     for (String name : names) {
       if (name.startsWith(TAKING)
@@ -156,6 +172,18 @@ public final class GroupCheckpoints {
     }
     // A killed process may have renamed a directory without syncing its name.
     disk.syncDirectory(directory);
+    for (String name : names) {
+      if (name.startsWith(REPLACED)) {
+        discard(directory.resolve(name));
+      }
+    }
+  }
+
+  private void undoReplacement() throws IOException {
+    if (displaced != 0) {
+      disk.rename(directoryOf(displaced), directory.resolve(SEALED + displaced));
+      displaced = 0;
+    }
   }
 
   /**
@@ -220,7 +248,8 @@ public final class GroupCheckpoints {
 
   /** Returns the directory of a checkpoint. */
   public Path directoryOf(long instance) {
-    return directory.resolve(SEALED + instance);
+    return directory.resolve(
+        (displaced > 0 && instance == displaced ? REPLACED : SEALED) + instance);
   }
 
   /** Returns the directory of a machine in the directory of a checkpoint. */
@@ -266,6 +295,12 @@ public final class GroupCheckpoints {
    * @throws DamagedException if the manifest is missing or damaged
    */
   public CheckpointManifest manifest(long instance) throws IOException {
+    synchronized (replacementLock) {
+      return readManifest(instance);
+    }
+  }
+
+  private CheckpointManifest readManifest(long instance) throws IOException {
     Path file = directoryOf(instance).resolve(MANIFEST);
     byte[] bytes = disk.kind(file) == Disk.Kind.FILE ? DurableFiles.read(disk, file) : null;
     if (bytes == null) {
@@ -392,12 +427,24 @@ public final class GroupCheckpoints {
    * Completes a new checkpoint: syncs its files, writes the manifest, and renames the directory.
    *
    * @param state the encoded state of the built-in machines at the instance
-   * @param isImmutable returns whether a file never changes, by its name in the checkpoint
    */
-  public CheckpointManifest seal(long instance, byte[] state, Predicate<String> isImmutable)
+  public CheckpointManifest seal(long instance, byte[] state, DeclaredFiles declared)
+      throws IOException {
+    return seal(instance, state, declared, each -> false);
+  }
+
+  /**
+   * Like {@link #seal(long, byte[], DeclaredFiles)}, for an instance that may have a checkpoint.
+   *
+   * @param mayReplace returns whether the new checkpoint takes the place of the existing one. A
+   *     reader that makes it return false then reads the {@link #manifest}, and so waits for a
+   *     replacement that has begun.
+   */
+  public CheckpointManifest seal(
+      long instance, byte[] state, DeclaredFiles declared, LongPredicate mayReplace)
       throws IOException {
     Path taking = directory.resolve(TAKING + instance);
-    NewFiles written = new NewFiles(this, isImmutable);
+    NewFiles written = new NewFiles(this, declared);
     List<Item> files = written.sync(taking);
     CheckpointManifest manifest;
     try {
@@ -417,7 +464,7 @@ public final class GroupCheckpoints {
               + " are allowed");
     }
     DurableFiles.write(disk, taking.resolve(MANIFEST), bytes);
-    seal(taking, manifest, written.copiedBytes());
+    seal(taking, manifest, written.copiedBytes(), mayReplace);
     return manifest;
   }
 
@@ -426,17 +473,68 @@ public final class GroupCheckpoints {
    *
    * @param copiedBytes see {@link #copiedBytes}
    */
-  void seal(Path staged, CheckpointManifest manifest, long copiedBytes) throws IOException {
+  void seal(Path staged, CheckpointManifest manifest, long copiedBytes, LongPredicate mayReplace)
+      throws IOException {
     long instance = manifest.instance();
     if (instances.contains(instance)) {
-      // The same checkpoint was both written here and received. The existing one is kept.
-      discard(staged);
+      if (replace(instance, staged, mayReplace)) {
+        measure(manifest, copiedBytes);
+        discard(directory.resolve(REPLACED + instance));
+      } else {
+        discard(staged);
+      }
       return;
     }
     disk.rename(staged, directoryOf(instance));
     disk.syncDirectory(directory);
     instances.add(instance);
     measure(manifest, copiedBytes);
+  }
+
+  /** After a crash at any step, the instance has the old checkpoint or the new one. Rule C3. */
+  private boolean replace(long instance, Path staged, LongPredicate mayReplace) throws IOException {
+    Path sealed = directory.resolve(SEALED + instance);
+    Path old = directory.resolve(REPLACED + instance);
+    synchronized (replacementLock) {
+      if (!mayReplace.test(instance)) {
+        return false;
+      }
+      replacements++;
+      undoReplacement();
+      discard(old);
+      disk.rename(sealed, old);
+      displaced = instance;
+      disk.syncDirectory(directory);
+      disk.rename(staged, sealed);
+      displaced = 0;
+      disk.syncDirectory(directory);
+      return true;
+    }
+  }
+
+  /**
+   * Returns how often a checkpoint was replaced by another one of its instance. A manifest that was
+   * read at a lower count may be outdated. Waits for a replacement in progress.
+   */
+  public int replacements() {
+    synchronized (replacementLock) {
+      return replacements;
+    }
+  }
+
+  /**
+   * Returns the size of the files that the newest checkpoint has linked, and that the machines have
+   * deleted since. A new checkpoint frees this space. Files that an older checkpoint shares do not
+   * count.
+   */
+  public long obsoleteBytes() throws IOException {
+    CheckpointManifest manifest = manifest(newest());
+    long own = manifest.totalBytes();
+    for (ImmutableFiles.Entry entry : immutableFiles(manifest).values()) {
+      Path file = directoryOf(manifest.instance()).resolve(entry.item().name());
+      own -= disk.hasOtherNames(file) ? entry.item().size() : 0;
+    }
+    return Math.max(0, own - copiedBytes());
   }
 
   /** Deletes the directory of a new checkpoint that will not be completed. */
@@ -482,6 +580,9 @@ public final class GroupCheckpoints {
     discard(going);
     instances.remove(instance);
     disk.rename(directoryOf(instance), going);
+    if (displaced == instance) {
+      displaced = 0;
+    }
     disk.syncDirectory(directory);
     DurableFiles.deleteTree(disk, going);
   }

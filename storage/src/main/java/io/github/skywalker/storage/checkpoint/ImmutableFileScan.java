@@ -32,6 +32,10 @@ public final class ImmutableFileScan {
   private long instance;
 
   private Map<String, Entry> present = Map.of();
+
+  /** The {@link GroupCheckpoints#replacements} when these files were listed. */
+  private int replacements;
+
   private @Nullable Damage damage;
 
   /**
@@ -63,26 +67,32 @@ public final class ImmutableFileScan {
    */
   public void step(ByteBuffer buffer) throws IOException {
     long newest = checkpoints.newest();
+    int replaced = checkpoints.replacements();
     try {
-      follow(newest);
+      follow(newest, replaced);
       if (!left.isEmpty()) {
         read(left.element(), buffer);
       }
     } catch (IOException failed) {
-      if (checkpoints.newest() == newest) {
+      if (isNewest(newest, replaced)) {
         throw failed;
       }
       restartFile(); // The checkpoint may have been deleted. The next step reads the newer one.
     }
   }
 
-  private void follow(long newest) throws IOException {
-    if (newest != instance || instance == 0) {
+  private boolean isNewest(long checkpoint, int replaced) {
+    return checkpoints.newest() == checkpoint && checkpoints.replacements() == replaced;
+  }
+
+  private void follow(long newest, int replaced) throws IOException {
+    if (newest != instance || replaced != replacements || instance == 0) {
       present = checkpoints.immutableFiles(checkpoints.manifest(newest));
       if (instance == 0) {
         left.addAll(present.values());
       }
       instance = newest;
+      replacements = replaced;
     }
     while (!left.isEmpty() && !left.element().equals(present.get(left.element().item().name()))) {
       nextFile();
@@ -102,7 +112,7 @@ public final class ImmutableFileScan {
         nextFile();
       }
     } catch (DamagedException damaged) {
-      if (checkpoints.newest() != instance) {
+      if (!isNewest(instance, replacements)) {
         throw damaged;
       }
       damage =

@@ -34,7 +34,8 @@ final class ImmutableFiles {
   /**
    * One immutable file.
    *
-   * @param digest the SHA-256 of the content, in hexadecimal digits
+   * @param digest identifies the content, in hexadecimal digits: its SHA-256, or a random number if
+   *     the file was not read
    */
   record Entry(Item item, String digest) {}
 

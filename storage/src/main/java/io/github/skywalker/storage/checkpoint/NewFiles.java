@@ -1,5 +1,7 @@
 package io.github.skywalker.storage.checkpoint;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.github.skywalker.storage.checkpoint.CheckpointManifest.Item;
 import io.github.skywalker.storage.checkpoint.ImmutableFiles.Entry;
 import io.github.skywalker.storage.disk.DamagedException;
@@ -13,7 +15,8 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
+import java.util.OptionalInt;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +33,7 @@ final class NewFiles {
 
   private final GroupCheckpoints checkpoints;
   private final Disk disk;
-  private final Predicate<String> isImmutable;
+  private final DeclaredFiles declared;
   private final long previous;
   private final List<Entry> immutable = new ArrayList<>();
   private long copiedBytes;
@@ -40,10 +43,10 @@ final class NewFiles {
 
   private Map<String, Entry> previousImmutable = Map.of();
 
-  NewFiles(GroupCheckpoints checkpoints, Predicate<String> isImmutable) {
+  NewFiles(GroupCheckpoints checkpoints, DeclaredFiles declared) {
     this.checkpoints = checkpoints;
     this.disk = checkpoints.disk();
-    this.isImmutable = isImmutable;
+    this.declared = declared;
     this.previous = checkpoints.newest();
   }
 
@@ -62,7 +65,7 @@ final class NewFiles {
   }
 
   private Item syncFile(Path path, String name) throws IOException {
-    if (!isImmutable.test(name)) {
+    if (!declared.isImmutable(name)) {
       Item item = CheckpointFiles.describe(disk, path, name, true);
       copiedBytes += item.size();
       return item;
@@ -71,7 +74,10 @@ final class NewFiles {
     boolean isShared =
         before != null && disk.isSameFile(path, checkpoints.directoryOf(previous).resolve(name));
     Entry entry = isShared ? previousImmutable.get(name) : null;
-    if (entry == null) {
+    OptionalInt crc = declared.crc32c(name);
+    if (!isShared && crc.isPresent() && disk.hasOtherNames(path)) {
+      entry = syncUnread(path, name, crc.getAsInt());
+    } else if (entry == null) {
       MessageDigest digest = sha256();
       Item read = CheckpointFiles.describe(disk, path, name, true, digest::update);
       // A new CRC of a shared file would hide damage since the previous checkpoint.
@@ -81,6 +87,15 @@ final class NewFiles {
     }
     immutable.add(entry);
     return entry.item();
+  }
+
+  /** The file gets a random digest, which it keeps in later checkpoints and on other nodes. */
+  private Entry syncUnread(Path path, String name, int crc) throws IOException {
+    try (Disk.DiskFile file = disk.open(path)) {
+      file.force();
+      byte[] digest = sha256().digest(UUID.randomUUID().toString().getBytes(UTF_8));
+      return new Entry(new Item(name, file.size(), crc), HexFormat.of().formatHex(digest));
+    }
   }
 
   private Map<String, Item> previousItems() throws IOException {

@@ -454,10 +454,7 @@ public final class StagedCheckpoint {
     disk.syncDirectory(directory);
     CheckpointManifest content = requireNonNull(manifest);
     long copiedBytes = checkpoints.mutableBytes(directory, content);
-    if (checkpoints.isDamaged() && checkpoints.instances().contains(instance)) {
-      checkpoints.delete(instance); // Rule C12.
-    }
-    checkpoints.seal(directory, content, copiedBytes);
+    checkpoints.seal(directory, content, copiedBytes, same -> checkpoints.isDamaged()); // Rule C12.
     return true;
   }
 

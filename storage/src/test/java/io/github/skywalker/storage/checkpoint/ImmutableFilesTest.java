@@ -12,7 +12,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.storage.checkpoint.CheckpointManifest.Item;
 import io.github.skywalker.storage.disk.DamagedException;
+import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.storage.disk.FileDisk;
+import io.github.skywalker.testkit.disk.CrashDisk;
 import io.github.skywalker.util.Checksum;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,7 +22,10 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalInt;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,7 +69,8 @@ final class ImmutableFilesTest {
         Files.createLink(directory.resolve(name), files.resolve(name));
       }
       Files.writeString(directory.resolve("mutable"), "123");
-      return checkpoints.seal(instance, new byte[0], name -> !name.endsWith("mutable"));
+      return checkpoints.seal(
+          instance, new byte[0], name -> !name.endsWith("mutable"), same -> true);
     }
 
     Path file(long instance, String name) {
@@ -234,5 +240,79 @@ final class ImmutableFilesTest {
     ImmutableFileScan.Damage damage = finish(scan);
     assertNotNull(damage);
     assertEquals(PREFIX + "c", damage.file());
+  }
+
+  @Test
+  void aCheckpointOfTheSameInstanceFreesDeletedFilesDuringAScan() throws Exception {
+    sender.create("a", "stays");
+    sender.create("b", "deleted");
+    sender.take(1, "a", "b");
+    ImmutableFileScan scan = new ImmutableFileScan(sender.checkpoints);
+    scan.step(ByteBuffer.allocate(2));
+    Files.delete(sender.files.resolve("b"));
+
+    sender.take(1, "a");
+
+    assertFalse(Files.exists(sender.file(1, "b")));
+    assertEquals(List.of("checkpoint-1"), new FileDisk().list(sender.checkpoints.directory()));
+    assertNull(finish(scan));
+  }
+
+  @Test
+  void aCrashDuringAReplacementLeavesTheOldCheckpointOrTheNewOne() throws Exception {
+    Path data = Path.of("/data").toAbsolutePath();
+    CrashDisk disk = new CrashDisk(1);
+    GroupCheckpoints place = GroupCheckpoints.open(disk, data, 0);
+    List<CrashDisk> moments = new ArrayList<>();
+    for (byte content = 1; content <= 2; content++) {
+      DurableFiles.write(disk, place.begin(1, List.of()).resolve("file"), new byte[] {content});
+      place.seal(1, new byte[] {content}, name -> true, same -> true);
+      disk.setFaults(
+          (operation, file) -> {
+            moments.add(disk.copy(1));
+            moments.add(disk.durableCopy(1));
+            return null;
+          });
+    }
+
+    Set<Byte> found = new HashSet<>();
+    for (CrashDisk moment : moments) {
+
+      GroupCheckpoints opened = GroupCheckpoints.open(moment, data, 0);
+      opened.verify(opened.manifest(1));
+      found.add(opened.manifest(1).state()[0]);
+      assertEquals(List.of("checkpoint-1"), moment.list(opened.directory()));
+    }
+    assertEquals(2, found.size());
+  }
+
+  @Test
+  void aDeclaredChecksumShowsEarlierDamageAndTheFileIsSentOnce() throws Exception {
+    sender.create("a", "evil");
+    Files.createLink(
+        sender.checkpoints.begin(1, List.of(MACHINE)).resolve(PREFIX + "a"),
+        sender.files.resolve("a"));
+    CheckpointManifest first =
+        sender.checkpoints.seal(
+            1,
+            new byte[0],
+            new DeclaredFiles() {
+              @Override
+              public boolean isImmutable(String name) {
+                return true;
+              }
+
+              @Override
+              public OptionalInt crc32c(String name) {
+                return OptionalInt.of(Checksum.of("good".getBytes(UTF_8)));
+              }
+            });
+    assertNotNull(finish(new ImmutableFileScan(sender.checkpoints)));
+
+    sender.damage("a", "good");
+    transfer(first);
+    transfer(sender.take(2, "a"));
+
+    assertEquals(List.of("a", "mutable"), sent);
   }
 }

@@ -1,15 +1,23 @@
 package io.github.skywalker.machine.rocksdb;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -18,7 +26,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
+import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
+import org.rocksdb.DBOptions;
 import org.rocksdb.Filter;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
@@ -37,6 +47,7 @@ final class Budget {
   static final int MIN_FILES_PER_DATABASE = 20;
 
   private static final int MAX_FILES_PER_DATABASE = 1024;
+  private static final int SPACE_CHECK_MILLIS = 50;
   private static final int MAX_WRITERS = 16;
   private static final int IDLE_THREAD_SECONDS = 2;
 
@@ -63,7 +74,10 @@ final class Budget {
           daemons("rocksdb-writer-%d"),
           new ThreadPoolExecutor.CallerRunsPolicy());
 
-  /** Waits for the compactions of {@link Tombstones}. It queues at most one for each database. */
+  /**
+   * Waits for the compactions of {@link Tombstones} and {@link SpaceControl}. Each queues at most
+   * one for each database.
+   */
   final Executor compactions =
       new ThreadPoolExecutor(
           0,
@@ -72,6 +86,9 @@ final class Budget {
           TimeUnit.SECONDS,
           new LinkedBlockingQueue<>(),
           daemons("rocksdb-compaction-%d"));
+
+  private final ScheduledExecutorService timer =
+      Executors.newSingleThreadScheduledExecutor(daemons("rocksdb-space-%d"));
 
   private final long memoryBytes;
   private final int threads;
@@ -96,6 +113,20 @@ final class Budget {
     // It must not stall writes: with several databases, a stall can last forever.
     this.buffers = new WriteBufferManager(memoryBytes / 2, cache, false);
     this.filesPerDatabase = shareOfFiles(1);
+    var unused =
+        timer.scheduleWithFixedDelay(
+            this::checkSpace, SPACE_CHECK_MILLIS, SPACE_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  /** Databases with the same parent directory share one look at the free space. */
+  private void checkSpace() {
+    Map<Path, Long> free = new HashMap<>();
+    for (RocksFiles database : databases) {
+      database.adaptToSpace(
+          directory ->
+              free.computeIfAbsent(
+                  directory.resolveSibling("."), parent -> parent.toFile().getUsableSpace()));
+    }
   }
 
   private static ThreadFactory daemons(String names) {
@@ -115,7 +146,7 @@ final class Budget {
             .setIndexType(IndexType.kTwoLevelIndexSearch)
             .setPartitionFilters(true);
     boolean isFast = databases.size() < FAST_DATABASES;
-    return new Options()
+    return withTableChecksums()
         .setCreateIfMissing(true)
         .setTableFormatConfig(tables)
         .setCompressionType(CompressionType.LZ4_COMPRESSION)
@@ -136,6 +167,16 @@ final class Budget {
         .setMaxLogFileSize(1 << 20)
         .setStatsDumpPeriodSec(0)
         .setStatsPersistPeriodSec(0);
+  }
+
+  /** Makes RocksDB compute the CRC32C of each table that it writes. The option has no setter. */
+  private static Options withTableChecksums() {
+    Properties text = new Properties();
+    text.setProperty("file_checksum_gen_factory", "FileChecksumGenCrc32cFactory");
+    try (DBOptions database = requireNonNull(DBOptions.getDBOptionsFromProps(text));
+        ColumnFamilyOptions family = new ColumnFamilyOptions()) {
+      return new Options(database, family);
+    }
   }
 
   private void requireOpen() throws IOException {
@@ -212,6 +253,7 @@ final class Budget {
     synchronized (this) {
       closed = true;
     }
+    timer.shutdown();
     databases.forEach(RocksFiles::close);
     buffers.close();
     filter.close();

@@ -62,6 +62,11 @@ final class Changes {
 
   private final List<Change> unsorted = new ArrayList<>();
   private long bytes;
+  private boolean hasDeletions;
+
+  boolean hasDeletions() {
+    return hasDeletions;
+  }
 
   long bytes() {
     return bytes;
@@ -78,6 +83,7 @@ final class Changes {
     }
     bytes += (value == null ? 0 : value.length) - (change.value == null ? 0L : change.value.length);
     change.value = value;
+    hasDeletions |= value == null;
   }
 
   void deleteRange(byte[] from, byte[] to) {
@@ -86,6 +92,7 @@ final class Changes {
     covered.clear();
     ranges.add(new Range(from, to));
     bytes += RANGE_BYTES;
+    hasDeletions = true;
   }
 
   /** Returns the change of a record; null if it is unchanged. */

@@ -3,10 +3,15 @@ package io.github.skywalker.machine.rocksdb;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Throwables;
+import com.google.common.io.MoreFiles;
 import io.github.skywalker.api.Checkpoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +32,11 @@ final class FileSnapshot implements Checkpoint.Snapshot {
   private final Path links;
   private final CompletableFuture<Boolean> linked;
 
+  /** The tables that were linked into the checkpoint; null until it is written. */
+  private volatile @Nullable List<TableFiles.Table> shared;
+
+  private volatile Map<String, Integer> checksums = Map.of();
+
   /** Captures the files after the last commit, as hard links in a new directory. */
   FileSnapshot(RocksDatabase database, Path links) {
     this.database = database;
@@ -35,6 +45,7 @@ final class FileSnapshot implements Checkpoint.Snapshot {
         database.afterCommit(
             db -> {
               db.link(links);
+              db.space.setCaptured(TableFiles.shared(MoreFiles.listFiles(links)));
               return true;
             });
   }
@@ -50,7 +61,8 @@ final class FileSnapshot implements Checkpoint.Snapshot {
       linked.join();
       Path copy = Files.createDirectory(directory.resolve(DIRECTORY));
       TableFiles.share(links, copy);
-      database.db().verify(copy);
+      checksums = database.db().verify(copy);
+      shared = TableFiles.shared(MoreFiles.listFiles(copy));
     } catch (DamageException damage) {
       throw requireNonNull(database.fail(damage).getCause());
     } catch (CompletionException failed) {
@@ -64,8 +76,16 @@ final class FileSnapshot implements Checkpoint.Snapshot {
   }
 
   @Override
+  public OptionalInt crc32c(String name) {
+    Integer known = checksums.get(name.substring(name.lastIndexOf('/') + 1));
+    return known == null ? OptionalInt.empty() : OptionalInt.of(known);
+  }
+
+  @Override
   public void close() {
     var unused = linked.handle((done, failure) -> true).join();
+    Optional.ofNullable(shared).ifPresent(database.db().space::setLinked);
+    database.db().space.setCaptured(List.of());
     try {
       DatabaseFiles.delete(links);
     } catch (IOException failure) {

@@ -142,6 +142,15 @@ public final class RocksDatabase implements AutoCloseable {
     return Optional.of(first);
   }
 
+  /**
+   * Frees the space of deleted records in the background, for all deletions that are committed up
+   * to a minute from now. Call it for an execution with a {@linkplain
+   * io.github.skywalker.api.Execution#isDiskFull full disk}.
+   */
+  public void freeDeletedSpace() {
+    db.space.deleted.want();
+  }
+
   /* Commits. */
 
   /** Returns the instance of the last commit; 0 if there is none, or {@link #isIncomplete}. */

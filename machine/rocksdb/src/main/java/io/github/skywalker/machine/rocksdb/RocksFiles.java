@@ -4,10 +4,10 @@ import com.google.common.primitives.Longs;
 import io.github.skywalker.machine.rocksdb.PageReader.Page;
 import io.github.skywalker.machine.rocksdb.RocksFailure.Kind;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
@@ -65,6 +66,7 @@ final class RocksFiles {
   private final RocksDB db;
   private final Tombstones tombstones;
   private final CompactRangeOptions compacting;
+  final SpaceControl space;
 
   /** Each use of RocksDB holds the read lock. */
   private final ReadWriteLock open = new ReentrantReadWriteLock();
@@ -78,7 +80,8 @@ final class RocksFiles {
     this.directory = directory;
     this.budget = budget;
     this.tombstones = new Tombstones(budget.compactions);
-    this.options = budget.options();
+    VolumeLimits volume = VolumeLimits.of(directory);
+    this.options = volume.applyTo(budget.options());
     this.fileLimit = options.maxOpenFiles();
     try {
       this.nativePath = NativePath.of(directory);
@@ -93,6 +96,7 @@ final class RocksFiles {
       nativePath.close();
       throw RocksFailure.translate(failure);
     }
+    this.space = new SpaceControl(db, directory, volume);
     this.compacting =
         new CompactRangeOptions()
             .setExclusiveManualCompaction(false)
@@ -142,22 +146,7 @@ final class RocksFiles {
    * report a missing one as damage then.
    */
   void requireAllFiles() throws IOException {
-    Optional<String> missing =
-        use(
-            () -> {
-              db.disableFileDeletions(); // A compaction may be running.
-              try {
-                return db.getLiveFilesMetaData().stream()
-                    .map(table -> table.path() + table.fileName())
-                    .filter(file -> Files.notExists(Path.of(file)))
-                    .findFirst();
-              } finally {
-                db.enableFileDeletions();
-              }
-            });
-    if (missing.isPresent()) {
-      throw new DamageException("its file " + missing.get() + " is missing");
-    }
+    call(() -> space.setLinked(TableFiles.requireAll(db, directory)));
   }
 
   /** Returns the last stored instance; 0 for an empty database. */
@@ -253,10 +242,14 @@ final class RocksFiles {
 
   /** Writes changes and their last instance atomically. While the disk is full, the call waits. */
   void write(Changes changes, long instance) throws IOException {
+    space.delayWrite();
     try (WriteBatch batch = new WriteBatch()) {
       changes.addTo(batch);
       batch.put(APPLIED, Longs.toByteArray(instance));
       repeat(() -> db.write(WRITES, batch), OnFullDisk.WAIT);
+      if (changes.hasDeletions()) {
+        space.deleted.onDeletion();
+      }
       budget.onWritten(changes.bytes());
     } catch (RocksDBException failure) {
       throw RocksFailure.translate(failure);
@@ -330,6 +323,27 @@ final class RocksFiles {
               return true;
             },
             false);
+  }
+
+  /** Pauses, continues or starts compactions. Thread: the timer of the budget. */
+  void adaptToSpace(ToLongFunction<Path> freeBytes) {
+    long free = freeBytes.applyAsLong(directory);
+    forBudget(
+            "control its compactions",
+            () -> space.update(free),
+            Optional.<SpaceControl.Work>empty())
+        .ifPresent(work -> budget.compactions.execute(() -> compactForSpace(work)));
+  }
+
+  private void compactForSpace(SpaceControl.Work work) {
+    try {
+      call(this::requireNoBackgroundError); // The compaction may begin with a flush.
+      call(work::run);
+    } catch (IOException failure) {
+      log.debug("The database {} repeats a compaction later", directory, failure);
+    } finally {
+      space.endWork();
+    }
   }
 
   /** Applies the present share of open files. After a failure, the next call tries again. */
@@ -423,9 +437,9 @@ final class RocksFiles {
   }
 
   /** See {@link TableFiles#verifyNew}. */
-  void verify(Path checkpoint) throws IOException {
+  Map<String, Integer> verify(Path checkpoint) throws IOException {
     try (Options reading = budget.options()) {
-      TableFiles.verifyNew(checkpoint, reading);
+      return TableFiles.verifyNew(checkpoint, reading);
     }
   }
 
@@ -456,12 +470,14 @@ final class RocksFiles {
     }
     budget.remove(this);
     compacting.setCanceled(true);
+    space.deleted.cancel();
     open.writeLock().lock();
     try {
       closed = true;
       List.copyOf(snapshots).forEach(this::release);
       flushAndClose();
       compacting.close();
+      space.deleted.close();
       options.close();
       nativePath.close();
     } finally {

@@ -98,6 +98,10 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
       Transaction state = new Transaction(database);
       try {
         R result = RocksMachine.this.apply(command, state, execution);
+        if (execution.isDiskFull() && !isSharedWithEarlierMachine(execution)) {
+          database.freeDeletedSpace();
+          state.requireShrinking();
+        }
         state.apply();
         return result;
       } finally {
@@ -114,6 +118,11 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
         state.end();
       }
     }
+  }
+
+  /** The earlier machine on other replicas would not refuse such a command for a full disk. */
+  private boolean isSharedWithEarlierMachine(Execution execution) {
+    return takeover.isPresent() && execution.version() <= takeover.get().earlier().lastVersion();
   }
 
   /** Executes an instance that has a single command. */

@@ -2,6 +2,7 @@ package io.github.skywalker.machine.rocksdb;
 
 import com.google.common.io.ByteStreams;
 import com.google.common.io.MoreFiles;
+import com.google.common.primitives.Ints;
 import io.github.skywalker.api.Checkpoint;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,6 +11,11 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -22,6 +28,14 @@ import org.rocksdb.SstFileReader;
 final class TableFiles {
   /** The names of a new table: in the database, in the captured files, and in the checkpoint. */
   private static final int NAMES_OF_NEW_TABLE = 3;
+
+  /**
+   * New tables up to this total size are verified at once, while the log can still replace them.
+   */
+  private static final long EARLY_CHECK_BYTES = 16 << 20;
+
+  /** The file name and the size of a table. */
+  record Table(String name, long bytes) {}
 
   private TableFiles() {}
 
@@ -56,6 +70,35 @@ final class TableFiles {
     }
   }
 
+  /** Checks that all tables of an open database exist. Returns those that a checkpoint shares. */
+  static List<Table> requireAll(RocksDB db, Path directory) throws IOException, RocksDBException {
+    db.disableFileDeletions(); // A compaction may be running.
+    try {
+      List<Path> tables = new ArrayList<>();
+      for (LiveFileMetaData table : db.getLiveFilesMetaData()) {
+        Path file = directory.resolve(table.fileName().substring(1));
+        if (Files.notExists(file)) {
+          throw new DamageException("its file " + file + " is missing");
+        }
+        tables.add(file);
+      }
+      return shared(tables);
+    } finally {
+      db.enableFileDeletions();
+    }
+  }
+
+  /** Returns the tables among some files that have a further name. */
+  static List<Table> shared(List<Path> files) throws IOException {
+    List<Table> tables = new ArrayList<>();
+    for (Path file : files) {
+      if (isTable(file.toString()) && countNames(file) > 1) {
+        tables.add(new Table(file.getFileName().toString(), Files.size(file)));
+      }
+    }
+    return tables;
+  }
+
   /** Duplicates the files of a directory in another one, and syncs the copies. */
   static void share(Path from, Path to) throws IOException {
     for (Path file : MoreFiles.listFiles(from)) {
@@ -75,27 +118,40 @@ final class TableFiles {
   }
 
   /**
-   * Verifies a new checkpoint, except for the tables that it shares with an earlier one. The
-   * library has the checksums of those, and verifies them in the background.
+   * Verifies a new checkpoint, and returns the checksums that RocksDB has stored for its linked
+   * tables. The library verifies those tables in the background, and also those of an earlier
+   * checkpoint.
    */
-  static void verifyNew(Path checkpoint, Options options) throws IOException {
-    try (NativePath source = NativePath.of(checkpoint)) {
-      RocksDB.openReadOnly(options, source.toString()).close();
-      for (Path file : MoreFiles.listFiles(checkpoint)) {
-        if (isTable(file.toString()) && !isInEarlierCheckpoint(file)) {
-          try (SstFileReader table = new SstFileReader(options)) {
-            table.open(source + "/" + file.getFileName());
-            table.verifyChecksum();
+  static Map<String, Integer> verifyNew(Path checkpoint, Options options) throws IOException {
+    Map<String, Integer> checksums = new HashMap<>();
+    long spareBytes = EARLY_CHECK_BYTES;
+    try (NativePath source = NativePath.of(checkpoint);
+        RocksDB copy = RocksDB.openReadOnly(options, source.toString())) {
+      for (LiveFileMetaData table : copy.getLiveFilesMetaData()) {
+        String name = table.fileName().substring(1);
+        int names = countNames(checkpoint.resolve(name));
+        boolean isKnown = names > 1 && table.fileChecksum().length == Integer.BYTES;
+        if (isKnown) {
+          checksums.put(name, Ints.fromByteArray(table.fileChecksum()));
+        }
+        if (names <= NAMES_OF_NEW_TABLE && (!isKnown || table.size() <= spareBytes)) {
+          spareBytes -= table.size();
+          try (SstFileReader reader = new SstFileReader(options)) {
+            reader.open(source + "/" + name);
+            reader.verifyChecksum();
           }
         }
       }
     } catch (RocksDBException failure) {
       throw RocksFailure.translate(failure);
     }
+    return checksums;
   }
 
-  private static boolean isInEarlierCheckpoint(Path table) throws IOException {
+  /** Returns 1 if the file system does not tell the number of links. */
+  private static int countNames(Path table) throws IOException {
     return table.getFileSystem().supportedFileAttributeViews().contains("unix")
-        && (Integer) Files.getAttribute(table, "unix:nlink") > NAMES_OF_NEW_TABLE;
+        ? (Integer) Files.getAttribute(table, "unix:nlink")
+        : 1;
   }
 }

@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkState;
 import io.github.skywalker.api.typed.RefusedException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
@@ -146,6 +147,46 @@ final class Transaction implements KeyValueStore {
   /** Makes all later reads and changes fail. */
   void end() {
     hasEnded = true;
+  }
+
+  /**
+   * Refuses changes that store anything, unless they also delete records and so shrink the state.
+   */
+  void requireShrinking() {
+    long growth = 0;
+    for (Changes.Change change : changes.records()) {
+      growth += size(change.key, change.value);
+    }
+    if (growth > 0 && !(changes.hasDeletions() && removesMoreThan(growth))) {
+      throw new RefusedException(
+          "The disks of the group are full; delete data, or enlarge the disks");
+    }
+  }
+
+  private boolean removesMoreThan(long bytes) {
+    long left = bytes;
+    for (Changes.Change change : changes.records()) {
+      if (left >= 0 && changes.rangeOf(change.key) == null) {
+        left -= size(change.key, database.get(change.key));
+      }
+    }
+    byte[] next = FIRST; // Ranges may overlap, and a row must count once.
+    for (Changes.Range range :
+        changes.ranges().stream()
+            .sorted(Comparator.comparing(Changes.Range::from, Arrays::compareUnsigned))
+            .toList()) {
+      next = Keys.isBefore(next, range.from()) ? range.from() : next;
+      while (left >= 0 && Keys.isBefore(next, range.to())) {
+        List<Row> rows = database.page(next, range.to(), MAX_PAGE_ROWS);
+        left -= rows.stream().mapToLong(row -> size(row.key(), row.value())).sum();
+        next = rows.isEmpty() ? range.to() : Keys.after(rows.get(rows.size() - 1).key());
+      }
+    }
+    return left < 0;
+  }
+
+  private static long size(byte[] key, byte @Nullable [] value) {
+    return value == null ? 0 : (long) key.length + value.length;
   }
 
   /** Passes the changes to the database. */

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.util.Await;
@@ -287,5 +288,23 @@ class RocksDatabaseTest {
     IOException failure = assertThrows(IOException.class, () -> checkpoint(database, 2));
 
     assertTrue(failure.getMessage().contains("will be rebuilt"), failure::getMessage);
+  }
+
+  @Test
+  @EnabledOnOs(
+      value = {OS.LINUX, OS.MAC},
+      disabledReason = "needs the number of links")
+  void aCheckpointDeclaresTheChecksumsOfItsTables() throws IOException {
+    RocksDatabase database = open(0);
+    database.put(bytes("key"), noise(100_000));
+    database.commit(1);
+    try (Checkpoint.Snapshot snapshot = database.capture()) {
+      snapshot.writeTo(Files.createDirectory(directory.resolve("checkpoint")));
+
+      Path table = tables(0).get(0);
+      assertEquals(
+          MoreFiles.asByteSource(table).hash(Hashing.crc32c()).asInt(),
+          snapshot.crc32c("format-3/" + table.getFileName()).orElseThrow());
+    }
   }
 }

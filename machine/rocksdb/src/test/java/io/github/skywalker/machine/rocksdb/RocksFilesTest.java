@@ -218,6 +218,29 @@ class RocksFilesTest {
         });
   }
 
+  @Test
+  @Tag("extended")
+  void aCompactionThatDoesNotFitRunsInSteps() throws Exception {
+    try (SmallMount disk = SmallMount.at(directory, 256)) {
+      writeLevel0(STOPPING_FILES);
+      disk.fill(40 << 20);
+      RocksFiles db = open();
+      try {
+        List<Path> first =
+            MoreFiles.listFiles(database()).stream()
+                .filter(file -> TableFiles.isTable(file.toString()))
+                .toList();
+        await("the compaction of level 0", () -> first.stream().filter(Files::exists).count() < 4);
+        start(() -> db.write(change(1), 2)).get(60, SECONDS);
+        for (int i = 0; i < STOPPING_FILES; i++) {
+          assertEquals((80 << 20) / STOPPING_FILES, db.get(bytes("key" + i), null).length);
+        }
+      } finally {
+        db.close();
+      }
+    }
+  }
+
   private interface Scenario {
     void run(RocksFiles db) throws Exception;
   }
@@ -227,7 +250,8 @@ class RocksFilesTest {
     try (SmallMount disk = SmallMount.at(directory, 256)) {
       writeLevel0(files);
       Path filler = disk.fill(LITTLE_SPACE);
-      RocksFiles db = open();
+      RocksFiles db = new RocksFiles(database(), budget); // The timer of the budget ignores it.
+
       try {
         awaitFailedCompaction();
         scenario.run(db);

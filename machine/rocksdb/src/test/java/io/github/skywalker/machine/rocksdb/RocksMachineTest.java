@@ -20,6 +20,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -41,6 +42,7 @@ class RocksMachineTest {
   /** A command is the index of a function. The answer to each query is the whole state. */
   private static final class Scripted extends RocksMachine<String, String, String> {
     private List<Consumer<KeyValueStore>> functions = List.of();
+    private boolean isDiskFull;
 
     Scripted(RocksDatabase database) {
       super(database, CODECS);
@@ -63,7 +65,8 @@ class RocksMachineTest {
       List<Execution> executions = new ArrayList<>();
       for (int i = 0; i < commands.size(); i++) {
         ByteBuffer value = ByteBuffer.wrap(CODECS.command(Integer.toString(i)));
-        executions.add(new Execution(0, executedUpTo() + 1, 1, value));
+        executions.add(
+            new Execution(0, executedUpTo() + 1, 1, value, Instant.EPOCH, 0, isDiskFull));
       }
       return executeAll(executions)[commands.size() - 1];
     }
@@ -315,5 +318,22 @@ class RocksMachineTest {
     restart();
     assertEquals(0, machine.executedUpTo());
     assertEquals("[]", machine.state());
+  }
+
+  @Test
+  void onFullDisksOnlyCommandsThatShrinkTheStateRun() throws Exception {
+    machine.run(put("a", "12345").andThen(put("b", "12345")).andThen(put("c", "12345")));
+    machine.isDiskFull = true;
+    Consumer<KeyValueStore> clearB = state -> state.deleteRange(bytes("b"), bytes("c"));
+    Consumer<KeyValueStore> deleteA = state -> state.delete(bytes("a"));
+
+    assertTrue(machine.refusal(put("a", "1")).contains("full; delete data"));
+    machine.refusal(deleteA.andThen(put("n", "123456")));
+    machine.refusal(clearB.andThen(clearB).andThen(put("n", "123456")));
+    machine.run(deleteA.andThen(put("n", "2")));
+    machine.run(clearB.andThen(put("n", "1")));
+    machine.run(deleteA);
+
+    assertEquals("[c=12345, n=1]", machine.state());
   }
 }

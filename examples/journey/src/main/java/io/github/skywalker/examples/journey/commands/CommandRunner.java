@@ -14,12 +14,19 @@ public final class CommandRunner {
   /** The error for a command that would increase the data beyond its limit. */
   public static final String FULL = "OOM command not allowed when used memory > 'maxmemory'.";
 
+  /** The error for such a command while the disks of the group are full. */
+  public static final String DISK_FULL =
+      "OOM command not allowed when the disks are full. Delete keys, or enlarge the disks.";
+
   final Keyspace keys;
   final ScriptCommands scripts;
 
   private long seed;
   private @Nullable Random random;
-  private boolean isFull;
+
+  /** The error for commands that can increase the data; null if they are allowed. */
+  private @Nullable String shortage;
+
   private boolean isClusterMode;
 
   public CommandRunner(Keyspace keys) {
@@ -32,17 +39,28 @@ public final class CommandRunner {
     scripts.beginProposal();
     seed = next;
     random = null;
-    isFull = false;
+    shortage = null;
     isClusterMode = false;
   }
 
-  /** Sets whether the following commands are refused if they can increase the data. */
-  public void setFull(boolean full) {
-    isFull = full;
+  /** Sets the error for the following commands that can increase the data; null allows them. */
+  public void setShortage(@Nullable String error) {
+    shortage = error;
+  }
+
+  public @Nullable String shortage() {
+    return shortage;
   }
 
   public boolean isFull() {
-    return isFull;
+    return shortage != null;
+  }
+
+  /** Refuses a command that increases the data, if there is a shortage. */
+  void requireRoom(Call call, boolean grows) {
+    if (shortage != null) {
+      call.require(!grows, shortage);
+    }
   }
 
   /** Sets whether the following commands must stay in database 0, even if the group has others. */
@@ -82,10 +100,10 @@ public final class CommandRunner {
     call.out.begin(resp3);
     try {
       call.command.check(call.words, keys.limits());
-      if (isFull) {
-        call.require(!call.command.grows(), FULL);
+      if (isFull()) {
+        requireRoom(call, call.command.grows());
         // A script that has begun to write must be able to finish.
-        isFull = !call.isInScript || !call.command.flags().contains("write");
+        shortage = call.isInScript && call.command.flags().contains("write") ? null : shortage;
       }
       if (keys.settings().reports(EventClass.KEY_MISS)) {
         call.command

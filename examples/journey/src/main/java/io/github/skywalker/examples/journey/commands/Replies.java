@@ -136,6 +136,20 @@ public final class Replies {
     finish();
   }
 
+  /** Like {@link #discard()}. A reply that is not empty marks a full disk as the cause. */
+  public void discard(boolean isDiskFull) {
+    if (isDiskFull) {
+      begin(false);
+      error("OOM");
+    }
+    discard();
+  }
+
+  /** Returns the error for which a command was discarded. */
+  public String causeOfDiscard(int reply) {
+    return ends[reply] > start(reply) ? CommandRunner.DISK_FULL : CommandRunner.FULL;
+  }
+
   public boolean isDiscarded(int reply) {
     return discarded != null && discarded.get(reply);
   }

@@ -79,10 +79,10 @@ final class ScriptCommands {
     boolean isReadOnly = script.isReadOnly() || call.command.name().endsWith("_ro");
     Host host = new Host(call, isReadOnly);
     int database = keys.database();
-    boolean isFull = call.runner.isFull();
+    String shortage = call.runner.shortage();
     if (script.hasFlags()) {
-      call.require(!isFull || isReadOnly || script.allowsOom(), CommandRunner.FULL);
-      call.runner.setFull(false);
+      call.runner.requireRoom(call, !isReadOnly && !script.allowsOom());
+      call.runner.setShortage(null);
     }
     try {
       call.out.encoded(
@@ -95,7 +95,7 @@ final class ScriptCommands {
       throw error;
     } finally {
       keys.select(database);
-      call.runner.setFull(isFull);
+      call.runner.setShortage(shortage);
     }
   }
 

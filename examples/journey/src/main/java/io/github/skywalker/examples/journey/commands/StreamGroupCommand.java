@@ -116,7 +116,7 @@ final class StreamGroupCommand {
       HELP.forEach(call.out::simple);
       return;
     }
-    call.require(!name.startsWith("create") || !call.runner.isFull(), CommandRunner.FULL);
+    call.runner.requireRoom(call, name.startsWith("create"));
     boolean createsStream = false;
     long entriesRead = ConsumerGroup.UNKNOWN;
     for (int i = 5; i < call.size(); i++) {

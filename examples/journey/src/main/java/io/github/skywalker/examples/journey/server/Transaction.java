@@ -1,6 +1,5 @@
 package io.github.skywalker.examples.journey.server;
 
-import io.github.skywalker.examples.journey.commands.CommandRunner;
 import io.github.skywalker.examples.journey.commands.CommandSpec;
 import io.github.skywalker.examples.journey.legacy.Format1Commands;
 import io.github.skywalker.examples.journey.server.groups.FanOut;
@@ -314,7 +313,9 @@ final class Transaction {
       return ReplyWriter::noArray;
     }
     if (count > 0 && executed.replies().isDiscarded(executed.first())) {
-      return Reply.error("EXECABORT Transaction discarded because of: " + CommandRunner.FULL);
+      return Reply.error(
+          "EXECABORT Transaction discarded because of: "
+              + executed.replies().causeOfDiscard(executed.first()));
     }
     return to -> {
       to.array(count + locals.size());

@@ -157,6 +157,9 @@ public final class Database implements StateMachine, AutoCloseable {
     change(
         () -> {
           interpreter.beginInstance();
+          if (executions.get(0).isDiskFull()) {
+            disk().freeDeletedSpace();
+          }
           for (int i = 0; i < outputs.length; i++) {
             outputs[i] = interpreter.execute(executions.get(i));
           }

@@ -97,9 +97,17 @@ final class Interpreter implements Command.Handler<Object> {
     }
     // Format 2 does not mark its transactions, so the limit could refuse a part of one.
     boolean isLimited = format == Proposal.FORMAT_3;
-    runner.setFull(isLimited && !eviction.makeRoom()); // Before the check of the watched keys.
+    runner.setShortage(isLimited ? makeRoom(execution) : null); // Before the watched keys.
     Replies refused = check(steps);
-    return refused == null ? run(steps, execution.origin(), isLimited) : refused;
+    return refused == null ? run(steps, execution, isLimited) : refused;
+  }
+
+  /** Evicts keys if necessary. Returns the error for commands that add data; null if they may. */
+  private @Nullable String makeRoom(Execution execution) {
+    if (!eviction.makeRoom()) {
+      return CommandRunner.FULL;
+    }
+    return execution.isDiskFull() ? CommandRunner.DISK_FULL : null;
   }
 
   /** Returns the output of commands that must not be executed; otherwise null. */
@@ -132,7 +140,8 @@ final class Interpreter implements Command.Handler<Object> {
     return null;
   }
 
-  private Replies run(Iterable<Proposal.Step> steps, int origin, boolean isLimited) {
+  private Replies run(Iterable<Proposal.Step> steps, Execution execution, boolean isLimited) {
+    int origin = execution.origin();
     Replies out = new Replies();
     ReplyBudget.Share share = budget.shareOf(origin, Proposal.ANONYMOUS);
     keys.select(0);
@@ -148,13 +157,13 @@ final class Interpreter implements Command.Handler<Object> {
         keys.select(step.words()[0][0]);
       } else if (step.kind() != Proposal.WATCH) {
         if (isLimited && !isInTransaction && out.count() > 0) {
-          runner.setFull(!eviction.makeRoom());
+          runner.setShortage(makeRoom(execution));
         }
         if (step.kind() == Proposal.TRANSACTION) {
           isInTransaction = !isInTransaction;
           growing = growing == null && runner.isFull() ? growingTransactions(steps) : growing;
         } else if (isInTransaction && runner.isFull() && requireNonNull(growing).get(out.count())) {
-          out.discard();
+          out.discard(execution.isDiskFull());
         } else {
           run(step, share, out);
         }

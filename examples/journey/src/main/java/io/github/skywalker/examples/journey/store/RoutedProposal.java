@@ -103,7 +103,9 @@ public final class RoutedProposal {
                         execution.instance(),
                         execution.origin(),
                         value,
-                        execution.time()));
+                        execution.time(),
+                        execution.version(),
+                        execution.isDiskFull()));
         if (replies.bytes().size() > Math.max(room, SHORT_REPLY_BYTES)) {
           replies = Replies.refused(TOO_LONG);
         }

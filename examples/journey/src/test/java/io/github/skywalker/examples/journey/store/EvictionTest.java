@@ -276,4 +276,18 @@ class EvictionTest {
       default -> new String[] {random.nextInt(10) == 0 ? "flushdb" : "randomkey"};
     };
   }
+
+  @Test
+  void onFullDisksKeysCanOnlyBeDeleted() {
+    fill("k", 2, "");
+    replica.isDiskFull = true;
+    Proposal set = new Proposal().add(Replica.words("set", "a", "v"), false);
+
+    assertEquals(CommandRunner.DISK_FULL, replica.run("set new v"));
+    Replies replies = (Replies) replica.execute(new Proposal().addTransaction(set, true).encode());
+    assertTrue(replies.isDiscarded(0));
+    assertEquals(CommandRunner.DISK_FULL, replies.causeOfDiscard(0));
+    assertEquals("1", replica.run("del k0"));
+    assertEquals("[k1]", replica.run("keys *"));
+  }
 }

@@ -36,6 +36,7 @@ final class Replica implements AutoCloseable {
   /** The database of the commands. */
   int selected;
 
+  boolean isDiskFull;
   boolean usesFormat3 = true;
 
   Replica(Path directory, long cacheBytes) throws IOException {
@@ -70,7 +71,9 @@ final class Replica implements AutoCloseable {
               database.executedUpTo() + 1,
               1,
               ByteBuffer.wrap(value).asReadOnlyBuffer(),
-              Instant.ofEpochMilli(time)));
+              Instant.ofEpochMilli(time),
+              0,
+              isDiskFull));
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }

@@ -25,13 +25,13 @@ record MachineCall(
     int group, long instance, Instant time, boolean isWakeUp, List<Command> commands, int version) {
 
   /** A user's command, and the node that has proposed it. */
-  record Command(int origin, byte[] bytes) {}
+  record Command(int origin, byte[] bytes, boolean isDiskFull) {}
 
   /** The call for executions whose values carry a user's commands. */
   static MachineCall of(List<Execution> executions) {
     List<Command> commands = new ArrayList<>();
     for (Execution each : executions) {
-      commands.add(new Command(each.origin(), Payload.command(each.value())));
+      commands.add(new Command(each.origin(), Payload.command(each.value()), each.isDiskFull()));
     }
     Execution first = executions.get(0);
     return new MachineCall(
@@ -60,7 +60,9 @@ record MachineCall(
       byte[] value = command.bytes().clone();
       values.add(value);
       ByteBuffer view = ByteBuffer.wrap(value).asReadOnlyBuffer();
-      executions.add(new Execution(group, instance, command.origin(), view, time, version));
+      executions.add(
+          new Execution(
+              group, instance, command.origin(), view, time, version, command.isDiskFull()));
     }
     @Nullable Object[] outputs = machine.executeAll(executions);
     values.forEach(value -> Arrays.fill(value, filler));

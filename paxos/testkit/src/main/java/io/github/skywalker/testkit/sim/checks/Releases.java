@@ -97,7 +97,7 @@ public final class Releases {
               last.instance() + 1 + calls.size(),
               last.time(),
               false,
-              List.of(new MachineCall.Command(1, command)),
+              List.of(new MachineCall.Command(1, command, false)),
               subject.version()));
     }
     return calls;

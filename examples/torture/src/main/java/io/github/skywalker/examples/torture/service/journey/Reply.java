@@ -26,7 +26,9 @@ record Reply(Type type, String text, List<Reply> elements) {
 
   /** Whether this is an error that promises that the command had no effect. */
   boolean isRefusal() {
-    return isError() && text.matches("(?s)(TRYAGAIN|CLUSTERDOWN|EXECABORT) .*");
+    return isError()
+        && text.matches(
+            "(?s)(TRYAGAIN|CLUSTERDOWN|EXECABORT|OOM command not allowed when the disks) .*");
   }
 
   /** Whether this is an error after which the command may still take effect. */

@@ -1,0 +1,221 @@
+package io.github.skywalker.machine.rocksdb;
+
+import static io.github.skywalker.machine.rocksdb.Texts.bytes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.io.Closer;
+import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.api.typed.Codec;
+import io.github.skywalker.api.typed.Codecs;
+import io.github.skywalker.api.typed.RefusedException;
+import io.github.skywalker.paxos.PaxosNode;
+import io.github.skywalker.storage.disk.SmallMount;
+import io.github.skywalker.util.Await;
+import io.github.skywalker.util.FreePorts;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Whole nodes whose state fills small volumes. Rules C13 to C15. */
+@Tag("extended")
+class FullVolumeTest {
+  private static final int VOLUME_MEBIBYTES = 256;
+  private static final int VALUE_BYTES = 32 << 10;
+  private static final int VOLUME_KEYS = (VOLUME_MEBIBYTES << 20) / VALUE_BYTES;
+  private static final int IN_FLIGHT = 32;
+  private static final String PADDING = " ".repeat(VALUE_BYTES);
+  private static final Codecs<String, String, String> CODECS =
+      new Codecs<>(Codec.text(), Codec.text(), Codec.text());
+
+  /** Stores values that cannot be compressed, under keys in no order. */
+  private static final class Blobs extends RocksMachine<String, String, String> {
+    Blobs(RocksDatabase database) {
+      super(database, CODECS);
+    }
+
+    @Override
+    protected String apply(String command, KeyValueStore state, Execution execution) {
+      String[] words = command.split(" ", 3);
+      switch (words[0]) {
+        case "put" -> {
+          byte[] value = new byte[VALUE_BYTES];
+          new SplittableRandom(words[1].hashCode()).nextBytes(value);
+          state.put(key(words[1]), value);
+        }
+        case "delete" -> state.delete(key(words[1]));
+        default -> state.deleteRange(bytes("0"), bytes("5"));
+      }
+      return "done";
+    }
+
+    @Override
+    protected String answer(String number, KeyValueReader state) {
+      return state.get(key(number)) == null ? "absent" : "present";
+    }
+
+    private static byte[] key(String number) {
+      return bytes(new StringBuilder(number).reverse().toString());
+    }
+  }
+
+  @TempDir Path directory;
+  private final Closer volumes = Closer.create();
+  private final List<Member> members = new ArrayList<>();
+  private final List<Node> nodes = new ArrayList<>();
+  private Closer running = Closer.create();
+
+  private Path volume(Member member) {
+    return directory.resolve("volume-" + member.nodeId());
+  }
+
+  private void create(int count) throws Exception {
+    for (int id = 1; id <= count; id++) {
+      Member member = new Member(id, "127.0.0.1", FreePorts.find());
+      members.add(member);
+      volumes.register(SmallMount.at(Files.createDirectory(volume(member)), VOLUME_MEBIBYTES));
+    }
+    restart();
+  }
+
+  private void restart() throws Exception {
+    running.close();
+    running = Closer.create();
+    nodes.clear();
+    for (Member member : members) {
+      RocksEngine engine = RocksEngine.builder().build();
+      running.register(engine::close);
+      Blobs machine = new Blobs(engine.open(volume(member).resolve("state")));
+      Node node =
+          PaxosNode.start(
+              NodeOptions.builder()
+                  .self(member)
+                  .dataDirectory(volume(member).resolve("node"))
+                  .segmentBytes(8 << 20)
+                  .diskReserveBytes(32 << 20)
+                  .group(GroupOptions.builder(0).foundingMembers(members).machine(machine).build())
+                  .build());
+      running.register(node::close);
+      running.register(engine::beginStop);
+      nodes.add(node);
+    }
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    try (volumes) {
+      running.close();
+    }
+  }
+
+  /** Executes commands, and returns false if one was refused. A node may pause for a while. */
+  private boolean run(List<String> commands) {
+    List<ProposeResult> results =
+        Await.slowly(60, "results")
+            .until(
+                () ->
+                    commands.stream()
+                        .map(
+                            each ->
+                                nodes
+                                    .get(0)
+                                    .propose(0, CODECS.command(each))
+                                    .orTimeout(60, TimeUnit.SECONDS))
+                        .toList()
+                        .stream()
+                        .map(CompletableFuture::join)
+                        .toList(),
+                all -> all.stream().allMatch(each -> each.status() == Status.OK));
+    try {
+      results.forEach(CODECS::result);
+      return true;
+    } catch (RefusedException refused) {
+      assertTrue(refused.getMessage().contains("are full; delete data"), refused::getMessage);
+      return false;
+    }
+  }
+
+  private boolean put(int first) {
+    return run(
+        IntStream.range(first, first + IN_FLIGHT).mapToObj(key -> "put " + key + PADDING).toList());
+  }
+
+  private void putWhenPossible(int first) {
+    Await.slowly(60, "space").pollInterval(Duration.ofMillis(500)).until(() -> put(first));
+  }
+
+  @Test
+  void aStateThatFillsTheVolumeCanBeDeletedKeyByKey() throws Exception {
+    fillAndDelete(1, false);
+  }
+
+  @Test
+  @Tag("long")
+  void aStateThatFillsThreeVolumesCanBeDeletedAsARange() throws Exception {
+    fillAndDelete(3, true);
+  }
+
+  private void fillAndDelete(int count, boolean byRange) throws Exception {
+    create(count);
+    int keys = 0;
+    for (; keys < VOLUME_KEYS / 2; keys += IN_FLIGHT) {
+      putWhenPossible(keys);
+    }
+    while (put(keys)) {
+      keys += IN_FLIGHT;
+    }
+    restart();
+
+    assertTrue(
+        run(
+            byRange
+                ? List.of("clear")
+                : IntStream.range(0, keys)
+                    .filter(key -> key % 10 < 5)
+                    .mapToObj(key -> "delete " + key)
+                    .toList()));
+
+    for (int added = 0; added < VOLUME_KEYS / 8; added += IN_FLIGHT) {
+      putWhenPossible(keys + added);
+    }
+    Await.slowly(60, "healthy nodes")
+        .until(
+            () ->
+                nodes.stream()
+                    .allMatch(
+                        node -> node.health().isReady() && node.health().warnings().isEmpty()));
+    for (Node node : nodes) {
+      assertEquals("absent", ask(node, "14"));
+      assertEquals("present", ask(node, "15"));
+    }
+  }
+
+  private static String ask(Node node, String key) {
+    return CODECS.result(node.query(0, CODECS.query(key), ReadConsistency.LINEARIZABLE).join());
+  }
+
+  @Test
+  void aThirdOfTheVolumeIsOverwrittenWithoutARefusal() throws Exception {
+    create(1);
+    for (int written = 0; written < 2 * VOLUME_KEYS; written += IN_FLIGHT) {
+      assertTrue(put(written % (VOLUME_KEYS / 3)), "after " + written + " values");
+    }
+  }
+}

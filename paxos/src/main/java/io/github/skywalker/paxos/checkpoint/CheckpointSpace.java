@@ -1,0 +1,126 @@
+package io.github.skywalker.paxos.checkpoint;
+
+import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
+import java.io.IOException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The disk space that the checkpoints of one group need next, and the space that they can give up.
+ * Rules C13 and C14.
+ *
+ * <p>Thread: any, unless a method says otherwise.
+ */
+public final class CheckpointSpace {
+  private static final Logger log = LoggerFactory.getLogger(CheckpointSpace.class);
+
+  private final GroupCheckpoints kept;
+  private final CheckpointPins inUse;
+  private final LogCleaner cleaner;
+  private final Executor background;
+  private final BooleanSupplier isClosed;
+  private final boolean storesOwnState;
+
+  /** Whether a task of {@link #dropOld} waits. */
+  private final AtomicBoolean isDropping = new AtomicBoolean();
+
+  /** The growth of the last copy for each byte of the log before it; 0 to 1. */
+  private volatile double growthRate;
+
+  /** The size of the values since the last capture. */
+  private final LongSupplier loggedBytes;
+
+  CheckpointSpace(
+      GroupCheckpoints kept,
+      CheckpointPins inUse,
+      LogCleaner cleaner,
+      Executor background,
+      BooleanSupplier isClosed,
+      boolean storesOwnState,
+      LongSupplier loggedBytes) {
+    this.loggedBytes = loggedBytes;
+    this.storesOwnState = storesOwnState;
+    this.kept = kept;
+    this.inUse = inUse;
+    this.cleaner = cleaner;
+    this.background = background;
+    this.isClosed = isClosed;
+  }
+
+  /**
+   * Notes a new checkpoint, and the size of the values since the one before. Thread: group loop.
+   */
+  void written(long copiedBefore, long valueBytes) {
+    double rate = (double) (kept.copiedBytes() - copiedBefore) / Math.max(1, valueBytes);
+    growthRate = Math.max(0, Math.min(1, rate));
+  }
+
+  /** Returns the space that the next checkpoint probably needs for its copies. */
+  public long roomBytes() {
+    long copied = kept.copiedBytes();
+    return copied + copied / 4 + (long) (growthRate * loggedBytes.getAsLong());
+  }
+
+  /**
+   * Returns the size of the values that machines have stored in their files since the last capture.
+   */
+  public long storedBytes() {
+    return storesOwnState ? loggedBytes.getAsLong() : 0;
+  }
+
+  /** Returns the size of the files that the newest checkpoint has linked. */
+  public long linkedBytes() {
+    return Math.max(0, kept.newestBytes() - kept.copiedBytes());
+  }
+
+  /** Returns the approximate size of the checkpoints that {@link #dropOld} deletes. */
+  public long oldBytes() {
+    return mayDelete()
+        ? kept.newestBytes()
+            * kept.instances().stream().skip(1).filter(each -> !inUse.mustKeep(each)).count()
+        : 0;
+  }
+
+  /** Returns the space that a new checkpoint would free. Reads from the disk. */
+  public long obsoleteBytes() {
+    try {
+      return linkedBytes() > 0 && mayDelete() && !inUse.mustKeep(kept.newest())
+          ? kept.obsoleteBytes()
+          : 0;
+    } catch (IOException unreadable) {
+      log.debug(
+          "Group {}: the checkpoint was just deleted, or is damaged.", kept.group(), unreadable);
+      return 0;
+    }
+  }
+
+  private boolean mayDelete() {
+    return !isClosed.getAsBoolean() && !kept.isDamaged() && !cleaner.isPaused();
+  }
+
+  /** Deletes all checkpoints except the newest one and those in use, and the log that it covers. */
+  public void dropOld() {
+    if (isDropping.compareAndSet(false, true)) {
+      background.execute(
+          () -> {
+            isDropping.set(false);
+            if (mayDelete()) {
+              keepOnlyNewest();
+            }
+          });
+    }
+  }
+
+  private void keepOnlyNewest() {
+    try {
+      kept.keep(1, inUse::mustKeep);
+    } catch (IOException failed) {
+      log.warn("Group {}: old checkpoints could not be deleted.", kept.group(), failed);
+    }
+    cleaner.cleanAll();
+  }
+}
