@@ -16,6 +16,7 @@ import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.MachinesTold;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -164,7 +165,14 @@ public final class MachineStop {
   }
 
   private String advice(MachineFailure failure) {
-    String mend = "; all nodes execute the same value, so the group probably halts on each of them";
+    boolean mayBeLocal =
+        failure.thrown() instanceof IOException || failure.thrown() instanceof UncheckedIOException;
+    String mend =
+        (mayBeLocal
+                ? ". If a file or the disk of this node is the cause, repair only this node."
+                    + " Otherwise,"
+                : ";")
+            + " all nodes execute the same value, so the group probably halts on each of them";
     if (!canWait()) {
       return mend;
     }
