@@ -131,7 +131,8 @@ final class BaseBackupTest {
 
   @Test
   void anExistingBackupGetsOnlyTheNewFiles() throws IOException {
-    Files.createDirectories(monday.resolve("update.tmp/groups")); // These two are left by a crash.
+    // A crash has left these two.
+    Files.createDirectories(monday.resolve("update" + DurableFiles.TEMPORARY_SUFFIX + "/groups"));
     Files.createDirectories(monday.resolve("groups/0/checkpoint-2"));
 
     BackupManifest content = ClusterBackup.of(source).writeTo(monday);

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whole nodes whose state fills small volumes. Rules C13 to C15. */
-@Tag("extended")
+@Tag("long")
 class FullVolumeTest {
   private static final int VOLUME_MEBIBYTES = 256;
   private static final int VALUE_BYTES = 32 << 10;
@@ -167,7 +167,6 @@ class FullVolumeTest {
   }
 
   @Test
-  @Tag("long")
   void aStateThatFillsThreeVolumesCanBeDeletedAsARange() throws Exception {
     fillAndDelete(3, true);
   }
@@ -214,7 +213,7 @@ class FullVolumeTest {
   @Test
   void aThirdOfTheVolumeIsOverwrittenWithoutARefusal() throws Exception {
     create(1);
-    for (int written = 0; written < 2 * VOLUME_KEYS; written += IN_FLIGHT) {
+    for (int written = 0; written < 10 * VOLUME_KEYS; written += IN_FLIGHT) {
       assertTrue(put(written % (VOLUME_KEYS / 3)), "after " + written + " values");
     }
   }
