@@ -1,6 +1,8 @@
 package io.github.skywalker.api.typed;
 
-import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import org.jspecify.annotations.Nullable;
 
 /**
  * A machine has refused a command or a query. The machine throws it, and the caller receives it
@@ -13,9 +15,10 @@ public final class RefusedException extends RuntimeException {
   /**
    * Creates a refusal.
    *
-   * @param reason what is wrong, and what the caller can do; equal on all replicas
+   * @param reason what is wrong, and what the caller can do; equal on all replicas. Null, as from
+   *     an exception without a message, gives a general text.
    */
-  public RefusedException(String reason) {
-    super(requireNonNull(reason, "reason"));
+  public RefusedException(@Nullable String reason) {
+    super(requireNonNullElse(reason, "The machine has refused the request"));
   }
 }

@@ -336,4 +336,16 @@ class RocksMachineTest {
 
     assertEquals("[c=12345, n=1]", machine.state());
   }
+
+  @Test
+  void aRefusalWithoutAMessageHaltsNothing() throws Exception {
+    assertTrue(
+        machine
+            .refusal(
+                state -> {
+                  throw new RefusedException(null);
+                })
+            .contains("refused"));
+    machine.run(put("a", "1"));
+  }
 }
