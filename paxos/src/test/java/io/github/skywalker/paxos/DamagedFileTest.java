@@ -14,6 +14,8 @@ import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.backup.BackupManifest;
+import io.github.skywalker.paxos.backup.ClusterBackup;
 import io.github.skywalker.paxos.group.DamageRepair;
 import io.github.skywalker.util.LogLines;
 import java.io.IOException;
@@ -83,10 +85,11 @@ final class DamagedFileTest {
   private final AtomicInteger halts = new AtomicInteger();
   private ManagedCluster cluster;
   private int group;
+  private Duration checkPause = Duration.ofMillis(50);
 
   private void start(int nodes) throws IOException {
     cluster = new ManagedCluster(directory, 3);
-    cluster.nodeOptions = node -> node.fileCheckPause(Duration.ofMillis(50));
+    cluster.nodeOptions = node -> node.fileCheckPause(checkPause);
     cluster.groupOptions =
         options -> options.machine(newMachine()).onHalt((id, why) -> halts.incrementAndGet());
     group = cluster.startFirst(3).catalog(0).createGroup("a", TYPE, nodes).join();
@@ -170,6 +173,22 @@ final class DamagedFileTest {
       await(() -> log.count("ERROR", damaged.toString(), "Restore a backup") > 0);
       assertEquals(Status.OK, propose(place, "after"));
       assertTrue(Files.exists(damaged));
+    }
+  }
+
+  @Test
+  void aBackupThatReadsTheFileStartsTheRepair() throws IOException {
+    checkPause = Duration.ofDays(1);
+    try (LogLines log = new LogLines(DamageRepair.class)) {
+      start(3);
+      int place = placeOfMaster();
+      damage(place);
+
+      BackupManifest content =
+          ClusterBackup.of(cluster.node(place)).writeTo(directory.resolve("backup"));
+
+      assertTrue(content.groups().stream().anyMatch(each -> each.id() == group));
+      await(() -> log.count("WARN", "the damaged state is replaced") == 1);
     }
   }
 }

@@ -14,6 +14,7 @@ import io.github.skywalker.proto.CatalogImage;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.checkpoint.StagedCheckpoint;
+import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.util.Checksum;
 import io.github.skywalker.util.SuspensionClocks;
@@ -411,6 +412,8 @@ public final class ClusterBackup {
       do {
         copyFiles(group, instance, staged, done -> copied.bytes(content.totalBytes(), done));
       } while (!staged.seal());
+    } catch (DamagedException atSource) {
+      throw new UnreadableException(atSource);
     } finally {
       staged.close();
     }

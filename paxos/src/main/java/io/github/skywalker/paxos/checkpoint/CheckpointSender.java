@@ -44,6 +44,7 @@ public final class CheckpointSender {
   private final CheckpointPins inUse;
   private final Network network;
   private final int maxPieceBytes;
+  private final SentFileCheck check;
   private @Nullable Sent last;
 
   /** The {@link GroupCheckpoints#replacements} when that manifest was read. */
@@ -53,7 +54,12 @@ public final class CheckpointSender {
   private @Nullable Sent withLog;
 
   CheckpointSender(
-      GroupCheckpoints checkpoints, CheckpointPins inUse, Network network, int maxPieceBytes) {
+      GroupCheckpoints checkpoints,
+      CheckpointPins inUse,
+      Network network,
+      int maxPieceBytes,
+      SentFileCheck check) {
+    this.check = check;
     this.checkpoints = checkpoints;
     this.inUse = inUse;
     this.network = network;
@@ -214,6 +220,7 @@ public final class CheckpointSender {
       try (Disk.DiskFile open = checkpoints.open(instance, item)) {
         open.read(into, offset);
       }
+      check.read(item, offset, into);
     }
     if (into.hasRemaining()) {
       throw new DamagedException("A file of the checkpoint is shorter than in its manifest");

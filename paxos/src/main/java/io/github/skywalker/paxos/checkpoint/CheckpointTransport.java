@@ -5,7 +5,9 @@ import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.World;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
+import io.github.skywalker.storage.checkpoint.ImmutableFileScan.Damage;
 import java.io.IOException;
+import java.util.function.Consumer;
 
 /** Makes the senders and the fetchers of checkpoints for the groups of one node. */
 public final class CheckpointTransport {
@@ -29,8 +31,10 @@ public final class CheckpointTransport {
   }
 
   /** Makes the part of a group that sends its checkpoints to other nodes. */
-  public CheckpointSender sender(GroupCheckpoints kept, CheckpointPins inUse) {
-    return new CheckpointSender(kept, inUse, network, options.maxFrameBytes() / 2);
+  public CheckpointSender sender(
+      GroupCheckpoints kept, CheckpointPins inUse, Consumer<Damage> repair) {
+    return new CheckpointSender(
+        kept, inUse, network, options.maxFrameBytes() / 2, new SentFileCheck(kept, repair));
   }
 
   /**

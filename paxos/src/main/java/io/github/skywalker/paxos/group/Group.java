@@ -167,7 +167,7 @@ public final class Group {
         new CheckpointScheduler(
             context, kept, replica, applier, newMachines, cleaner, inUse, resources.world().seed()),
         cleaner,
-        transport.sender(kept, inUse),
+        transport.sender(kept, inUse, damage -> repair().found(damage)),
         transport.fetcher(
             new FetchingGroup(this), kept, context.options().retryPeriod().toNanos()));
   }
