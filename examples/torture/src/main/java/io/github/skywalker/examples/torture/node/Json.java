@@ -12,27 +12,40 @@ import java.util.Optional;
 
 /** The JSON of the client port. */
 public final class Json {
-  /** Writes the optional move of a layout as a move or as null. */
+  /** Also writes and reads the optional parts of a layout. */
   public static final Gson GSON =
       new GsonBuilder()
           .registerTypeAdapter(
-              new TypeToken<Optional<Layout.Move>>() {}.getType(), new OptionalMove())
+              new TypeToken<Optional<Layout.Move>>() {}.getType(),
+              new OptionalAdapter<>(Layout.Move.class))
+          .registerTypeAdapter(
+              new TypeToken<Optional<Layout.Volume>>() {}.getType(),
+              new OptionalAdapter<>(Layout.Volume.class))
           .serializeNulls()
           .create();
 
   private Json() {}
 
-  private static final class OptionalMove extends TypeAdapter<Optional<Layout.Move>> {
-    private final TypeAdapter<Layout.Move> moves = new Gson().getAdapter(Layout.Move.class);
+  /** Writes an empty value as null. */
+  private static final class OptionalAdapter<T> extends TypeAdapter<Optional<T>> {
+    private final TypeAdapter<T> values;
 
-    @Override
-    public void write(JsonWriter out, Optional<Layout.Move> move) throws IOException {
-      moves.write(out, move.orElse(null));
+    OptionalAdapter(Class<T> type) {
+      this.values = new Gson().getAdapter(type);
     }
 
     @Override
-    public Optional<Layout.Move> read(JsonReader in) throws IOException {
-      return Optional.ofNullable(moves.read(in));
+    public void write(JsonWriter out, Optional<T> value) throws IOException {
+      if (value.isPresent()) {
+        values.write(out, value.get());
+      } else {
+        out.nullValue();
+      }
+    }
+
+    @Override
+    public Optional<T> read(JsonReader in) throws IOException {
+      return Optional.ofNullable(values.read(in));
     }
   }
 }
