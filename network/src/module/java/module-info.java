@@ -17,6 +17,10 @@ module io.github.skywalker.network {
       io.github.skywalker.client,
       io.github.skywalker.paxos,
       io.github.skywalker.testkit;
+  exports io.github.skywalker.network.feed to
+      io.github.skywalker.client,
+      io.github.skywalker.paxos,
+      io.github.skywalker.testkit;
   exports io.github.skywalker.network.requests to
       io.github.skywalker.client,
       io.github.skywalker.paxos,

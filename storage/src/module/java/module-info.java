@@ -12,9 +12,11 @@ module io.github.skywalker.storage {
       io.github.skywalker.paxos,
       io.github.skywalker.paxos.tool;
   exports io.github.skywalker.storage.checkpoint to
+      io.github.skywalker.machine,
       io.github.skywalker.paxos,
       io.github.skywalker.testkit;
   exports io.github.skywalker.storage.disk to
+      io.github.skywalker.machine,
       io.github.skywalker.paxos,
       io.github.skywalker.paxos.tool,
       io.github.skywalker.testkit;

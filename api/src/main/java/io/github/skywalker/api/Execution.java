@@ -2,6 +2,7 @@ package io.github.skywalker.api;
 
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * One chosen proposal, to be executed by a state machine.
@@ -21,6 +22,11 @@ import java.time.Instant;
  *     members has disk space for more. It is the same on every node and after a restart. A machine
  *     that then refuses commands which add data keeps the group running, so that data can be
  *     deleted. Otherwise the disks fill up, and the group pauses.
+ * @param effects takes the events and messages of a machine with {@link StateMachine#feedOptions}
+ * @param sender the name of the group that has {@linkplain Effects#send sent} the value; empty for
+ *     a proposal. The output returns to that group.
+ * @param reply present if the execution is no command, but the result of a message of this group.
+ *     The value is then empty, and the output is ignored.
  */
 public record Execution(
     int group,
@@ -29,7 +35,31 @@ public record Execution(
     ByteBuffer value,
     Instant time,
     int version,
-    boolean isDiskFull) {
+    boolean isDiskFull,
+    Effects effects,
+    Optional<String> sender,
+    Optional<MessageReply> reply) {
+  /** Creates the execution of a proposal, with {@link Effects#NONE}. */
+  public Execution(
+      int group,
+      long instance,
+      int origin,
+      ByteBuffer value,
+      Instant time,
+      int version,
+      boolean isDiskFull) {
+    this(
+        group,
+        instance,
+        origin,
+        value,
+        time,
+        version,
+        isDiskFull,
+        Effects.NONE,
+        Optional.empty(),
+        Optional.empty());
+  }
 
   /** Creates an execution in a group with enough disk space. */
   public Execution(

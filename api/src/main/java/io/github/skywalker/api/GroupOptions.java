@@ -467,6 +467,10 @@ public final class GroupOptions {
     public Builder machine(StateMachine machine) {
       Checks.atLeast(
           "StateMachine.machineId", machine.machineId(), StateMachine.FIRST_USER_MACHINE_ID);
+      Checks.that(
+          machine.feedOptions().isEmpty()
+              || machines.stream().allMatch(other -> other.feedOptions().isEmpty()),
+          "At most one machine of a group may have StateMachine.feedOptions");
       machines.add(machine);
       return this;
     }

@@ -153,6 +153,15 @@ public final class ManagedOptions {
   }
 
   /**
+   * Whether clients may use the {@link Feeds} of all groups through this node.
+   *
+   * <p>Default: false.
+   */
+  public boolean clientsMaySubscribe() {
+    return values.clientsMaySubscribe;
+  }
+
+  /**
    * The size of the largest proposal or question of a client, in bytes.
    *
    * <p>Default: 1 MiB, like {@link GroupOptions#maxProposalBytes}, which applies too.
@@ -178,6 +187,7 @@ public final class ManagedOptions {
     private Duration moveTimeout = Duration.ofMinutes(30);
     private Duration pinTime = Duration.ofDays(1);
     private int maxClients;
+    private boolean clientsMaySubscribe;
     private int maxClientValueBytes = 1 << 20;
 
     private Builder() {}
@@ -266,6 +276,12 @@ public final class ManagedOptions {
     /** Sets {@link ManagedOptions#maxClients}: at least 0. */
     public Builder maxClients(int count) {
       this.maxClients = Checks.atLeast("ManagedOptions.maxClients", count, 0);
+      return this;
+    }
+
+    /** Sets {@link ManagedOptions#clientsMaySubscribe}. */
+    public Builder clientsMaySubscribe(boolean may) {
+      this.clientsMaySubscribe = may;
       return this;
     }
 

@@ -165,6 +165,14 @@ public interface Node extends AutoCloseable {
   }
 
   /**
+   * Returns the change feeds: those of all managed groups, and those of the static groups of this
+   * node.
+   */
+  default Feeds feeds() {
+    throw new UnsupportedOperationException("This node has no feeds");
+  }
+
+  /**
    * Returns the membership of a group that this node executed last.
    *
    * @throws NodeException if the group is not open on this node

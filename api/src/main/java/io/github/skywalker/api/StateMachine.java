@@ -119,6 +119,38 @@ public interface StateMachine {
   default void wakeUp(Instant time) throws Exception {}
 
   /**
+   * Like {@link #wakeUp(Instant)}, which it calls by default, for a machine that emits or sends.
+   */
+  default void wakeUp(Instant time, Effects effects) throws Exception {
+    wakeUp(time);
+  }
+
+  /**
+   * Returns options if the machine emits events, or sends or receives messages: see {@link
+   * Effects}. At most one machine of a group has them. The result must not change. Default: empty.
+   * Thread: any.
+   *
+   * <p>The feed is stored with checkpoints. So at each start, such a machine loads the newest
+   * checkpoint and executes the log after it, whatever {@link #executedUpTo} returns.
+   */
+  default Optional<FeedOptions> feedOptions() {
+    return Optional.empty();
+  }
+
+  /**
+   * Makes the machine empty. Called before the first execution after a start, for a machine with
+   * {@link #feedOptions} that {@link #storesOwnState} and has no checkpoint to load. Such a machine
+   * must override it.
+   *
+   * @throws IOException if the state cannot be deleted; the group halts on this node
+   */
+  default void discardStoredState() throws IOException {
+    throw new IOException(
+        getClass().getName()
+            + " has a feed and stores its own state, so it must override discardStoredState");
+  }
+
+  /**
    * The highest instance whose effects the machine already contains. Instances up to it are not
    * executed again. Default: 0, for a machine that starts empty. A machine that stores its own
    * state durably returns the instance of that state. It is called before the first execution, and

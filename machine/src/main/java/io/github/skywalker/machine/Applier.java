@@ -3,6 +3,7 @@ package io.github.skywalker.machine;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.BuiltInState.Verdict;
+import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.MemoryAlarm;
 import java.io.IOException;
@@ -110,6 +111,7 @@ public final class Applier {
       int group,
       List<StateMachine> machines,
       StoredResults results,
+      FeedState feed,
       Executor loop,
       Clock clock,
       ValueReader log,
@@ -119,7 +121,8 @@ public final class Applier {
     this.loop = loop;
     this.queue = new ApplyQueue(loop, new BacklogSteps());
     this.preparation =
-        its -> new MachineSet(new StateMachines(group, its, results, clock, () -> stopped), its);
+        its ->
+            new MachineSet(new StateMachines(group, its, results, feed, clock, () -> stopped), its);
     this.machines = preparation.apply(machines).machines;
     this.inOrderOfOptions = machines;
     this.listener = listener;
@@ -223,6 +226,7 @@ public final class Applier {
         0,
         () -> {
           machines = next.machines;
+          feed().clear();
           inOrderOfOptions = next.inOrderOfOptions;
           appliedUpTo = 0;
           toldWakeUp = Long.MAX_VALUE;
@@ -366,6 +370,16 @@ public final class Applier {
   /** Returns a future that completes when all snapshots and digests are closed. Thread: any. */
   public CompletableFuture<Void> capturesClosed() {
     return captured.closed();
+  }
+
+  /** Returns the events and messages of the group. Thread: any. */
+  public FeedState feed() {
+    return machines.feed().state;
+  }
+
+  /** Returns the connection between the present machines and the feed. Thread: any. */
+  public MachineFeed machineFeed() {
+    return machines.feed();
   }
 
   /** Returns the machines, in the order of the options. Thread: any. */

@@ -20,9 +20,11 @@ public final class Capture implements AutoCloseable {
 
   private final RequestTable.@Nullable Copy requests;
 
+  private final Checkpoint.Snapshot feed;
   private Runnable whenClosed = () -> {};
 
-  private Capture(long instance, RequestTable.@Nullable Copy requests) {
+  private Capture(long instance, RequestTable.@Nullable Copy requests, Checkpoint.Snapshot feed) {
+    this.feed = feed;
     this.instance = instance;
     this.requests = requests;
   }
@@ -33,9 +35,12 @@ public final class Capture implements AutoCloseable {
    * @param requests the requests that were executed; null if there are none
    */
   static Capture of(
-      long instance, Collection<StateMachine> machines, RequestTable.@Nullable Copy requests)
+      long instance,
+      Collection<StateMachine> machines,
+      RequestTable.@Nullable Copy requests,
+      Checkpoint.Snapshot feed)
       throws IOException {
-    Capture capture = new Capture(instance, requests);
+    Capture capture = new Capture(instance, requests, feed);
     try {
       for (StateMachine machine : machines) {
         Checkpoint checkpoint = machine.checkpoint().orElse(null);
@@ -68,6 +73,11 @@ public final class Capture implements AutoCloseable {
    */
   public byte @Nullable [] requests() throws IOException {
     return requests == null ? null : requests.encode();
+  }
+
+  /** Returns the events and messages. The snapshot takes the directory of the whole checkpoint. */
+  public Checkpoint.Snapshot feed() {
+    return feed;
   }
 
   /** Returns the snapshot of each machine, by machine id. */
@@ -113,6 +123,7 @@ public final class Capture implements AutoCloseable {
           }
         });
     snapshots.clear();
+    feed.close();
     Runnable task = whenClosed;
     whenClosed = () -> {};
     task.run();

@@ -1,5 +1,6 @@
 package io.github.skywalker.machine;
 
+import io.github.skywalker.machine.feed.FeedState;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -32,4 +33,9 @@ public interface CheckpointSource {
 
   /** Records on disk that all machines have loaded the checkpoint. */
   void end() throws IOException;
+
+  /** Replaces the state of a feed by that at the instance of the checkpoint. */
+  default void restoreFeed(FeedState feed) throws IOException {
+    feed.clear();
+  }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param sequence the sequence number. The entries of one origin and boot count have the numbers 1,
  *     2, 3, … without a gap.
  * @param machine the id of the state machine, {@link #TOMBSTONE}, {@link #TIME_RESET}, {@link
- *     #SESSION}, {@link #RAISE_VERSIONS} or {@link #SKIP}
+ *     #SESSION}, {@link #RAISE_VERSIONS}, {@link #FEED} or {@link #SKIP}
  * @param fence the version of the mastership that must still hold when the entry is executed; 0 for
  *     none
  * @param bytes the array with the payload; may be shared, and is never changed
@@ -63,6 +63,9 @@ public record Entry(
   /** The id of an entry whose payload is a {@link VersionRaise}. Format 4. Rule U2. */
   public static final int RAISE_VERSIONS = 3;
 
+  /** The id of an entry that concerns messages or consumers: {@link FeedEntries}. Format 4. */
+  public static final int FEED = 4;
+
   /** The id of an entry whose payload is a {@link Skip}. Rule K3. */
   public static final int SKIP = 8;
 
@@ -75,6 +78,9 @@ public record Entry(
 
   /** Returns the id of the machine that the entry is for, also if it belongs to a session. */
   public int targetMachine() {
+    if (machine == FEED) {
+      return length < Integer.BYTES ? TOMBSTONE : payload().getInt();
+    }
     return machine == SESSION ? SessionStep.of(this).machine() : machine;
   }
 

@@ -77,6 +77,9 @@ public record MachineFailure(
       counted = index + 1;
       Entry entry = entries.get(index);
       Entry plain = entry.machine() == Entry.SESSION ? SessionStep.of(entry).unwrap(entry) : entry;
+      if (entry.machine() == Entry.FEED) {
+        plain = FeedEntries.unwrap(entry, FeedEntries.stepOf(entry));
+      }
       found.add(new Command(number, entry.node(), plain.payload()));
     }
     return new MachineFailure(group, instance, machine, problem, thrown, List.copyOf(found));

@@ -1,6 +1,7 @@
 package io.github.skywalker.machine;
 
 import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.machine.feed.FeedState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,7 +38,9 @@ public final class OfflineExecution {
   public OfflineExecution(
       int group, List<StateMachine> all, BuiltInState state, @Nullable CheckpointSource checkpoint)
       throws IOException {
-    this.machines = new StateMachines(group, all, new StoredResults(), () -> 0, () -> false);
+    this.machines =
+        new StateMachines(
+            group, all, new StoredResults(), new FeedState(null), () -> 0, () -> false);
     this.state = state;
     try {
       CheckpointSource source = checkpoint != null ? checkpoint : new OnlyRequests(null);

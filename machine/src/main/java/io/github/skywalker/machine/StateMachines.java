@@ -1,11 +1,13 @@
 package io.github.skywalker.machine;
 
 import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.RequestId;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.BuiltInState.Verdict;
+import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.util.Clock;
 import java.io.IOException;
 import java.time.Instant;
@@ -57,6 +59,10 @@ final class StateMachines {
   private final RequestTable requests;
   private final SessionTable sessions;
   private final ExecutedVersions versions;
+  private final MachineFeed feed;
+
+  /** The messages and replies of the present value; null if it has no steps of the feed. */
+  private @Nullable FeedPass messages;
 
   /**
    * The machines that have executed a value. Others are not asked for a time, because a new machine
@@ -97,17 +103,20 @@ final class StateMachines {
       int group,
       List<StateMachine> machines,
       StoredResults results,
+      FeedState feedState,
       Clock clock,
       BooleanSupplier stopped) {
     this.requests = new RequestTable(results);
     this.sessions = new SessionTable(results);
+    this.feed = new MachineFeed(feedState, machines);
     this.group = group;
     this.calls = new MachineCalls(group, clock);
     this.stopped = stopped;
     boolean interruptedBefore = Thread.currentThread().isInterrupted();
     for (StateMachine machine : machines) {
       this.machines.put(machine.machineId(), machine);
-      this.executedUpTo.put(machine.machineId(), machine.executedUpTo());
+      boolean replays = machine.machineId() == feed.machineId(); // Rule O2.
+      this.executedUpTo.put(machine.machineId(), replays ? 0 : machine.executedUpTo());
     }
     this.versions = new ExecutedVersions(group, this.machines);
     if (!interruptedBefore) {
@@ -163,6 +172,7 @@ final class StateMachines {
       requests.timeWasReset(time);
     }
     Instant now = Instant.ofEpochMilli(time);
+    feed.begin(versions);
     if (time >= wakeUpAt && time != 0) {
       wakeUp(instance, now);
     }
@@ -176,6 +186,7 @@ final class StateMachines {
             : executeAndRaise(instance, now, entries, verdicts);
     if (!stopped.getAsBoolean()) {
       findWakeUp(instance, time);
+      feed.end(instance, time, versions);
     }
     return outputs;
   }
@@ -206,11 +217,21 @@ final class StateMachines {
     List<Execution> executions = new ArrayList<>(entries.size());
     Payloads payloads = new Payloads();
     int version = versions.of(lastId);
+    Effects effects = feed.effectsOf(lastId);
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);
       executions.add(
           new Execution(
-              group, instance, entry.node(), payloads.of(entry), now, version, isDiskFull));
+              group,
+              instance,
+              entry.node(),
+              payloads.of(entry),
+              now,
+              version,
+              isDiskFull,
+              effects,
+              Optional.empty(),
+              Optional.empty()));
     }
     return calls.execute(machine, instance, executions);
   }
@@ -221,23 +242,44 @@ final class StateMachines {
       throws ExecutionFailedException {
     MachineVersions next = versions.after(entries, verdicts);
     versions.requireSupported(next);
-    @Nullable Object[] outputs = executeInSessions(instance, now, entries, verdicts);
+    @Nullable Object[] outputs = executeWithMessages(instance, now, entries, verdicts);
     versions.set(next);
     return outputs;
+  }
+
+  private @Nullable Object[] executeWithMessages(
+      long instance, Instant now, List<Entry> entries, List<Verdict> verdicts)
+      throws ExecutionFailedException {
+    if (!noteWrapped(Entry.FEED, entries, verdicts)) {
+      return executeInSessions(instance, now, entries, verdicts);
+    }
+    FeedPass pass = new FeedPass(feed.state, entries, verdicts);
+    messages = pass;
+    @Nullable Object[] outputs = executeInSessions(instance, now, pass.entries, pass.verdicts);
+    messages = null;
+    if (!stopped.getAsBoolean()) {
+      pass.finish(outputs);
+    }
+    return outputs;
+  }
+
+  /** Returns whether a value has entries of a built-in machine, and notes their targets as used. */
+  private boolean noteWrapped(int builtIn, List<Entry> entries, List<Verdict> verdicts) {
+    boolean isFound = false;
+    for (int i = 0; i < entries.size(); i++) {
+      if (entries.get(i).machine() == builtIn && verdicts.get(i) == Verdict.EXECUTE) {
+        isFound = true;
+        // Also for a repetition, as checkpoints record it.
+        used.add(entries.get(i).targetMachine());
+      }
+    }
+    return isFound;
   }
 
   private @Nullable Object[] executeInSessions(
       long instance, Instant now, List<Entry> entries, List<Verdict> verdicts)
       throws ExecutionFailedException {
-    boolean hasSessions = false;
-    for (int i = 0; i < entries.size(); i++) {
-      if (entries.get(i).machine() == Entry.SESSION && verdicts.get(i) == Verdict.EXECUTE) {
-        hasSessions = true;
-        used.add(
-            entries.get(i).targetMachine()); // Also for a repetition, as checkpoints record it.
-      }
-    }
-    if (!hasSessions) {
+    if (!noteWrapped(Entry.SESSION, entries, verdicts)) {
       return executeByMachine(instance, now, entries, verdicts);
     }
     SessionTable.Pass pass = sessions.new Pass(instance, now.toEpochMilli(), entries, verdicts);
@@ -275,7 +317,7 @@ final class StateMachines {
       try {
         Optional<Instant> due = machine.wakeUpTime();
         if (due.isPresent() && !due.get().isAfter(now)) {
-          machine.wakeUp(now);
+          machine.wakeUp(now, feed.effectsOf(id));
         }
       } catch (Throwable fault) {
         throw calls.failure(id, instance, fault);
@@ -366,7 +408,17 @@ final class StateMachines {
       }
       indexes[executions.size()] = i;
       executions.add(
-          new Execution(group, instance, entry.node(), entry.payload(), now, version, isDiskFull));
+          new Execution(
+              group,
+              instance,
+              entry.node(),
+              entry.payload(),
+              now,
+              version,
+              isDiskFull,
+              feed.effectsOf(id),
+              messages == null ? Optional.empty() : messages.sender(i),
+              messages == null ? Optional.empty() : messages.reply(i)));
     }
     StateMachine machine = machines.get(id);
     if (machine == null) {
@@ -407,7 +459,8 @@ final class StateMachines {
       return Capture.of(
           instance,
           machines.values(),
-          requests.isEmpty() && open.length == 0 ? null : requests.copy(open));
+          requests.isEmpty() && open.length == 0 ? null : requests.copy(open),
+          feed.state.capture());
     } finally {
       calls.end();
     }
@@ -459,6 +512,7 @@ final class StateMachines {
     long time = Timestamp.millis(timestamp);
     era = Timestamp.era(timestamp);
     sessions.restore(requests.restore(checkpoint.requests()));
+    feed.restore(checkpoint, versions);
     List<StateMachine> behind = new ArrayList<>();
     for (StateMachine machine : machines.values()) {
       int id = machine.machineId();
@@ -511,5 +565,10 @@ final class StateMachines {
   /** Returns the calls of the machines, for other threads to watch. Thread: any. */
   MachineCalls calls() {
     return calls;
+  }
+
+  /** Thread: any. */
+  MachineFeed feed() {
+    return feed;
   }
 }

@@ -10,6 +10,7 @@ import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.BuiltInState.Verdict;
+import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -205,7 +206,14 @@ class ApplierTest {
 
   private Applier newApplier() {
     return new Applier(
-        0, List.of(machine), new StoredResults(), loop, () -> 0, this::read, listener);
+        0,
+        List.of(machine),
+        new StoredResults(),
+        new FeedState(null),
+        loop,
+        () -> 0,
+        this::read,
+        listener);
   }
 
   private void interrupt() {
@@ -590,7 +598,14 @@ class ApplierTest {
     StateMachine next = new LoadingMachine(MACHINE + 1, () -> {});
     applier =
         new Applier(
-            0, List.of(closing, next), new StoredResults(), loop, () -> 0, this::read, listener);
+            0,
+            List.of(closing, next),
+            new StoredResults(),
+            new FeedState(null),
+            loop,
+            () -> 0,
+            this::read,
+            listener);
     applier.restore(5, 0, source, true);
     run();
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.BuiltInState.Verdict;
+import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.util.Clock;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -98,7 +99,8 @@ final class WakeUpTest {
     for (long restored : new long[] {40, 57}) {
       Job job = new Job();
       StateMachines machines =
-          new StateMachines(0, List.of(job), new StoredResults(), Clock.SYSTEM, () -> false);
+          new StateMachines(
+              0, List.of(job), new StoredResults(), new FeedState(null), Clock.SYSTEM, () -> false);
       machines.restore(restored, NOW + restored * 1_000, new Used(Set.of()), true);
       run(machines, restored + 1, Set.of(90L));
       assertEquals(List.of(91L, 151L), job.calls);
@@ -109,7 +111,8 @@ final class WakeUpTest {
   void aMachineThatWasUsedBeforeTheCheckpointIsCalled() throws Exception {
     Job job = new Job();
     StateMachines machines =
-        new StateMachines(0, List.of(job), new StoredResults(), Clock.SYSTEM, () -> false);
+        new StateMachines(
+            0, List.of(job), new StoredResults(), new FeedState(null), Clock.SYSTEM, () -> false);
     machines.restore(10, NOW + 10_000, new Used(Set.of(1001)), true);
     run(machines, 11, Set.of());
     assertEquals(List.of(11L, 71L, 131L, 191L), job.calls);
@@ -120,7 +123,13 @@ final class WakeUpTest {
     Job job = new Job();
     boolean[] stopped = new boolean[1];
     StateMachines machines =
-        new StateMachines(0, List.of(job), new StoredResults(), Clock.SYSTEM, () -> stopped[0]);
+        new StateMachines(
+            0,
+            List.of(job),
+            new StoredResults(),
+            new FeedState(null),
+            Clock.SYSTEM,
+            () -> stopped[0]);
     run(machines, 190, Set.of(190L));
     int before = job.asked;
     stopped[0] = true;
@@ -147,6 +156,7 @@ final class WakeUpTest {
             0,
             List.of(new Job()),
             new StoredResults(),
+            new FeedState(null),
             Runnable::run,
             Clock.SYSTEM,
             instance -> null,

@@ -5,6 +5,7 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.CloseableMachine;
 import io.github.skywalker.api.Cluster;
 import io.github.skywalker.api.ClusterControl;
+import io.github.skywalker.api.Feeds;
 import io.github.skywalker.api.Formats;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Health;
@@ -20,12 +21,14 @@ import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.network.feed.RoutedFeeds;
 import io.github.skywalker.paxos.admission.AddressWarnings;
 import io.github.skywalker.paxos.admission.PeerAdmission;
 import io.github.skywalker.paxos.admission.PeerFormats;
 import io.github.skywalker.paxos.control.BackupCalls;
 import io.github.skywalker.paxos.control.LocalControl;
 import io.github.skywalker.paxos.control.RemoteControl;
+import io.github.skywalker.paxos.feed.StaticFeeds;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.Probe;
 import io.github.skywalker.paxos.group.ProposalCheck;
@@ -100,6 +103,7 @@ public final class PaxosNode implements Node {
   private final NodeShutdown shutdown;
   private final GroupRegistry groups;
   private final RemoteControl control;
+  private final RoutedFeeds feeds;
 
   /** Null if the node has only static groups. */
   private final @Nullable ManagedNode managed;
@@ -199,7 +203,9 @@ public final class PaxosNode implements Node {
     BackupCalls backups = new BackupCalls(this, peers, resources.loops().threadPrefix() + "backup");
     this.managed = options.managed().isPresent() ? startManaged(backups) : null;
     LocalControl local = new LocalControl(this, resources, peers, nodeGroups, managed);
-    this.shutdown = new NodeShutdown(resources, peers, nodeGroups, managed, local::end);
+    this.feeds =
+        managed != null ? managed.feeds() : StaticFeeds.of(resources, groups::getUnlessClosed);
+    this.shutdown = new NodeShutdown(resources, peers, nodeGroups, managed, feeds, local::end);
     Collection<ReadOnlyGroup> readOnly = Collections2.transform(open.values(), Group::readOnly);
     this.control =
         new RemoteControl(
@@ -399,6 +405,11 @@ public final class PaxosNode implements Node {
     return found == null
         ? failed(groups.notOpen(group))
         : found.reads().query(machine, question, consistency);
+  }
+
+  @Override
+  public Feeds feeds() {
+    return feeds;
   }
 
   @Override

@@ -2,9 +2,12 @@ package io.github.skywalker.client;
 
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.Feeds;
 import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.network.Dialer;
 import io.github.skywalker.network.SocketLoop;
+import io.github.skywalker.network.feed.FeedCalls;
+import io.github.skywalker.network.feed.RoutedFeeds;
 import io.github.skywalker.network.requests.ClientDestinations;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.RequestRouter;
@@ -45,6 +48,7 @@ public final class Client implements AutoCloseable {
   private final SocketLoop loop;
   private final ThreadLoop callbacks;
   private final ClientDestinations destinations;
+  private final RoutedFeeds feeds;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private Client(Builder options) throws IOException {
@@ -69,6 +73,12 @@ public final class Client implements AutoCloseable {
                 options.clusterId,
                 new RequestRouter.Limits(options.maxPendingRequests, options.maxPendingBytes),
                 new SecureRandom().nextLong()));
+    this.feeds =
+        new RoutedFeeds(
+            loop,
+            Clock.SYSTEM,
+            FeedCalls.through(destinations.router(), timeout),
+            destinations.watches());
     loop.execute(destinations::start);
   }
 
@@ -97,6 +107,14 @@ public final class Client implements AutoCloseable {
         GroupKey.of(Catalog.checkName("the name of a group", name)),
         destinations.router(),
         timeout);
+  }
+
+  /**
+   * Returns the change feeds, and the list of the groups. The feeds need {@link
+   * io.github.skywalker.api.ManagedOptions#clientsMaySubscribe}.
+   */
+  public Feeds feeds() {
+    return feeds;
   }
 
   /**
@@ -146,6 +164,7 @@ public final class Client implements AutoCloseable {
   @Override
   public void close() {
     if (!closed.getAndSet(true)) {
+      feeds.close("the client was closed");
       destinations
           .router()
           .close("the client was closed")

@@ -47,6 +47,7 @@ public final class ClientDestinations implements Destinations<Address> {
   private final ClusterChoice cluster;
   private final long maxQueuedBytes;
   private final RequestRouter<Address> router;
+  private final Watches<Address> watches;
   private final Map<Address, Connection> connections = new LinkedHashMap<>();
   private final CompletableFuture<Void> accepted = new CompletableFuture<>();
 
@@ -70,6 +71,7 @@ public final class ClientDestinations implements Destinations<Address> {
     this.maxQueuedBytes = options.limits().bytes();
     this.turn = Long.hashCode(options.seed());
     this.searches = turn;
+    this.watches = new Watches<>(loop, clock, this, ~options.seed());
     this.router =
         new RequestRouter<>(loop, clock, this, callbacks, options.limits(), options.seed());
   }
@@ -82,6 +84,11 @@ public final class ClientDestinations implements Destinations<Address> {
   /** Thread: any. */
   public RequestRouter<Address> router() {
     return router;
+  }
+
+  /** Thread: any. */
+  public Watches<Address> watches() {
+    return watches;
   }
 
   /** Returns the id of the client's cluster; empty if it has met none. Thread: any. */
@@ -345,6 +352,7 @@ public final class ClientDestinations implements Destinations<Address> {
         if (reply.getKind() == GroupReply.Kind.RUNNING_NODES) {
           named(reply.getNodesList());
         } else {
+          watches.received(node, reply);
           ofGroups.add(RequestRouter.Reply.of(reply));
         }
       }
@@ -357,6 +365,7 @@ public final class ClientDestinations implements Destinations<Address> {
       maxValueBytes = 0;
       connections.remove(node);
       nodes.failed(node, reason);
+      watches.unreachable(node);
       router.unreachable(node, node + ": " + reason);
       if (wasOpen && connections.isEmpty()) {
         search();

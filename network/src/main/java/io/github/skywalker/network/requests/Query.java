@@ -6,7 +6,6 @@ import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +15,8 @@ final class Query<T> {
   final long id;
 
   private final GroupKey group;
-  private final OptionalInt machine;
+  private final GroupRequest.Kind kind;
+  private final int machine;
   private final byte[] question;
   private final ReadConsistency consistency;
   private final long deadline;
@@ -30,7 +30,8 @@ final class Query<T> {
 
   Query(
       GroupKey group,
-      OptionalInt machine,
+      GroupRequest.Kind kind,
+      int machine,
       byte[] question,
       ReadConsistency consistency,
       long deadline,
@@ -38,6 +39,7 @@ final class Query<T> {
       long now) {
     this.id = shared.random.nextLong();
     this.group = group;
+    this.kind = kind;
     this.machine = machine;
     this.question = question;
     this.consistency = consistency;
@@ -65,9 +67,8 @@ final class Query<T> {
       isSent = true;
       attempts.send(
           group
-              .request(
-                  machine.isEmpty() ? GroupRequest.Kind.QUERY : GroupRequest.Kind.QUERY_MACHINE)
-              .setMachine(machine.orElse(0))
+              .request(kind)
+              .setMachine(machine)
               .setAttempt(attempts.id())
               .setSession(id)
               .setValue(UnsafeByteOperations.unsafeWrap(question))
@@ -98,11 +99,14 @@ final class Query<T> {
   }
 
   private String explainRefusal(String detail) {
-    return machine.isPresent() && detail.equals(Replies.INVALID_KIND)
+    return kind != GroupRequest.Kind.QUERY && detail.equals(Replies.INVALID_KIND)
         ? "A node of "
             + group
-            + " runs version 0.3.0, which cannot pass a query to a chosen machine. Upgrade all"
-            + " nodes first."
+            + " runs version 0.3.0, which "
+            + (kind == GroupRequest.Kind.FEED_CALL
+                ? "has no feeds"
+                : "cannot pass a query to a chosen machine")
+            + ". Upgrade all nodes first."
         : detail;
   }
 

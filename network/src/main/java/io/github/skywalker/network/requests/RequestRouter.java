@@ -7,6 +7,7 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.GroupReply;
+import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.RunLoop;
@@ -151,6 +152,24 @@ public final class RequestRouter<T> {
       byte[] question,
       ReadConsistency consistency,
       Duration timeout) {
+    GroupRequest.Kind kind =
+        machine.isEmpty() ? GroupRequest.Kind.QUERY : GroupRequest.Kind.QUERY_MACHINE;
+    return ask(group, kind, machine.orElse(0), question, consistency, timeout);
+  }
+
+  /** Sends an encoded {@code FeedCall}, which is repeated like a query. Thread: any. */
+  public CompletableFuture<byte[]> callFeed(
+      GroupKey group, byte[] call, ReadConsistency consistency, Duration timeout) {
+    return ask(group, GroupRequest.Kind.FEED_CALL, 0, call, consistency, timeout);
+  }
+
+  private CompletableFuture<byte[]> ask(
+      GroupKey group,
+      GroupRequest.Kind kind,
+      int machine,
+      byte[] question,
+      ReadConsistency consistency,
+      Duration timeout) {
     Objects.requireNonNull(consistency, "consistency");
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
     long deadline = clock.nanos() + timeout.toNanos();
@@ -166,6 +185,7 @@ public final class RequestRouter<T> {
                             new QueryKey(group, consistency),
                             new Query<>(
                                 group,
+                                kind,
                                 machine,
                                 question,
                                 consistency,
@@ -308,6 +328,9 @@ public final class RequestRouter<T> {
 
   /** Takes the replies of a node. */
   public void received(T from, List<Reply> replies) {
+    if (sessionsById.isEmpty() && queries.isEmpty()) {
+      return;
+    }
     long now = clock.nanos();
     Set<Session<T>> changed = new LinkedHashSet<>();
     Set<Queries<T>> answered = new LinkedHashSet<>();

@@ -97,6 +97,7 @@ final class CheckpointWriter {
         background.execute(this::next);
         return;
       }
+      capture.feed().writeTo(into);
       completion.complete(into);
       CheckpointManifest manifest =
           checkpoints.seal(
@@ -114,7 +115,7 @@ final class CheckpointWriter {
   private final class Declarations implements DeclaredFiles {
     @Override
     public boolean isImmutable(String name) {
-      return ask(name, Checkpoint.Snapshot::isImmutable, false);
+      return ask(name, Checkpoint.Snapshot::isImmutable, capture.feed().isImmutable(name));
     }
 
     @Override

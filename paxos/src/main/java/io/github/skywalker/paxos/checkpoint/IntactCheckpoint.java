@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.checkpoint;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.MalformedValueException;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
+import io.github.skywalker.storage.checkpoint.FeedDirectory;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.checkpoint.ImmutableFileScan.Damage;
 import io.github.skywalker.storage.disk.DamagedException;
@@ -51,8 +52,7 @@ public final class IntactCheckpoint {
         boolean all = isToBeLoaded.test(instance);
         Set<String> immutable = all ? checkpoints.immutableNames(manifest) : Set.of();
         checkpoints.verify(
-            manifest,
-            file -> all ? !immutable.contains(file.name()) : CheckpointRequests.isFile(file));
+            manifest, file -> all ? !immutable.contains(file.name()) : isAlwaysLoaded(file));
         Damage damage = firstDamage(checkpoints, manifest, immutable);
         if (damage != null && !repair.keeps(image, damage)) {
           throw new DamagedException(damage.problem());
@@ -69,6 +69,10 @@ public final class IntactCheckpoint {
       }
     }
     return null;
+  }
+
+  private static boolean isAlwaysLoaded(CheckpointManifest.Item file) {
+    return CheckpointRequests.isFile(file) || file.name().equals(FeedDirectory.STATE);
   }
 
   private static @Nullable Damage firstDamage(

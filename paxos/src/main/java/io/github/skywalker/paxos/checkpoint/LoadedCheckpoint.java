@@ -5,6 +5,8 @@ import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.MachineVersions;
 import io.github.skywalker.machine.MalformedValueException;
 import io.github.skywalker.machine.Skips;
+import io.github.skywalker.machine.feed.FeedFiles;
+import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.paxos.machines.CheckpointMachines;
 import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
@@ -94,5 +96,11 @@ final class LoadedCheckpoint implements CheckpointSource {
   public void end() throws IOException {
     // If a skip has arrived during the load, the files of the machines stay marked. Rules K4, K5.
     checkpoints.noteLoadedIf(() -> !skips.get().span(instance));
+  }
+
+  @Override
+  public void restoreFeed(FeedState feed) throws IOException {
+    Path directory = checkpoints.directoryOf(instance);
+    feed.restore(FeedFiles.imageOf(disk, directory), directory);
   }
 }

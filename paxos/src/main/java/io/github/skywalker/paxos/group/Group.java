@@ -6,6 +6,8 @@ import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.machine.feed.FeedFiles;
+import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.paxos.checkpoint.CheckpointPins;
 import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.checkpoint.CheckpointTransport;
@@ -21,6 +23,7 @@ import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.paxos.runtime.MachineLife;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogStore;
+import io.github.skywalker.storage.checkpoint.FeedDirectory;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.util.Clock;
 import java.io.IOException;
@@ -95,6 +98,11 @@ public final class Group {
             id,
             options.machines(),
             resources.storedResults(),
+            new FeedState(
+                kept == null
+                    ? null
+                    : new FeedFiles(
+                        new FeedDirectory(kept), resources.eventBlocks(), repair::found)),
             lane,
             context.clock(),
             this::readFromLog,

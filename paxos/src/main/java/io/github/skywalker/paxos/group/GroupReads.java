@@ -235,6 +235,18 @@ public final class GroupReads {
     return begin(ReadConsistency.LINEARIZABLE, timeout, null, true);
   }
 
+  /**
+   * Runs a function between two executions; the future is completed like a {@link LibraryCallback}.
+   */
+  public <T> CompletableFuture<T> libraryRead(ReadConsistency consistency, Callable<T> function) {
+    return begin(consistency, null, function, true);
+  }
+
+  /** Asks a machine at once. Thread: apply loop, in the function of a read. */
+  public byte[] answerNow(int machine, byte[] question) {
+    return answerOf(machineToAsk(OptionalInt.of(machine)), question);
+  }
+
   /** Like {@link #query}; the future is completed like a {@link LibraryCallback}. */
   public CompletableFuture<byte[]> libraryQuery(
       OptionalInt machineId, byte[] question, ReadConsistency consistency) {

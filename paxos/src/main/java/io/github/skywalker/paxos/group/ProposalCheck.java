@@ -202,6 +202,21 @@ public final class ProposalCheck {
    * may propose it.
    */
   @Nullable ProposeResult acceptBuiltIn() {
+    return acceptAtMember(0);
+  }
+
+  /** Like {@link #acceptBuiltIn}, for a step of the feed that a machine may execute. */
+  @Nullable ProposeResult acceptStep(int machine, int bytes) {
+    String obstacle =
+        awaitsTime() ? NO_TIME : newMachines.refusal(machine, group.get().membership());
+    if (obstacle != null) {
+      return ProposeResult.of(Status.UNAVAILABLE, obstacle);
+    }
+    long lag = unappliedBytes.getAsLong();
+    return lag > options.maxUnappliedBytes() ? machinesLag(lag) : acceptAtMember(bytes);
+  }
+
+  private @Nullable ProposeResult acceptAtMember(int bytes) {
     GroupView now = group.get();
     if (now.haltReason() != null) {
       return ProposeResult.of(Status.UNAVAILABLE, now.haltReason());
@@ -212,7 +227,7 @@ public final class ProposalCheck {
     if (now.pendingProposals() >= options.maxPendingProposals()) {
       return tooManyUnexecuted(now);
     }
-    return pending.take(0) ? null : ProposeResult.of(Status.OVERLOADED, pending.refusal());
+    return takePlace(bytes);
   }
 
   @SuppressWarnings("ReferenceEquality") // equals() would be slower than contains().

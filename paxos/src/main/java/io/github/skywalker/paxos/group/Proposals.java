@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.group;
 
+import static java.util.Objects.requireNonNull;
+
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
@@ -7,6 +9,7 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Caller;
 import io.github.skywalker.machine.Entry;
+import io.github.skywalker.machine.FeedEntries;
 import io.github.skywalker.machine.SessionStep;
 import io.github.skywalker.machine.Skip;
 import io.github.skywalker.machine.Timestamp;
@@ -15,12 +18,14 @@ import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.runtime.Interrupts;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.paxos.runtime.StuckThreads;
+import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.TaskLoop;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -182,6 +187,36 @@ public final class Proposals {
     if (isAccepted(check.acceptBuiltIn(), callback, now)) {
       enqueue(Entry.RAISE_VERSIONS, raise.encode(), 0, ProposeOptions.DEFAULT, callback, now);
     }
+  }
+
+  /**
+   * Queues steps of the feed, until one is refused.
+   *
+   * @param machine see {@link FeedEntries#encode}
+   * @param steps at least one
+   * @return the result of the last step that was queued, or the refusal of the first. It is
+   *     completed like a {@link LibraryCallback}.
+   */
+  public CompletableFuture<ProposeResult> proposeSteps(int machine, List<FeedStep> steps) {
+    long now = clock.nanos();
+    hasSessions = true;
+    CompletableFuture<ProposeResult> last = null;
+    for (FeedStep step : steps) {
+      byte[] payload = FeedEntries.encode(machine, step);
+      ProposeResult refused = check.acceptStep(machine, payload.length);
+      if (refused != null) {
+        return last != null ? last : CompletableFuture.completedFuture(refused);
+      }
+      last = new CompletableFuture<>();
+      enqueue(
+          Entry.FEED,
+          payload,
+          payload.length,
+          ProposeOptions.DEFAULT,
+          new SessionCallback(last::complete),
+          now);
+    }
+    return requireNonNull(last);
   }
 
   /** Queues the decision to skip a command. It is accepted although the machines have stopped. */

@@ -120,6 +120,26 @@ final class CatalogState {
     return groups.values();
   }
 
+  Collection<CatalogGroup> groupsFrom(int id) {
+    return groups.tailMap(id).values();
+  }
+
+  /** Returns a group, or the one with its name that has recovered it; null if there is neither. */
+  @Nullable CatalogGroup successor(int id, String name) {
+    CatalogGroup same = group(id);
+    CatalogGroup named = group(name);
+    return named != null
+            && named.getCopiedCount() > 0
+            && named.getCopiedList().stream().anyMatch(former -> former.getGroup() == id)
+        ? named
+        : same;
+  }
+
+  /** Returns a number that grows with each group that is added. */
+  long additions() {
+    return (long) nextGroup + adopted.size();
+  }
+
   int namedGroups() {
     return ids.size();
   }

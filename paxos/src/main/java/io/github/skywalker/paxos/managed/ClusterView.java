@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.managed;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.Member;
 import io.github.skywalker.paxos.checkpoint.FetchProgress;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.group.Group;
@@ -140,6 +141,15 @@ final class ClusterView {
                 .filter(node -> replica(node, group.getId()).isVoting())
                 .count()
         > group.getMembersCount();
+  }
+
+  /** Whether a majority of the members of a replica is up. */
+  boolean reachesMajority(Group group) {
+    int lead = 0;
+    for (Member member : group.view().membership().members()) {
+      lead += isUp(member.nodeId()) ? 1 : -1;
+    }
+    return lead > 0;
   }
 
   /** Returns the node that leads a group; 0 if none is known. */

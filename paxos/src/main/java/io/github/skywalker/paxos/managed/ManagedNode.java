@@ -17,9 +17,12 @@ import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.network.Network.AddressSource;
 import io.github.skywalker.network.Visitors;
+import io.github.skywalker.network.feed.FeedCalls;
+import io.github.skywalker.network.feed.RoutedFeeds;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.RequestRouter;
 import io.github.skywalker.network.requests.Requester;
+import io.github.skywalker.paxos.feed.StaticFeeds;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.monitoring.HealthCheck;
@@ -86,6 +89,9 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   private final CatalogMachine machine;
   private final ClusterView view;
   private final RequestServer server;
+  private final FeedRequests feedRequests;
+  private final RoutedFeeds feeds;
+  private final Couriers couriers;
   private final NodeDestinations destinations;
   private final CatalogCalls calls;
   private final Surveys surveys;
@@ -148,10 +154,18 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
     this.machine =
         new CatalogMachine(resources.nodeId(), resources.world().disk(), this::checkSoon);
     this.view = new ClusterView(resources, machine::state, groups, peers, grants);
-    this.server = new RequestServer(options, view);
+    this.feedRequests = new FeedRequests(resources, view);
+    this.server = new RequestServer(options, view, feedRequests);
     this.destinations = new NodeDestinations(resources, network, view, server);
     this.loading = new CatalogLoading(resources);
     CatalogAccess access = new CatalogAccess(view, destinations.catalogRouter(), loading);
+    this.feeds = createFeeds(resources);
+    this.couriers =
+        new Couriers(
+            resources,
+            view,
+            access,
+            FeedCalls.through(destinations.messageRouter, DEFAULT_TIMEOUT));
     this.tasks = new Tasks(loop, clock, options.lease().dividedBy(2), this::checkSoon);
     this.outages = new Outages(view, managed);
     this.typeVersions = new TypeVersions(view, peers);
@@ -184,6 +198,20 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
             tasks,
             access,
             new SizeReports(options, view, groups, tasks, access));
+  }
+
+  private RoutedFeeds createFeeds(NodeResources resources) {
+    FeedCalls routed = FeedCalls.through(destinations.router(), DEFAULT_TIMEOUT);
+    FeedCalls own = StaticFeeds.calls(resources, view::local);
+    FeedCalls any =
+        (key, call) ->
+            (key.name().isEmpty() && !view.catalog().isManaged(key.id()) ? own : routed)
+                .call(key, call);
+    return new RoutedFeeds(resources.loops().ofHeartbeats(), clock, any, destinations.watches);
+  }
+
+  public RoutedFeeds feeds() {
+    return feeds;
   }
 
   /** Begins to look for the cluster, or opens the replicas of a node that has joined it before. */
@@ -301,6 +329,8 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
       if (phase != Phase.CATCHING_UP && replicas.check(now) && isRegistered) {
         phase = Phase.STARTED;
       }
+      couriers.check();
+      feedRequests.watches.checkAdditions();
       planner.check(outages.check(now), now);
     }
   }

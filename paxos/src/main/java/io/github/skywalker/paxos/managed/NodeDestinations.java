@@ -11,6 +11,7 @@ import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.RequestRouter;
 import io.github.skywalker.network.requests.Requester;
+import io.github.skywalker.network.requests.Watches;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.Envelope;
@@ -47,6 +48,11 @@ final class NodeDestinations implements Destinations<Integer> {
 
   /** Has its own bounds, and runs no code of the application. */
   private final RequestRouter<Integer> catalogRouter;
+
+  /** Delivers the messages of groups. Their backlogs bound its requests. */
+  final RequestRouter<Integer> messageRouter;
+
+  final Watches<Integer> watches;
 
   private final Batcher<RequestRouter.Reply> ownReplies;
   private final Map<Integer, Batcher<GroupRequest>> requests = new HashMap<>();
@@ -94,6 +100,10 @@ final class NodeDestinations implements Destinations<Integer> {
     this.catalogRouter =
         new RequestRouter<>(
             loop, resources.clock(), this, resources.loops().ofManagement(), CATALOG_LIMITS, ~seed);
+    this.messageRouter =
+        new RequestRouter<>(
+            loop, resources.clock(), this, loop, RequestRouter.Limits.NONE, seed + 1);
+    this.watches = new Watches<>(loop, resources.clock(), this, seed + 2);
     this.ownReplies = new Batcher<>(loop, replies -> received(self, replies));
   }
 
@@ -110,15 +120,18 @@ final class NodeDestinations implements Destinations<Integer> {
   @Override
   public Integer pick(GroupKey group, @Nullable Integer preferred, @Nullable Integer failed) {
     int avoided = failed == null ? 0 : failed;
-    CatalogGroup row = view.catalog().group(group.id());
-    if (row == null || (avoided != self && view.serves(group.id()))) {
+    CatalogGroup row =
+        group.name().isEmpty()
+            ? view.catalog().group(group.id())
+            : view.catalog().group(group.name());
+    if (row == null || (avoided != self && view.serves(row.getId()))) {
       return self;
     }
     if (preferred != null && preferred != self && view.isUp(preferred)) {
       return preferred;
     }
     int other = view.otherServer(row, avoided, turn++);
-    if (other == 0 && !view.serves(group.id())) {
+    if (other == 0 && !view.serves(row.getId())) {
       other = view.otherServer(row, 0, turn);
     }
     return other == 0 ? self : other;
@@ -173,10 +186,12 @@ final class NodeDestinations implements Destinations<Integer> {
     }
   }
 
-  /** Each router ignores the replies to the other one. */
+  /** Each router ignores the replies to the others. */
   private void received(int node, List<RequestRouter.Reply> replies) {
     router.received(node, replies);
     catalogRouter.received(node, replies);
+    messageRouter.received(node, replies);
+    replies.forEach(reply -> watches.received(node, reply.message()));
   }
 
   private Requester requester(int node) {
@@ -210,7 +225,12 @@ final class NodeDestinations implements Destinations<Integer> {
   void disconnected(int node) {
     peers.remove(node);
     String why = "node " + node + " is not connected";
-    loop.execute(() -> List.of(router, catalogRouter).forEach(each -> each.unreachable(node, why)));
+    loop.execute(
+        () -> {
+          List.of(router, catalogRouter, messageRouter)
+              .forEach(each -> each.unreachable(node, why));
+          watches.unreachable(node);
+        });
   }
 
   /** Called when this node is no longer a member of a group. Thread: any. */

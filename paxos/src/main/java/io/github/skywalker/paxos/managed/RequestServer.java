@@ -1,9 +1,10 @@
 package io.github.skywalker.paxos.managed;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.base.Enums;
 import com.google.protobuf.ByteString;
 import io.github.skywalker.api.Catalog;
-import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeCallback;
@@ -22,6 +23,8 @@ import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -42,11 +45,13 @@ final class RequestServer {
   private static final int MAX_NAMED_NODES = 32;
 
   private final ClusterView view;
+  private final FeedRequests feeds;
   private final int maxOutputBytes;
   private final AtomicInteger turn = new AtomicInteger();
   private final OpenAttempts attempts = new OpenAttempts();
 
-  RequestServer(NodeOptions options, ClusterView view) {
+  RequestServer(NodeOptions options, ClusterView view, FeedRequests feeds) {
+    this.feeds = feeds;
     this.view = view;
     this.maxOutputBytes = options.maxFrameBytes() / 2;
   }
@@ -61,6 +66,10 @@ final class RequestServer {
       }
       if (request.getKind() == GroupRequest.Kind.NODES) {
         from.reply(runningNodes(request));
+        continue;
+      }
+      if (request.getKind() == GroupRequest.Kind.FEED_POLL) {
+        feeds.watches.received(from, request);
         continue;
       }
       GroupReply last = refusal.get();
@@ -81,7 +90,7 @@ final class RequestServer {
     CatalogGroup row = find(from, probe);
     Group group = row == null ? null : view.local(row.getId());
     boolean works =
-        group != null && attempts.contains(probe.getAttempt()) && reachesMajority(group);
+        group != null && attempts.contains(probe.getAttempt()) && view.reachesMajority(group);
     return Replies.to(probe, works ? GroupReply.Kind.WORKING : GroupReply.Kind.NOT_WORKING).build();
   }
 
@@ -91,17 +100,10 @@ final class RequestServer {
     return reply.build();
   }
 
-  private boolean reachesMajority(Group group) {
-    int lead = 0;
-    for (Member member : group.view().membership().members()) {
-      lead += view.isUp(member.nodeId()) ? 1 : -1;
-    }
-    return lead > 0;
-  }
-
   /** Whether a request would only take the places of other groups until its timeout. Rule Q10. */
   private boolean isFutile(GroupRequest request, CatalogGroup row, Group group) {
-    if (request.getConsistency().equals(ReadConsistency.LOCAL.name()) || reachesMajority(group)) {
+    if (request.getConsistency().equals(ReadConsistency.LOCAL.name())
+        || view.reachesMajority(group)) {
       return false;
     }
     int leader = view.leader(row);
@@ -113,7 +115,10 @@ final class RequestServer {
         request.getName().isEmpty()
             ? view.catalog().group(request.getGroup())
             : view.catalog().group(request.getName());
-    return row != null && row.getId() == Catalog.GROUP && from.isClient() ? null : row;
+    boolean mayList =
+        request.getKind() == GroupRequest.Kind.FEED_CALL
+            || request.getKind() == GroupRequest.Kind.PROBE;
+    return row != null && row.getId() == Catalog.GROUP && from.isClient() && !mayList ? null : row;
   }
 
   private void serve(
@@ -137,6 +142,8 @@ final class RequestServer {
     } else if (request.getKind() == GroupRequest.Kind.QUERY
         || request.getKind() == GroupRequest.Kind.QUERY_MACHINE) {
       query(from, request, row, group);
+    } else if (request.getKind() == GroupRequest.Kind.FEED_CALL) {
+      answerLater(from, request, row, group, feeds.call(from, request, row, group));
     } else {
       String notReached =
           request.getRequiredVersion() == 0
@@ -318,33 +325,47 @@ final class RequestServer {
         request.getKind() == GroupRequest.Kind.QUERY
             ? OptionalInt.empty()
             : OptionalInt.of(request.getMachine());
+    answerLater(
+        from,
+        request,
+        row,
+        group,
+        group.reads().libraryQuery(machine, request.getValue().toByteArray(), consistency));
+  }
+
+  private void answerLater(
+      Requester from,
+      GroupRequest request,
+      CatalogGroup row,
+      Group group,
+      CompletableFuture<byte[]> result) {
     var unused =
-        group
-            .reads()
-            .libraryQuery(machine, request.getValue().toByteArray(), consistency)
-            .whenComplete(
-                (bytes, failure) -> {
-                  if (failure == null && bytes.length <= maxOutputBytes) {
-                    answer(from, group, Replies.to(request, GroupReply.Kind.DONE), bytes);
-                  } else if (failure == null) {
-                    from.reply(
-                        Replies.refusal(
-                            request,
-                            Status.TOO_LARGE,
-                            "an answer has at most "
-                                + maxOutputBytes
-                                + " bytes (half of NodeOptions.maxFrameBytes); got "
-                                + bytes.length));
-                  } else if (failure instanceof NodeException why
-                      && why.status() != Status.CONFLICT) {
-                    from.reply(retry(request, row, String.valueOf(why.getMessage())));
-                  } else {
-                    from.reply(
-                        Replies.refusal(
-                            request, Status.CONFLICT, String.valueOf(failure.getMessage())));
-                  }
-                  attempts.answered(request);
-                });
+        result.whenComplete(
+            (bytes, thrown) -> {
+              Throwable failure =
+                  thrown instanceof CompletionException
+                      ? requireNonNull(thrown.getCause())
+                      : thrown;
+              if (failure == null && bytes.length <= maxOutputBytes) {
+                answer(from, group, Replies.to(request, GroupReply.Kind.DONE), bytes);
+              } else if (failure == null) {
+                from.reply(
+                    Replies.refusal(
+                        request,
+                        Status.TOO_LARGE,
+                        "an answer has at most "
+                            + maxOutputBytes
+                            + " bytes (half of NodeOptions.maxFrameBytes); got "
+                            + bytes.length));
+              } else if (failure instanceof NodeException why && why.status() != Status.CONFLICT) {
+                from.reply(retry(request, row, String.valueOf(why.getMessage())));
+              } else {
+                from.reply(
+                    Replies.refusal(
+                        request, Status.CONFLICT, String.valueOf(failure.getMessage())));
+              }
+              attempts.answered(request);
+            });
     attempts.begun(request);
   }
 }

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.runtime;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.machine.StoredResults;
+import io.github.skywalker.machine.feed.BlockCache;
 import io.github.skywalker.network.BoundAddress;
 import io.github.skywalker.storage.LogWriter;
 import io.github.skywalker.util.Clock;
@@ -30,6 +31,7 @@ public final class NodeResources {
   private final NodeStorage storage;
   private final LogWriter writer;
   private final StoredResults storedResults = new StoredResults();
+  private final BlockCache eventBlocks = new BlockCache();
   private final OpenMachines machines = new OpenMachines();
 
   /**
@@ -100,6 +102,10 @@ public final class NodeResources {
   /** The results that the sessions of all groups keep. */
   public StoredResults storedResults() {
     return storedResults;
+  }
+
+  public BlockCache eventBlocks() {
+    return eventBlocks;
   }
 
   public OpenMachines machines() {

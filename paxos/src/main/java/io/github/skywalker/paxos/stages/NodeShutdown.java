@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.stages;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.skywalker.api.Member;
+import io.github.skywalker.network.feed.RoutedFeeds;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.ManagedNode;
 import io.github.skywalker.paxos.runtime.Loops;
@@ -43,6 +44,7 @@ public final class NodeShutdown {
   private final NodePeers peers;
   private final NodeGroups nodeGroups;
   private final @Nullable ManagedNode managed;
+  private final RoutedFeeds feeds;
   private final Collection<Group> groups;
   private final Supplier<CompletableFuture<Void>> endCalls;
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -58,9 +60,11 @@ public final class NodeShutdown {
       NodePeers peers,
       NodeGroups groups,
       @Nullable ManagedNode managed,
+      RoutedFeeds feeds,
       Supplier<CompletableFuture<Void>> endCalls) {
     this.endCalls = endCalls;
     this.managed = managed;
+    this.feeds = feeds;
     this.node = resources.options().self();
     this.loops = resources.loops();
     this.resources = resources;
@@ -84,6 +88,7 @@ public final class NodeShutdown {
    * @return completes after the last step; the threads still run, and the data directory is locked
    */
   public CompletableFuture<Void> begin() {
+    feeds.close("the node was closed");
     if (nodeGroups.registry.close()) {
       CompletableFuture<Void> none = CompletableFuture.completedFuture(null);
       CompletableFuture<Void> unused =

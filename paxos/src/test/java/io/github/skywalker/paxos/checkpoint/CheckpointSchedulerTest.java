@@ -17,6 +17,7 @@ import io.github.skywalker.machine.Caller;
 import io.github.skywalker.machine.Callers;
 import io.github.skywalker.machine.StoredResults;
 import io.github.skywalker.machine.Value;
+import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.paxos.core.ElectionLimit;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.machines.NewMachines;
@@ -81,6 +82,7 @@ final class CheckpointSchedulerTest {
             GROUP,
             options.machines(),
             new StoredResults(),
+            new FeedState(null),
             applyLoop::add,
             () -> 0,
             instance -> Value.NOOP,

@@ -13,6 +13,7 @@ import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.machine.StoredResults;
+import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.paxos.TestCluster;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.WaitingReads;
@@ -70,7 +71,14 @@ class GroupReadsTest {
           .build();
   private final Applier applier =
       new Applier(
-          7, options.machines(), new StoredResults(), machineTasks::add, () -> now, null, null);
+          7,
+          options.machines(),
+          new StoredResults(),
+          new FeedState(null),
+          machineTasks::add,
+          () -> now,
+          null,
+          null);
   private final GroupReads reads =
       new GroupReads(
           new GroupContext(

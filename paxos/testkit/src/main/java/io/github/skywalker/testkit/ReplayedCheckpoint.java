@@ -1,6 +1,8 @@
 package io.github.skywalker.testkit;
 
 import io.github.skywalker.machine.CheckpointSource;
+import io.github.skywalker.machine.feed.FeedFiles;
+import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.paxos.checkpoint.CheckpointRequests;
 import io.github.skywalker.paxos.copy.SavedGroup.SavedCheckpoint;
 import io.github.skywalker.paxos.machines.CheckpointMachines;
@@ -70,5 +72,10 @@ final class ReplayedCheckpoint implements CheckpointSource, Closeable {
     if (empty != null) {
       Files.delete(empty);
     }
+  }
+
+  @Override
+  public void restoreFeed(FeedState feed) throws IOException {
+    feed.restore(FeedFiles.imageOf(new ReadOnlyDisk(), directory), null);
   }
 }

@@ -3,6 +3,7 @@ package io.github.skywalker.api.typed;
 import static java.util.Objects.requireNonNull;
 
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.StateMachine;
 import java.io.IOException;
@@ -31,8 +32,8 @@ public abstract class TypedMachine<C, Q, R> implements QueryMachine {
    * Executes a command.
    *
    * @param execution the instance, time and version of the command
-   * @throws RefusedException to refuse the command. This class undoes no change, so throw it before
-   *     the first one.
+   * @throws RefusedException to refuse the command. This class drops its events and messages, but
+   *     undoes no change, so throw it before the first one.
    * @throws Exception any other exception halts the group, as in {@link StateMachine#execute}
    */
   protected abstract R apply(C command, Execution execution) throws Exception;
@@ -45,12 +46,25 @@ public abstract class TypedMachine<C, Q, R> implements QueryMachine {
    */
   protected abstract R answer(Q query) throws Exception;
 
+  /**
+   * Takes the result of a message that this machine has sent. Default: does nothing.
+   *
+   * @throws Exception as {@link #apply}; nobody receives a refusal
+   */
+  protected void replied(MessageReply reply, Execution execution) throws Exception {}
+
   @Override
   public final byte[] execute(Execution execution) throws Exception {
     R result;
+    int savepoint = execution.effects().savepoint();
     try {
+      if (execution.reply().isPresent()) {
+        replied(execution.reply().get(), execution);
+        return new byte[0];
+      }
       result = apply(decode(codecs.commands, execution.copyValue(), "command"), execution);
     } catch (RefusedException refusal) {
+      execution.effects().rollBack(savepoint);
       return codecs.encodeRefusal(refusal);
     }
     return codecs.encodeResult(result);

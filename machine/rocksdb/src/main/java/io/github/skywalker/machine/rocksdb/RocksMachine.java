@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.CloseableMachine;
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.StateMachine;
@@ -26,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * queries, and keeps no state in fields. This class stores the executed instance, writes and loads
  * checkpoints, computes digests, and closes the database.
  *
- * <p>A subclass may override {@link #machineId}, {@link #version} and {@link #usesTime}. It has no
- * wake-ups: propose a command for work that is due. Thread: apply loop.
+ * <p>A subclass may override {@link #machineId}, {@link #version}, {@link #feedOptions} and {@link
+ * #usesTime}. It has no wake-ups: propose a command for work that is due. Thread: apply loop.
  *
  * @param <C> the type of the commands
  * @param <Q> the type of the queries
@@ -87,6 +88,15 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
    */
   protected abstract R answer(Q query, KeyValueReader state) throws Exception;
 
+  /**
+   * Takes the result of a message that this machine has sent. Its changes are stored also on a full
+   * disk. Default: does nothing.
+   *
+   * @throws Exception as {@link #apply}; nobody receives a refusal
+   */
+  protected void replied(MessageReply reply, KeyValueStore state, Execution execution)
+      throws Exception {}
+
   /** Runs each decoded command and query in a transaction of its own. */
   private final class Transactions extends TypedMachine<C, Q, R> {
     Transactions(Codecs<C, Q, R> codecs) {
@@ -104,6 +114,17 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
         }
         state.apply();
         return result;
+      } finally {
+        state.end();
+      }
+    }
+
+    @Override
+    protected void replied(MessageReply reply, Execution execution) throws Exception {
+      Transaction state = new Transaction(database);
+      try {
+        RocksMachine.this.replied(reply, state, execution);
+        state.apply();
       } finally {
         state.end();
       }
@@ -183,6 +204,13 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
   @Override
   public final boolean storesOwnState() {
     return true;
+  }
+
+  @Override
+  public final void discardStoredState() throws IOException {
+    if (executedUpTo() > 0 || database.isIncomplete()) {
+      database = database.clear();
+    }
   }
 
   @Override

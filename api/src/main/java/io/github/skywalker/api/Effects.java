@@ -1,0 +1,48 @@
+package io.github.skywalker.api;
+
+/**
+ * Takes the events and messages of a machine that has {@link StateMachine#feedOptions}. They are
+ * part of the replicated state, so a machine must make the same calls on all replicas. All arrays
+ * are copied.
+ *
+ * <p>Thread: apply loop, and only during the call of the machine that has received this object.
+ */
+public interface Effects {
+  /** The most bytes in the key and the value of an event together. */
+  int MAX_EVENT_BYTES = 2 << 20;
+
+  /** The most bytes in the command of a message. */
+  int MAX_MESSAGE_BYTES = 64 << 10;
+
+  /** The most bytes in an output that returns to the sender of a message. */
+  int MAX_OUTPUT_BYTES = 4 << 10;
+
+  /** Drops events and takes no messages, as a group does below {@link FeedOptions#sinceVersion}. */
+  Effects NONE = new NoEffects();
+
+  /**
+   * Appends an event to the feed of the group.
+   *
+   * @param key subscribers can select events by its prefix; may be empty
+   * @throws IllegalArgumentException if the event exceeds {@link #MAX_EVENT_BYTES}
+   */
+  void emit(byte[] key, byte[] value);
+
+  /**
+   * Sends a command to a managed group. Its machine executes the command exactly once, after the
+   * earlier ones of this group. Then this machine gets an execution with a {@link Execution#reply}.
+   *
+   * @param group the name of the target. Any text is allowed up to {@link
+   *     Catalog#MAX_NAME_CHARACTERS}.
+   * @return false if nothing is sent: the backlog of unanswered messages is full, the name is too
+   *     long or no valid Unicode, the command exceeds {@link #MAX_MESSAGE_BYTES}, or the group is
+   *     below {@link FeedOptions#sinceVersion}. The result is the same on all replicas.
+   */
+  boolean send(String group, byte[] command);
+
+  /** Returns a mark for {@link #rollBack}. It is valid until the call of the machine returns. */
+  int savepoint();
+
+  /** Drops the events and messages since a {@link #savepoint}, for a command that is refused. */
+  void rollBack(int savepoint);
+}

@@ -1,0 +1,54 @@
+package io.github.skywalker.api;
+
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Flow;
+
+/**
+ * The events of one group, or of all groups of a type. Each subscriber gets the events of a group
+ * in order, without gaps or repetitions, or else a {@link FeedException}. A subscription waits for
+ * as long as its group is unavailable.
+ *
+ * <p>By default, a subscription begins after the newest event, at a moment shortly after the call.
+ * A group that is created later is followed from its first event.
+ *
+ * <p>Immutable: the methods that return a feed return a copy. Thread: any. No method blocks.
+ * Programs do not implement this interface; later versions add methods.
+ */
+public interface Feed extends Flow.Publisher<FeedEvent> {
+  /** The most bytes in a prefix. */
+  int MAX_PREFIX_BYTES = 1_024;
+
+  /**
+   * Selects the events whose keys begin with these bytes.
+   *
+   * @throws IllegalArgumentException above {@link #MAX_PREFIX_BYTES}
+   */
+  Feed withPrefix(byte[] prefix);
+
+  /** Begins with the oldest event that is kept. */
+  Feed fromOldest();
+
+  /**
+   * Begins after these positions, by {@link FeedEvent#group}. Other groups begin at {@link
+   * FeedPosition#START}.
+   */
+  Feed after(Map<String, FeedPosition> positions);
+
+  /**
+   * Begins after the position that a named consumer has {@linkplain GroupFeed#commit committed}. A
+   * new consumer is stored in each group, and begins with the oldest event that is kept.
+   *
+   * @throws IllegalArgumentException if the name is invalid; see {@link Catalog#checkName}
+   */
+  Feed forConsumer(String name);
+
+  /**
+   * Calls subscribers on this executor. Default: daemon threads, whose number grows while
+   * subscribers block.
+   */
+  Feed deliverOn(Executor executor);
+
+  /** Subscribes a listener. */
+  FeedSubscription listen(FeedListener listener);
+}

@@ -1,0 +1,52 @@
+package io.github.skywalker.api;
+
+/**
+ * Ends a subscription that cannot continue. Elections, moves and lost connections never end one.
+ */
+public final class FeedException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  /** The cause of the end. */
+  public enum Reason {
+    /** The next event is no longer kept. Read the state again, and follow from its position. */
+    FELL_BEHIND,
+
+    /**
+     * The position is not in the history of the group, which was restored, recovered or created
+     * again. Discard the data that came from the group, and read its state again.
+     */
+    HISTORY_CHANGED,
+
+    /** The group does not exist, or was deleted. */
+    NO_GROUP,
+
+    /** The group has no feed, or the node does not allow the subscription. */
+    REFUSED,
+
+    /** The node or client of the subscriber was closed. */
+    CLOSED
+  }
+
+  /** See {@link #reason()}. */
+  private final Reason reason;
+
+  /** See {@link #group()}. */
+  private final String group;
+
+  /** Creates an exception. */
+  public FeedException(Reason reason, String group, String message) {
+    super(message);
+    this.reason = reason;
+    this.group = group;
+  }
+
+  /** The cause of the end. */
+  public Reason reason() {
+    return reason;
+  }
+
+  /** The group, as in {@link FeedEvent#group}; empty if the cause concerns no single group. */
+  public String group() {
+    return group;
+  }
+}

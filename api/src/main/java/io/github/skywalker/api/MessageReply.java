@@ -1,0 +1,47 @@
+package io.github.skywalker.api;
+
+/**
+ * The result of a message that a machine has {@linkplain Effects#send sent}. The arrays belong to
+ * the receiver.
+ *
+ * @param target the name of the group to which the message was sent
+ * @param command the command of the message
+ * @param output the output of the target; empty if it was null, or the outcome is not {@link
+ *     Outcome#EXECUTED}
+ */
+public record MessageReply(String target, byte[] command, Outcome outcome, byte[] output) {
+  /** The end of a message. */
+  public enum Outcome {
+    /** The target has executed the command. */
+    EXECUTED(Status.Fate.APPLIED),
+
+    /**
+     * The target has executed the command, but its output was no {@code byte[]}, or exceeded {@link
+     * Effects#MAX_OUTPUT_BYTES}.
+     */
+    OUTPUT_LOST(Status.Fate.APPLIED),
+
+    /** No group has the name. */
+    NO_GROUP(Status.Fate.NEVER),
+
+    /** The target has no machine with a feed, or an operator has skipped the command there. */
+    NOT_EXECUTED(Status.Fate.NEVER),
+
+    /** The target was deleted before its reply arrived. It may have executed the command before. */
+    TARGET_DELETED(Status.Fate.UNKNOWN),
+
+    /** The target has replied once, and a recovery of the sender has lost that reply. */
+    REPLY_LOST(Status.Fate.UNKNOWN);
+
+    private final Status.Fate fate;
+
+    Outcome(Status.Fate fate) {
+      this.fate = fate;
+    }
+
+    /** Whether the target has executed the command. */
+    public Status.Fate fate() {
+      return fate;
+    }
+  }
+}

@@ -1,0 +1,39 @@
+package io.github.skywalker.machine.feed;
+
+import io.github.skywalker.proto.EventBlock;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The blocks of events that were written or read last, for all groups of a node. Thread: any. */
+public final class BlockCache {
+  private static final long MAX_BYTES = 16 << 20;
+
+  /** The approximate memory of an event in addition to its bytes. */
+  private static final int EVENT_OVERHEAD_BYTES = 160;
+
+  private final Map<Object, EventBlock> blocks = new LinkedHashMap<>(16, 0.75f, true);
+  private long bytes;
+
+  /** Creates an empty cache. */
+  public BlockCache() {}
+
+  synchronized @Nullable EventBlock get(Object key) {
+    return blocks.get(key);
+  }
+
+  synchronized void put(Object key, EventBlock block) {
+    if (blocks.putIfAbsent(key, block) == null) {
+      bytes += weight(block);
+    }
+    for (Iterator<EventBlock> oldest = blocks.values().iterator(); bytes > MAX_BYTES; ) {
+      bytes -= weight(oldest.next());
+      oldest.remove();
+    }
+  }
+
+  private static long weight(EventBlock block) {
+    return block.getSerializedSize() + (long) EVENT_OVERHEAD_BYTES * block.getEventsCount();
+  }
+}

@@ -1,0 +1,321 @@
+package io.github.skywalker.machine.feed;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.ByteString;
+import io.github.skywalker.api.FeedOptions;
+import io.github.skywalker.proto.EventBlock;
+import io.github.skywalker.proto.EventPosition;
+import io.github.skywalker.proto.FeedImage;
+import io.github.skywalker.proto.StoredEvent;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToLongFunction;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The kept events of one replica: segments on disk, and a short tail in memory. Rules O1, O2.
+ *
+ * <p>Thread: any for the public methods, apply loop for the others. Guarded by this object, whose
+ * lock is never held while the disk is used.
+ */
+public final class EventLog {
+  private static final int BLOCK_BYTES = 16 << 10;
+  private static final long MAX_SEGMENT_BYTES = 4 << 20;
+
+  /** The kept size and the kept time are each divided into about this many segments. */
+  private static final int SEGMENTS = 16;
+
+  private static final int READ_AHEAD_BYTES = 128 << 10;
+
+  /** While the disk refuses events, this many wait in memory. */
+  private static final long MAX_UNWRITTEN_BYTES = 64 << 20;
+
+  private static final long CHECKSUM_FACTOR = 0x9E3779B97F4A7C15L;
+  private static final Logger log = LoggerFactory.getLogger(EventLog.class);
+
+  /** Null if all events stay in memory. */
+  private final @Nullable FeedFiles files;
+
+  private List<EventSegment> segments = new ArrayList<>(0);
+  private long segmentBytes;
+  private final List<StoredEvent> tail = new ArrayList<>(0);
+  private EventPosition beforeTail = EventPosition.getDefaultInstance();
+  private int tailBytes;
+
+  /** A copy of the tail for all its readers; null if the tail has changed since the last one. */
+  private @Nullable EventBlock sharedTail;
+
+  private boolean hasUnwritten;
+  private boolean hasWarned;
+
+  EventLog(@Nullable FeedFiles files) {
+    this.files = files;
+  }
+
+  /** Returns the position of an event. */
+  public static EventPosition positionOf(StoredEvent event) {
+    return EventPosition.newBuilder()
+        .setNumber(event.getNumber())
+        .setChecksum(event.getChecksum())
+        .build();
+  }
+
+  /** Returns the position before the oldest event. */
+  public synchronized EventPosition oldest() {
+    return segments.isEmpty() ? beforeTail : segments.get(0).after;
+  }
+
+  /** Returns the position of the newest event. */
+  public synchronized EventPosition newest() {
+    return tail.isEmpty() ? beforeTail : positionOf(tail.get(tail.size() - 1));
+  }
+
+  synchronized long bytes() {
+    return segmentBytes + tailBytes;
+  }
+
+  /* Writing. */
+
+  synchronized void append(
+      long instance, long millis, ByteString key, ByteString value, FeedOptions options) {
+    EventPosition before = newest();
+    CRC32C content = new CRC32C();
+    content.update(key.toByteArray());
+    content.update(value.toByteArray());
+    long checksum =
+        mix(
+            mix(mix(before.getChecksum(), instance), millis),
+            (long) key.size() << Integer.SIZE | content.getValue());
+    StoredEvent event =
+        StoredEvent.newBuilder()
+            .setNumber(before.getNumber() + 1)
+            .setChecksum(checksum)
+            .setInstance(instance)
+            .setMillis(millis)
+            .setKey(key)
+            .setValue(value)
+            .build();
+    tail.add(event);
+    tailBytes += event.getSerializedSize();
+    sharedTail = null;
+    if (tailBytes >= Math.min(BLOCK_BYTES, segmentLimit(options))) {
+      cutTail(options);
+    }
+  }
+
+  private static long mix(long checksum, long more) {
+    long product = (checksum ^ more) * CHECKSUM_FACTOR;
+    return product ^ (product >>> Integer.SIZE);
+  }
+
+  private long segmentLimit(FeedOptions options) {
+    return Math.min(MAX_SEGMENT_BYTES, Math.max(options.keptBytes(), segmentBytes) / SEGMENTS);
+  }
+
+  private void cutTail(FeedOptions options) {
+    long millis = tail.get(0).getMillis();
+    EventSegment last = segments.isEmpty() ? null : segments.get(segments.size() - 1);
+    // The count bounds the small files while a consumer holds old events back.
+    if (last == null
+        || last.bytes >= segmentLimit(options)
+        || (millis - last.firstMillis > options.keptTime().toMillis() / SEGMENTS
+            && segments.size() < 4 * SEGMENTS)) {
+      last = new EventSegment(beforeTail, millis);
+      segments.add(last);
+    }
+    EventBlock block = tailBlock();
+    last.add(block);
+    segmentBytes += block.getSerializedSize();
+    hasUnwritten = true;
+    setTail(newest(), List.of());
+  }
+
+  private void setTail(EventPosition after, List<StoredEvent> events) {
+    beforeTail = after;
+    tail.clear();
+    tail.addAll(events);
+    tailBytes = events.stream().mapToInt(StoredEvent::getSerializedSize).sum();
+    sharedTail = null;
+  }
+
+  private EventBlock tailBlock() {
+    if (sharedTail == null) {
+      sharedTail = EventBlock.newBuilder().setAfter(beforeTail).addAllEvents(tail).build();
+    }
+    return sharedTail;
+  }
+
+  /**
+   * Writes the complete blocks. A full disk must not halt the group, which can still delete data.
+   */
+  void write() throws IOException {
+    if (!hasUnwritten || files == null) {
+      return;
+    }
+    try {
+      for (EventSegment segment : segments) {
+        if (segment.unwrittenBytes() > 0) {
+          segment.write(files);
+        }
+      }
+      hasUnwritten = false;
+      hasWarned = false;
+    } catch (IOException failed) {
+      if (segments.stream().mapToLong(EventSegment::unwrittenBytes).sum() > MAX_UNWRITTEN_BYTES) {
+        throw failed;
+      }
+      if (!hasWarned) {
+        log.warn(
+            "Events cannot be written, and wait in memory. Check the disk: {}", failed.toString());
+        hasWarned = true;
+      }
+    }
+  }
+
+  /**
+   * Deletes the events that need not be kept.
+   *
+   * @param consumers the positions of the named consumers
+   */
+  void trim(FeedOptions options, long millis, Iterable<EventPosition> consumers) {
+    for (EventSegment old = takeOld(options, millis, consumers);
+        old != null;
+        old = takeOld(options, millis, consumers)) {
+      old.release(files);
+    }
+  }
+
+  private synchronized @Nullable EventSegment takeOld(
+      FeedOptions options, long millis, Iterable<EventPosition> consumers) {
+    long expiry = millis - options.keptTime().toMillis();
+    if (!tail.isEmpty() && tail.get(0).getMillis() < expiry) {
+      cutTail(options);
+    }
+    if (segments.isEmpty()) {
+      return null;
+    }
+    EventSegment first = segments.get(0);
+    long rest = bytes() - first.bytes;
+    if (rest < options.keptBytes() && first.lastMillis >= expiry) {
+      return null;
+    }
+    for (EventPosition consumer : consumers) {
+      // A consumer that has lost events holds none back: it must read the state again.
+      boolean needsIt =
+          consumer.getNumber() >= first.after.getNumber() && consumer.getNumber() < first.last();
+      if (needsIt && rest < options.heldBytes()) {
+        return null;
+      }
+    }
+    segmentBytes -= first.bytes;
+    return segments.remove(0);
+  }
+
+  /* Reading. */
+
+  /**
+   * Returns the block with the event after a number, or the tail if there is no such event yet.
+   * Returns null if the event is deleted, or {@link #load} must be called first.
+   */
+  public synchronized @Nullable EventBlock blockAfter(long number) {
+    if (number >= beforeTail.getNumber()) {
+      return tailBlock();
+    }
+    EventSegment segment = segmentAfter(number);
+    if (segment == null) {
+      return null;
+    }
+    EventSegment.Block block =
+        segment.blocks.get(firstAbove(number, segment.blocks, each -> each.image.getLast()));
+    EventBlock unwritten = block.unwritten;
+    return unwritten != null ? unwritten : requireNonNull(files).cache().get(block);
+  }
+
+  private @Nullable EventSegment segmentAfter(long number) {
+    return number < oldest().getNumber() || number >= beforeTail.getNumber()
+        ? null
+        : segments.get(firstAbove(number, segments, EventSegment::last));
+  }
+
+  private static <T> int firstAbove(long number, List<T> sorted, ToLongFunction<T> last) {
+    int low = 0;
+    for (int high = sorted.size() - 1; low < high; ) {
+      int middle = (low + high) >>> 1;
+      if (last.applyAsLong(sorted.get(middle)) > number) {
+        high = middle;
+      } else {
+        low = middle + 1;
+      }
+    }
+    return low;
+  }
+
+  /** Reads some events after a number into the cache, if they are kept. Waits for the disk. */
+  public void load(long number) throws IOException {
+    EventSegment segment;
+    List<EventSegment.Block> later;
+    synchronized (this) {
+      segment = segmentAfter(number);
+      if (segment == null || files == null) {
+        return;
+      }
+      segment.hold();
+      later = segment.blocks.stream().filter(block -> block.image.getLast() > number).toList();
+    }
+    try {
+      for (EventSegment.Block block : later) {
+        if (block.offset - later.get(0).offset < READ_AHEAD_BYTES) {
+          files.cache().put(block, EventBlock.parseFrom(segment.read(files, block)));
+        }
+      }
+    } finally {
+      segment.release(files);
+    }
+  }
+
+  /* Checkpoints. */
+
+  /** Captures the events, together with the other parts of the state. */
+  synchronized FeedSnapshot capture(FeedImage.Builder image) {
+    segments.forEach(segment -> image.addSegments(segment.image()));
+    if (newest().getNumber() > 0) {
+      image.setTail(tailBlock());
+    }
+    return new FeedSnapshot(files, image.build(), segments);
+  }
+
+  /**
+   * Replaces all events.
+   *
+   * @param checkpoint null to take only the tail
+   */
+  void restore(FeedImage image, @Nullable Path checkpoint) throws IOException {
+    List<EventSegment> loaded = new ArrayList<>();
+    for (int i = 0; files != null && checkpoint != null && i < image.getSegmentsCount(); i++) {
+      loaded.add(
+          EventSegment.load(
+              files, image.getSegments(i), i + 1 < image.getSegmentsCount(), checkpoint));
+    }
+    replace(loaded, image.getTail());
+  }
+
+  void clear() {
+    replace(new ArrayList<>(0), EventBlock.getDefaultInstance());
+  }
+
+  private void replace(List<EventSegment> next, EventBlock nextTail) {
+    List<EventSegment> former = segments;
+    synchronized (this) {
+      segments = next;
+      segmentBytes = next.stream().mapToLong(segment -> segment.bytes).sum();
+      setTail(nextTail.getAfter(), nextTail.getEventsList());
+    }
+    former.forEach(segment -> segment.release(files));
+  }
+}

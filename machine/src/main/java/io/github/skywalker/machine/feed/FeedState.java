@@ -1,0 +1,188 @@
+package io.github.skywalker.machine.feed;
+
+import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.Effects;
+import io.github.skywalker.api.FeedOptions;
+import io.github.skywalker.api.FeedPosition;
+import io.github.skywalker.api.FeedStatus;
+import io.github.skywalker.api.GroupFeed;
+import io.github.skywalker.proto.ConsumerPosition;
+import io.github.skywalker.proto.EventPosition;
+import io.github.skywalker.proto.FeedImage;
+import io.github.skywalker.proto.MessageImage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The events, named consumers and messages of one replica. Only the log and checkpoints change
+ * them.
+ *
+ * <p>Thread: any for reading and for listeners, apply loop for changes.
+ */
+public final class FeedState {
+  private static final int MAX_SHOWN_TARGETS = 100;
+
+  private final EventLog events;
+  private final SentTable sent = new SentTable();
+  private final ReceivedTable received = new ReceivedTable();
+  private final PendingEffects effects = new PendingEffects(sent);
+  private final SortedMap<String, EventPosition> consumers = new ConcurrentSkipListMap<>();
+  private volatile Runnable onEvents = () -> {};
+  private volatile Runnable onMessages = () -> {};
+
+  /**
+   * Creates an empty state.
+   *
+   * @param files null to keep all events in memory
+   */
+  public FeedState(@Nullable FeedFiles files) {
+    this.events = new EventLog(files);
+  }
+
+  /** The kept events. */
+  public EventLog events() {
+    return events;
+  }
+
+  /** The messages to other groups. */
+  public SentTable sent() {
+    return sent;
+  }
+
+  /** The messages of other groups. */
+  public ReceivedTable received() {
+    return received;
+  }
+
+  /** Sets the task that runs on the apply loop when there may be new events. */
+  public void onEvents(Runnable task) {
+    onEvents = task;
+  }
+
+  /** Sets the task that runs on the apply loop when there may be new messages to deliver. */
+  public void onMessages(Runnable task) {
+    onMessages = task;
+  }
+
+  /** Begins a value, and returns the receiver of its events and messages. */
+  public Effects begin() {
+    effects.begin();
+    return effects;
+  }
+
+  /** Publishes the events and messages of a value that all machines have executed. */
+  public void end(long instance, long millis, FeedOptions options) throws IOException {
+    boolean hasEffects = effects.savepoint() > 0;
+    boolean hasEvents = hasEffects && effects.hasEvents();
+    boolean hasMessages = hasEffects && effects.hasMessages();
+    events.trim(
+        options, millis, consumers.values()); // First, so that a large value stays complete.
+    effects.moveTo(events, instance, millis, options);
+    if (hasEvents) {
+      onEvents.run();
+    }
+    if (hasMessages) {
+      onMessages.run();
+    }
+    events.write();
+  }
+
+  /* Consumers. */
+
+  /** Returns the position of a consumer; null if it does not exist. */
+  public @Nullable EventPosition consumer(String name) {
+    return consumers.get(name);
+  }
+
+  /** Adds a consumer if it is new, and there is room. */
+  public void register(ConsumerPosition consumer) {
+    if (!consumers.containsKey(consumer.getName())) {
+      commit(consumer);
+    }
+  }
+
+  /** Moves a consumer forward, or adds it. Ignores a position beyond the end. */
+  public void commit(ConsumerPosition next) {
+    EventPosition before = consumers.get(next.getName());
+    long number = next.getPosition().getNumber();
+    if (number <= events.newest().getNumber()
+        && (before == null
+            ? consumers.size() < GroupFeed.MAX_CONSUMERS
+            : before.getNumber() <= number)) {
+      consumers.put(next.getName(), next.getPosition());
+    }
+  }
+
+  /** Removes a consumer. */
+  public void remove(String consumer) {
+    consumers.remove(consumer);
+  }
+
+  /* The whole state. */
+
+  /** Describes the state of this replica. */
+  public FeedStatus status() {
+    SortedMap<String, FeedPosition> positions = new TreeMap<>();
+    consumers.forEach((name, position) -> positions.put(name, read(position)));
+    SortedMap<String, Integer> unanswered = sent.unanswered();
+    while (unanswered.size() > MAX_SHOWN_TARGETS) {
+      unanswered.remove(unanswered.lastKey());
+    }
+    return new FeedStatus(
+        read(events.oldest()), read(events.newest()), events.bytes(), positions, unanswered);
+  }
+
+  private static FeedPosition read(EventPosition position) {
+    return new FeedPosition(position.getNumber(), position.getChecksum());
+  }
+
+  /**
+   * Returns both tables. They belong to one instance only if the apply loop calls this between two
+   * values.
+   */
+  public MessageImage messages() {
+    return MessageImage.newBuilder()
+        .addAllSent(sent.image())
+        .addAllReceived(received.image())
+        .build();
+  }
+
+  /** Captures the state. The snapshot takes the directory of the whole checkpoint. */
+  public Checkpoint.Snapshot capture() {
+    FeedImage.Builder image = FeedImage.newBuilder();
+    consumers.forEach(
+        (name, position) -> image.addConsumersBuilder().setName(name).setPosition(position));
+    MessageImage messages = messages();
+    return events.capture(messages.getSerializedSize() == 0 ? image : image.setMessages(messages));
+  }
+
+  /**
+   * Replaces the state by that of a checkpoint.
+   *
+   * @param checkpoint its directory; null if the old events are not needed
+   */
+  public void restore(FeedImage image, @Nullable Path checkpoint) throws IOException {
+    events.restore(image, checkpoint);
+    restoreTables(image);
+  }
+
+  /** Returns to the state before the first instance. */
+  public void clear() {
+    events.clear();
+    restoreTables(FeedImage.getDefaultInstance());
+  }
+
+  private void restoreTables(FeedImage image) {
+    effects.clear();
+    consumers.clear();
+    image.getConsumersList().forEach(each -> consumers.put(each.getName(), each.getPosition()));
+    sent.restore(image.getMessages().getSentList());
+    received.restore(image.getMessages().getReceivedList());
+    onEvents.run();
+    onMessages.run();
+  }
+}

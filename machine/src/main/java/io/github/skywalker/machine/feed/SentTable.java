@@ -1,0 +1,203 @@
+package io.github.skywalker.machine.feed;
+
+import com.google.protobuf.ByteString;
+import io.github.skywalker.api.MessageReply;
+import io.github.skywalker.proto.FeedStep;
+import io.github.skywalker.proto.SentMessages;
+import io.github.skywalker.proto.WaitingMessage;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The messages that a group has sent, until it has executed their replies. Rules O5, O7.
+ *
+ * <p>Thread: any for reading, apply loop for changes. Guarded by this object.
+ */
+public final class SentTable {
+  /** Each message counts with its command, its target and this size. */
+  private static final int OVERHEAD_BYTES = 128;
+
+  private static final long MAX_TARGET_BYTES = 4 << 20;
+
+  /**
+   * Above this sum, only targets with a small backlog take messages, so that dead ones leave room.
+   */
+  private static final long CROWDED_BYTES = 16 << 20;
+
+  private static final long SMALL_TARGET_BYTES = 128 << 10;
+  private static final long MAX_BYTES = 32 << 20;
+
+  private static final class Target {
+    /** All fields except the waiting messages. */
+    final SentMessages.Builder state;
+
+    final ArrayDeque<WaitingMessage> waiting = new ArrayDeque<>(0);
+
+    Target(SentMessages.Builder state) {
+      this.state = state;
+    }
+
+    boolean isBoundTo(boolean isBound, int group) {
+      return state.hasBound() == isBound && state.getBound() == group;
+    }
+  }
+
+  private final Map<String, Target> targets = new TreeMap<>();
+
+  /** The size of the waiting and the reserved messages, for each target that has any. */
+  private final Map<String, Long> backlog = new TreeMap<>();
+
+  private long bytes;
+
+  SentTable() {}
+
+  /**
+   * Takes room for a message, before {@link #add} or {@link #release}. Returns false if there is
+   * none.
+   */
+  synchronized boolean reserve(String target, int length) {
+    long size = sizeOf(target, length);
+    long limit = bytes + size > CROWDED_BYTES ? SMALL_TARGET_BYTES : MAX_TARGET_BYTES;
+    boolean fits = bytes + size <= MAX_BYTES && backlog.getOrDefault(target, 0L) + size <= limit;
+    if (fits) {
+      count(target, size);
+    }
+    return fits;
+  }
+
+  synchronized void release(String target, int length) {
+    count(target, -sizeOf(target, length));
+  }
+
+  private static long sizeOf(String target, int length) {
+    return (long) OVERHEAD_BYTES + target.length() + length;
+  }
+
+  private void count(String target, long change) {
+    bytes += change;
+    if (backlog.merge(target, change, Long::sum) == 0) {
+      backlog.remove(target);
+    }
+  }
+
+  synchronized void add(String target, long instance, ByteString command) {
+    targets
+        .computeIfAbsent(target, name -> new Target(SentMessages.newBuilder().setTarget(name)))
+        .waiting
+        .add(WaitingMessage.newBuilder().setInstance(instance).setCommand(command).build());
+  }
+
+  /** Changes the binding of a name, if it is the expected one. */
+  public synchronized void bind(FeedStep.Bind step) {
+    Target target = targets.get(step.getTarget());
+    if (target == null
+        || !target.isBoundTo(step.hasFrom(), step.getFrom())
+        || target.state.getAbandoned() > target.state.getAnswered()) {
+      return;
+    }
+    if (step.hasTo()) {
+      target.state.setBound(step.getTo());
+    } else {
+      target
+          .state
+          .clearBound()
+          .clearStreams()
+          .setAbandoned(target.state.getAnswered() + target.waiting.size());
+      forgetIfUnused(target);
+    }
+  }
+
+  /**
+   * Removes the message that a step answers, and returns its reply; null if the step is outdated.
+   */
+  public synchronized @Nullable MessageReply answer(FeedStep.Answer step) {
+    Target target = targets.get(step.getTarget());
+    if (target == null
+        || target.waiting.isEmpty()
+        || !target.isBoundTo(step.hasBound(), step.getBound())
+        || step.getNumber() != target.state.getAnswered() + 1
+        || step.getInstance() != target.waiting.element().getInstance()) {
+      return null;
+    }
+    byte[] command = target.waiting.remove().getCommand().toByteArray();
+    release(step.getTarget(), command.length);
+    if (step.hasBound()) {
+      extendStream(target.state, step.getSender());
+    }
+    target.state.setAnswered(step.getNumber());
+    forgetIfUnused(target);
+    MessageReply.Outcome outcome =
+        step.getNumber() <= target.state.getAbandoned()
+            ? MessageReply.Outcome.TARGET_DELETED
+            : MessageReply.Outcome.valueOf(step.getResult().getOutcome().name());
+    return new MessageReply(
+        step.getTarget(), command, outcome, step.getResult().getOutput().toByteArray());
+  }
+
+  private static void extendStream(SentMessages.Builder state, int sender) {
+    int count = state.getStreamsCount();
+    if (count == 0 || state.getStreams(count - 1).getSender() != sender) {
+      state.addStreamsBuilder().setSender(sender).setAfter(state.getAnswered());
+    }
+    state.getStreamsBuilder(state.getStreamsCount() - 1).setUpTo(state.getAnswered() + 1);
+  }
+
+  private void forgetIfUnused(Target target) {
+    if (!target.state.hasBound() && target.waiting.isEmpty()) {
+      targets.remove(target.state.getTarget());
+    }
+  }
+
+  /** Returns the names that are bound or have waiting messages. */
+  public synchronized List<String> targets() {
+    return List.copyOf(targets.keySet());
+  }
+
+  /** Returns the number of waiting messages for each target that has any. */
+  public synchronized SortedMap<String, Integer> unanswered() {
+    SortedMap<String, Integer> counts = new TreeMap<>();
+    for (String name : backlog.keySet()) {
+      Target target = targets.get(name);
+      if (target != null && !target.waiting.isEmpty()) {
+        counts.put(name, target.waiting.size());
+      }
+    }
+    return counts;
+  }
+
+  /** Returns the state of a name with its first waiting messages; null if it has none. */
+  public synchronized @Nullable SentMessages first(String name, int messages) {
+    Target target = targets.get(name);
+    return target == null
+        ? null
+        : target
+            .state
+            .clone()
+            .addAllWaiting(target.waiting.stream().limit(messages).toList())
+            .build();
+  }
+
+  synchronized List<SentMessages> image() {
+    return targets.values().stream()
+        .map(target -> target.state.clone().addAllWaiting(target.waiting).build())
+        .toList();
+  }
+
+  synchronized void restore(List<SentMessages> image) {
+    targets.clear();
+    backlog.clear();
+    bytes = 0;
+    for (SentMessages sent : image) {
+      Target target = new Target(sent.toBuilder().clearWaiting());
+      targets.put(sent.getTarget(), target);
+      target.waiting.addAll(sent.getWaitingList());
+      target.waiting.forEach(
+          message ->
+              count(sent.getTarget(), sizeOf(sent.getTarget(), message.getCommand().size())));
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package io.github.skywalker.network.feed;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.ByteString;
+import io.github.skywalker.api.Feed;
+import io.github.skywalker.api.FeedPosition;
+import io.github.skywalker.api.FeedStatus;
+import io.github.skywalker.api.GroupFeed;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.proto.ConsumerPosition;
+import io.github.skywalker.proto.FeedAnswer;
+import io.github.skywalker.proto.FeedCall;
+import java.util.concurrent.CompletableFuture;
+
+/** The feed of one group, with its calls. Immutable. */
+final class RoutedGroupFeed extends SelectedFeed implements GroupFeed {
+  private final GroupKey group;
+
+  RoutedGroupFeed(RoutedFeeds feeds, GroupKey group) {
+    super(feeds, group, "");
+    this.group = group;
+  }
+
+  @Override
+  public Feed after(FeedPosition position) {
+    requireNonNull(position, "position");
+    return from(new Selection.After(name -> position));
+  }
+
+  @Override
+  public CompletableFuture<Answer> query(byte[] question, ReadConsistency consistency) {
+    FeedCall.Query.Builder query =
+        FeedCall.Query.newBuilder()
+            .setQuestion(ByteString.copyFrom(question))
+            .setConsistency(consistency.name());
+    return call(FeedCall.newBuilder().setQuery(query))
+        .thenApply(
+            answer ->
+                new Answer(answer.getValue().toByteArray(), FeedCodec.read(answer.getNewest())));
+  }
+
+  @Override
+  public CompletableFuture<FeedStatus> status() {
+    return call(FeedCall.newBuilder().setStatus(true)).thenApply(FeedCodec::read);
+  }
+
+  @Override
+  public CompletableFuture<Void> commit(String consumer, FeedPosition position) {
+    ConsumerPosition.Builder next =
+        ConsumerPosition.newBuilder()
+            .setName(checkConsumer(consumer))
+            .setPosition(FeedCodec.write(position));
+    return call(FeedCall.newBuilder().setCommit(next)).thenAccept(answer -> {});
+  }
+
+  @Override
+  public CompletableFuture<Void> removeConsumer(String consumer) {
+    return call(FeedCall.newBuilder().setRemove(checkConsumer(consumer))).thenAccept(answer -> {});
+  }
+
+  private CompletableFuture<FeedAnswer> call(FeedCall.Builder call) {
+    return feeds.calls.call(group, call);
+  }
+}

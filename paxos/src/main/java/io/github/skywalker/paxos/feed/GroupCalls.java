@@ -1,0 +1,220 @@
+package io.github.skywalker.paxos.feed;
+
+import com.google.protobuf.ByteString;
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.FeedPosition;
+import io.github.skywalker.api.GroupFeed;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.machine.Entry;
+import io.github.skywalker.machine.MachineFeed;
+import io.github.skywalker.machine.feed.FeedState;
+import io.github.skywalker.network.feed.FeedCodec;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.proto.ConsumerPosition;
+import io.github.skywalker.proto.EventPosition;
+import io.github.skywalker.proto.FeedAnswer;
+import io.github.skywalker.proto.FeedCall;
+import io.github.skywalker.proto.FeedStep;
+import io.github.skywalker.proto.MessageResult;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Serves the calls to the feed of a replica. The futures are completed like library callbacks.
+ * Thread: any.
+ */
+public final class GroupCalls {
+  /** The most bytes of the results of one delivery. The sender asks again for the others. */
+  private static final int MAX_RESULT_BYTES = 256 << 10;
+
+  private final Group group;
+  private final FeedState feed;
+  private final MachineFeed machine;
+
+  private GroupCalls(Group group) {
+    this.group = group;
+    this.feed = group.applier().feed();
+    this.machine = group.applier().machineFeed();
+  }
+
+  /** Serves a call. The future fails with {@link Status#CONFLICT} if a repetition is useless. */
+  public static CompletableFuture<FeedAnswer> serve(Group group, FeedCall call) {
+    try {
+      return new GroupCalls(group).serve(call);
+    } catch (IllegalArgumentException invalid) {
+      return CompletableFuture.failedFuture(
+          new NodeException(Status.CONFLICT, String.valueOf(invalid.getMessage())));
+    }
+  }
+
+  private CompletableFuture<FeedAnswer> serve(FeedCall call) {
+    if (machine.machineId() == Entry.TOMBSTONE && !call.hasDeliver()) {
+      throw new IllegalArgumentException(
+          "group " + group.id() + " has no feed. Override StateMachine.feedOptions in its machine");
+    }
+    return switch (call.getCallCase()) {
+      case STATUS -> read(ReadConsistency.LINEARIZABLE, () -> FeedCodec.write(feed.status()));
+      case QUERY ->
+          read(
+              ReadConsistency.valueOf(call.getQuery().getConsistency()),
+              () -> answer(call.getQuery()));
+      case REGISTER -> register(checkName(call.getRegister()));
+      case COMMIT -> commit(call.getCommit());
+      case REMOVE ->
+          change(
+              FeedStep.newBuilder().setRemove(checkName(call.getRemove())),
+              FeedAnswer::getDefaultInstance);
+      case DELIVER -> deliver(call.getDeliver());
+      case LIST, CALL_NOT_SET ->
+          throw new IllegalArgumentException("the kind of the call is unknown");
+    };
+  }
+
+  private <T> CompletableFuture<T> read(ReadConsistency consistency, Supplier<T> function) {
+    return group
+        .reads()
+        .libraryRead(
+            consistency,
+            () -> {
+              if (!group.applier().machineFeed().isActive()) {
+                throw notActive();
+              }
+              return function.get();
+            });
+  }
+
+  private NodeException notActive() {
+    return new NodeException(
+        Status.UNAVAILABLE,
+        "group " + group.id() + " has not started, or has not reached FeedOptions.sinceVersion");
+  }
+
+  private FeedAnswer answer(FeedCall.Query query) {
+    byte[] value = group.reads().answerNow(machine.machineId(), query.getQuestion().toByteArray());
+    return FeedAnswer.newBuilder()
+        .setValue(ByteString.copyFrom(value))
+        .setNewest(feed.events().newest())
+        .build();
+  }
+
+  /* Consumers. */
+
+  private static String checkName(String consumer) {
+    return Catalog.checkName("the name of a consumer", consumer);
+  }
+
+  private CompletableFuture<FeedAnswer> register(String name) {
+    return read(ReadConsistency.LINEARIZABLE, () -> feed.consumer(name) != null)
+        .thenCompose(
+            exists -> {
+              ConsumerPosition.Builder first =
+                  ConsumerPosition.newBuilder().setName(name).setPosition(feed.events().oldest());
+              return exists
+                  ? CompletableFuture.completedFuture(consumer(name))
+                  : change(FeedStep.newBuilder().setRegister(first), () -> consumer(name));
+            });
+  }
+
+  private CompletableFuture<FeedAnswer> commit(ConsumerPosition next) {
+    String name = checkName(next.getName());
+    FeedPosition position =
+        new FeedPosition(next.getPosition().getNumber(), next.getPosition().getChecksum());
+    return change(
+        FeedStep.newBuilder().setCommit(next),
+        () -> {
+          EventPosition stored = feed.consumer(name);
+          if (position.number() > (stored == null ? feed.events().newest() : stored).getNumber()) {
+            throw new NodeException(
+                Status.CONFLICT,
+                "the position "
+                    + position
+                    + " is beyond the end of the feed of group "
+                    + group.id()
+                    + ". It is from another group, or from before a restore or a recovery");
+          }
+          return consumer(name);
+        });
+  }
+
+  private FeedAnswer consumer(String name) {
+    EventPosition position = feed.consumer(name);
+    if (position == null) {
+      throw new NodeException(
+          Status.CONFLICT,
+          "the consumer \""
+              + name
+              + "\" was just removed, or group "
+              + group.id()
+              + " has "
+              + GroupFeed.MAX_CONSUMERS
+              + " others. Remove unused ones");
+    }
+    return FeedAnswer.newBuilder()
+        .addConsumers(ConsumerPosition.newBuilder().setName(name).setPosition(position))
+        .build();
+  }
+
+  private CompletableFuture<FeedAnswer> change(FeedStep.Builder step, Supplier<FeedAnswer> answer) {
+    // Before that version, a member may have a library that does not know the entry.
+    return machine.isActiveIn(group.view().versions())
+        ? propose(group, Entry.TOMBSTONE, List.of(step.build())).thenApply(executed -> answer.get())
+        : CompletableFuture.failedFuture(notActive());
+  }
+
+  /** Proposes steps. The future completes when this replica has executed at least one of them. */
+  public static CompletableFuture<Void> propose(Group group, int machine, List<FeedStep> steps) {
+    return group
+        .proposals()
+        .proposeSteps(machine, steps)
+        .thenAccept(
+            result -> {
+              if (result.status() != Status.OK) {
+                throw new NodeException(result.status(), result.detail());
+              }
+            });
+  }
+
+  /* Messages. Rule O6. */
+
+  private CompletableFuture<FeedAnswer> deliver(FeedCall.Delivery delivery) {
+    boolean hasFeed = machine.machineId() != Entry.TOMBSTONE;
+    if (hasFeed && !machine.isActiveIn(group.view().versions())) {
+      return CompletableFuture.failedFuture(notActive());
+    }
+    FeedAnswer known = resultsOf(delivery);
+    if (known.getResultsCount() > 0) {
+      return CompletableFuture.completedFuture(known);
+    }
+    FeedStep.Deliver.Builder next =
+        FeedStep.Deliver.newBuilder()
+            .setName(delivery.getName())
+            .setAnswered(delivery.getAnswered());
+    List<FeedStep> steps = new ArrayList<>();
+    for (ByteString command : delivery.getCommandsList()) {
+      next.setNumber(delivery.getAnswered().getUpTo() + steps.size() + 1)
+          .setCommand(hasFeed ? command : ByteString.EMPTY);
+      steps.add(FeedStep.newBuilder().setDeliver(next).build());
+    }
+    if (steps.isEmpty()) {
+      steps.add(FeedStep.newBuilder().setDeliver(next).build());
+    }
+    return propose(group, machine.machineId(), steps).thenApply(executed -> resultsOf(delivery));
+  }
+
+  private FeedAnswer resultsOf(FeedCall.Delivery delivery) {
+    FeedAnswer.Builder answer = FeedAnswer.newBuilder();
+    int bytes = 0;
+    for (MessageResult result :
+        feed.received().resultsAfter(delivery.getAnswered(), delivery.getCommandsCount())) {
+      bytes += result.getSerializedSize();
+      if (bytes <= MAX_RESULT_BYTES) {
+        answer.addResults(result);
+      }
+    }
+    return answer.build();
+  }
+}

@@ -1,0 +1,94 @@
+package io.github.skywalker.paxos.feed;
+
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.network.feed.FeedCalls;
+import io.github.skywalker.network.feed.RoutedFeeds;
+import io.github.skywalker.network.requests.Destinations;
+import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.network.requests.Requester;
+import io.github.skywalker.network.requests.Watches;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.proto.GroupReply;
+import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.proto.Member;
+import io.github.skywalker.util.RunLoop;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects the subscribers in a node without a catalog with its own replicas. Thread: the loop of
+ * the heartbeats.
+ */
+public final class StaticFeeds implements Destinations<Integer>, Requester {
+  private final int self;
+  private final RunLoop loop;
+  private final WatchServer server;
+  private final Watches<Integer> watches;
+
+  private StaticFeeds(NodeResources resources, IntFunction<@Nullable Group> groups) {
+    this.self = resources.nodeId();
+    this.loop = resources.loops().ofHeartbeats();
+    this.server =
+        new WatchServer(
+            resources,
+            (watch, from) -> WatchedGroups.Place.ofStatic(groups.apply(watch.getGroup())));
+    this.watches = new Watches<>(loop, resources.clock(), this, 0);
+  }
+
+  /** Returns the feeds of a node. Thread: any. */
+  public static RoutedFeeds of(NodeResources resources, IntFunction<@Nullable Group> groups) {
+    StaticFeeds own = new StaticFeeds(resources, groups);
+    return new RoutedFeeds(own.loop, resources.clock(), calls(resources, groups), own.watches);
+  }
+
+  /** Returns the calls to the static groups of a node. Thread: any. */
+  public static FeedCalls calls(NodeResources resources, IntFunction<@Nullable Group> groups) {
+    return (key, call) -> {
+      boolean needsCatalog = call.hasList() || !key.name().isEmpty();
+      Group group = needsCatalog ? null : groups.apply(key.id());
+      if (group == null) {
+        return CompletableFuture.failedFuture(
+            new NodeException(
+                Status.INVALID_NODE,
+                needsCatalog
+                    ? "only managed groups have names and types. Use the id of a static group"
+                    : key + " is not open on node " + resources.nodeId()));
+      }
+      return GroupCalls.serve(group, call.build())
+          .whenCompleteAsync((answer, failure) -> {}, resources.loops().callbacks());
+    };
+  }
+
+  @Override
+  public Integer pick(GroupKey group, @Nullable Integer preferred, @Nullable Integer failed) {
+    return self;
+  }
+
+  @Override
+  public @Nullable Integer find(Member node) {
+    return null;
+  }
+
+  @Override
+  public void send(Integer node, GroupRequest poll) {
+    server.received(this, poll);
+  }
+
+  @Override
+  public String trouble() {
+    return "";
+  }
+
+  @Override
+  public boolean isClient() {
+    return false;
+  }
+
+  @Override
+  public void reply(GroupReply reply) {
+    loop.execute(() -> watches.received(self, reply));
+  }
+}

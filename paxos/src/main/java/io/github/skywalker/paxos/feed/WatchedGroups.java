@@ -1,0 +1,35 @@
+package io.github.skywalker.paxos.feed;
+
+import io.github.skywalker.network.requests.Requester;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.proto.FeedPoll;
+import io.github.skywalker.proto.Member;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the replicas for the watches at a node. Thread: any. */
+public interface WatchedGroups {
+  /**
+   * The place of a watch.
+   *
+   * @param replica null if this node cannot serve the watch
+   * @param isGone whether the group no longer exists
+   * @param better a node that serves it better; null if none is known
+   */
+  record Place(@Nullable Group replica, boolean isGone, @Nullable Member better) {
+    /** Returns the place of a static group, which is null if it is not open. */
+    public static Place ofStatic(@Nullable Group group) {
+      return new Place(group, group == null, null);
+    }
+  }
+
+  /** Finds the group of a watch. */
+  Place find(FeedPoll.Watch watch, Requester from);
+
+  /**
+   * Returns a number that grows with each new managed group; -1 if this node would not learn of
+   * one.
+   */
+  default long additions() {
+    return -1;
+  }
+}

@@ -1,0 +1,210 @@
+package io.github.skywalker.paxos.managed;
+
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.machine.Entry;
+import io.github.skywalker.network.feed.FeedCalls;
+import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.paxos.feed.GroupCalls;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.FeedAnswer;
+import io.github.skywalker.proto.FeedCall;
+import io.github.skywalker.proto.FeedStep;
+import io.github.skywalker.proto.KeptReplica;
+import io.github.skywalker.proto.MessageRange;
+import io.github.skywalker.proto.MessageResult;
+import io.github.skywalker.proto.SentMessages;
+import io.github.skywalker.proto.WaitingMessage;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delivers the messages of one group to one name, a batch at a time. Each step follows from the
+ * replica and the catalog, and is harmless if it is repeated or late. Rules O5 to O8.
+ *
+ * <p>Thread: the loop of the heartbeats.
+ */
+final class Courier {
+  private static final int MAX_BATCH = 2_048;
+  private static final int MAX_BATCH_BYTES = 512 << 10;
+
+  /** A target may keep results of this size until the next message. */
+  private static final int IDLE_RESULT_BYTES = 4 << 10;
+
+  private static final int RESULT_OVERHEAD_BYTES = 32;
+  private static final MessageResult NO_GROUP =
+      MessageResult.newBuilder().setOutcome(MessageResult.Outcome.NO_GROUP).build();
+
+  private final ClusterView view;
+  private final CatalogAccess catalog;
+  private final FeedCalls calls;
+  private final Group group;
+  private final String target;
+
+  /** The size of the results that the target keeps. */
+  private int keptBytes;
+
+  Courier(ClusterView view, CatalogAccess catalog, FeedCalls calls, Group group, String target) {
+    this.view = view;
+    this.catalog = catalog;
+    this.calls = calls;
+    this.group = group;
+    this.target = target;
+  }
+
+  /**
+   * Begins the next step; returns null if there is nothing to do.
+   *
+   * @param hasFailed whether the last step has failed. A dead target then gets only one message.
+   */
+  @Nullable CompletableFuture<?> step(boolean hasFailed) {
+    SentMessages sent = group.applier().feed().sent().first(target, hasFailed ? 1 : MAX_BATCH);
+    CatalogGroup own = view.catalog().group(group.id());
+    if (sent == null || own == null) {
+      return null;
+    }
+    if (!sent.hasBound()) {
+      return findTarget(sent);
+    }
+    // Read first, since a recovery adds its group first.
+    boolean isDeleted = view.catalog().isDeleted(sent.getBound());
+    CatalogGroup present = view.catalog().successor(sent.getBound(), target);
+    if (present != null && present.getId() != sent.getBound()) {
+      return followRecovery(own, sent, present.getId());
+    }
+    if (isDeleted) {
+      return bind(FeedStep.Bind.newBuilder().setFrom(sent.getBound()));
+    }
+    if (sent.getWaitingCount() > 0) {
+      return deliver(own, sent);
+    }
+    if (keptBytes > IDLE_RESULT_BYTES) {
+      keptBytes = 0;
+      return confirm(own, sent, sent.getBound());
+    }
+    return null;
+  }
+
+  private CompletableFuture<?> findTarget(SentMessages sent) {
+    long abandoned = Math.min(sent.getAbandoned() - sent.getAnswered(), sent.getWaitingCount());
+    if (abandoned > 0) {
+      return answer(sent, 0, Collections.nCopies((int) abandoned, NO_GROUP));
+    }
+    CatalogGroup known = view.catalog().group(target);
+    if (known != null) {
+      return bind(FeedStep.Bind.newBuilder().setTo(known.getId()));
+    }
+    return catalog
+        .catchUp()
+        .thenCompose(
+            current ->
+                view.catalog().group(target) != null
+                    ? CompletableFuture.completedFuture(null)
+                    : answer(sent, 0, Collections.nCopies(sent.getWaitingCount(), NO_GROUP)));
+  }
+
+  /**
+   * The new group first learns which messages the former one has answered, to record its losses.
+   */
+  private CompletableFuture<?> followRecovery(CatalogGroup own, SentMessages sent, int successor) {
+    return confirm(own, sent, successor)
+        .thenCompose(
+            told -> bind(FeedStep.Bind.newBuilder().setFrom(sent.getBound()).setTo(successor)));
+  }
+
+  /** Tells a group the messages whose replies the sender has executed. */
+  private CompletableFuture<?> confirm(CatalogGroup own, SentMessages sent, int to) {
+    return CompletableFuture.allOf(
+        sent.getStreamsList().stream()
+            .map(
+                stream ->
+                    call(
+                        to,
+                        FeedCall.Delivery.newBuilder().setName(own.getName()).setAnswered(stream)))
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  private CompletableFuture<?> deliver(CatalogGroup own, SentMessages sent) {
+    int sender = senderOf(own, sent.getWaiting(0));
+    MessageRange answered =
+        sent.getStreamsList().stream()
+            .filter(stream -> stream.getSender() == sender)
+            .findFirst()
+            .orElseGet(
+                () ->
+                    MessageRange.newBuilder()
+                        .setSender(sender)
+                        .setAfter(sent.getAnswered())
+                        .setUpTo(sent.getAnswered())
+                        .build());
+    FeedCall.Delivery.Builder batch =
+        FeedCall.Delivery.newBuilder().setName(own.getName()).setAnswered(answered);
+    int bytes = 0;
+    for (WaitingMessage message : sent.getWaitingList()) {
+      bytes += message.getCommand().size();
+      if (bytes > MAX_BATCH_BYTES || (sender != own.getId() && senderOf(own, message) != sender)) {
+        break;
+      }
+      batch.addCommands(message.getCommand());
+    }
+    return call(sent.getBound(), batch)
+        .thenCompose(
+            results -> {
+              keptBytes =
+                  results.getSerializedSize() + RESULT_OVERHEAD_BYTES * results.getResultsCount();
+              return answer(sent, sender, results.getResultsList());
+            });
+  }
+
+  /** Returns the id that a group had when it sent a message. Rule O8. */
+  static int senderOf(CatalogGroup own, WaitingMessage message) {
+    int sender = own.getId();
+    for (KeptReplica former :
+        own.getCopiedList().stream()
+            .sorted(Comparator.comparingInt(KeptReplica::getGroup).reversed())
+            .toList()) {
+      if (message.getInstance() > former.getUpTo()) {
+        break;
+      }
+      sender = former.getGroup();
+    }
+    return sender;
+  }
+
+  private CompletableFuture<FeedAnswer> call(int to, FeedCall.Delivery.Builder delivery) {
+    return calls.call(GroupKey.of(to), FeedCall.newBuilder().setDeliver(delivery));
+  }
+
+  private CompletableFuture<Void> bind(FeedStep.Bind.Builder change) {
+    return GroupCalls.propose(
+        group,
+        Entry.TOMBSTONE,
+        List.of(FeedStep.newBuilder().setBind(change.setTarget(target)).build()));
+  }
+
+  /** Proposes the results of the first waiting messages. */
+  private CompletableFuture<Void> answer(
+      SentMessages sent, int sender, List<MessageResult> results) {
+    if (results.isEmpty()) {
+      return CompletableFuture.failedFuture(
+          new NodeException(Status.CANCELLED, "the target has executed no message"));
+    }
+    FeedStep.Answer.Builder next = FeedStep.Answer.newBuilder().setTarget(target).setSender(sender);
+    if (sent.hasBound()) {
+      next.setBound(sent.getBound());
+    }
+    List<FeedStep> steps = new ArrayList<>();
+    for (int i = 0; i < results.size(); i++) {
+      next.setNumber(sent.getAnswered() + i + 1)
+          .setInstance(sent.getWaiting(i).getInstance())
+          .setResult(results.get(i));
+      steps.add(FeedStep.newBuilder().setAnswer(next).build());
+    }
+    return GroupCalls.propose(group, group.applier().machineFeed().machineId(), steps);
+  }
+}

@@ -1,0 +1,124 @@
+package io.github.skywalker.paxos.managed;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.network.requests.Requester;
+import io.github.skywalker.paxos.feed.GroupCalls;
+import io.github.skywalker.paxos.feed.WatchServer;
+import io.github.skywalker.paxos.feed.WatchedGroups;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.proto.FeedAnswer;
+import io.github.skywalker.proto.FeedCall;
+import io.github.skywalker.proto.FeedPoll;
+import io.github.skywalker.proto.GroupRequest;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Serves the feeds of managed groups: finds them in the catalog, and checks the rights of clients.
+ * Thread: any.
+ */
+final class FeedRequests implements WatchedGroups {
+  private static final int PAGE_GROUPS = 500;
+
+  /** Subscribers leave a replica whose machine has not returned for this time. */
+  private static final long BLOCKED_NANOS = 2_000_000_000;
+
+  final WatchServer watches;
+  private final ClusterView view;
+  private final boolean allowsClients;
+
+  FeedRequests(NodeResources resources, ClusterView view) {
+    this.view = view;
+    this.allowsClients = resources.options().managed().orElseThrow().clientsMaySubscribe();
+    this.watches = new WatchServer(resources, this);
+  }
+
+  /** Serves a call, and returns the encoded answer. The catalog serves listings. */
+  CompletableFuture<byte[]> call(
+      Requester from, GroupRequest request, CatalogGroup row, Group group) {
+    FeedCall call = parse(request);
+    if (call.hasList() && group.id() == Catalog.GROUP) {
+      return group
+          .reads()
+          .libraryBarrier(null)
+          .thenApply(applied -> list(call.getList()).toByteArray());
+    }
+    if (from.isClient() && (!allowsClients || call.hasDeliver())) {
+      throw new IllegalArgumentException(
+          allowsClients ? "only groups send messages" : WatchServer.NOT_ALLOWED);
+    }
+    if (call.hasDeliver() && !view.hasFormat4()) {
+      return CompletableFuture.failedFuture(
+          new NodeException(Status.UNAVAILABLE, "messages need format 4. Finalize the upgrade"));
+    }
+    return GroupCalls.serve(group, call)
+        .thenApply(answer -> answer.toBuilder().setGroup(listed(row)).build().toByteArray());
+  }
+
+  private static FeedCall parse(GroupRequest request) {
+    try {
+      return FeedCall.parseFrom(request.getValue());
+    } catch (InvalidProtocolBufferException malformed) {
+      throw new IllegalArgumentException("the call cannot be parsed", malformed);
+    }
+  }
+
+  private FeedAnswer list(FeedCall.Listing wanted) {
+    CatalogState state = view.catalog();
+    FeedAnswer.Builder page = FeedAnswer.newBuilder().setAdditions(state.additions());
+    state.groupsFrom(wanted.getFrom()).stream()
+        .filter(
+            row ->
+                row.getId() != Catalog.GROUP
+                    && (wanted.getType().isEmpty() || wanted.getType().equals(row.getType())))
+        .limit(PAGE_GROUPS)
+        .forEach(row -> page.addGroups(listed(row)));
+    return page.build();
+  }
+
+  private static FeedAnswer.Listed listed(CatalogGroup row) {
+    return FeedAnswer.Listed.newBuilder()
+        .setId(row.getId())
+        .setName(row.getName())
+        .setType(row.getType())
+        .build();
+  }
+
+  @Override
+  public long additions() {
+    Group catalog = view.local(Catalog.GROUP);
+    return catalog != null && view.works(view.self()) && view.reachesMajority(catalog)
+        ? view.catalog().additions()
+        : -1;
+  }
+
+  @Override
+  public Place find(FeedPoll.Watch watch, Requester from) {
+    CatalogState state = view.catalog();
+    int id = watch.getGroup();
+    if (watch.getName().isEmpty() && !state.isManaged(id)) {
+      return from instanceof RequestServer.LocalRequester
+          ? Place.ofStatic(view.local(id))
+          : new Place(null, false, null);
+    }
+    boolean isDeleted = state.isDeleted(id); // Read first, since a recovery adds its group first.
+    CatalogGroup row = state.successor(id, watch.getName());
+    if (row == null) {
+      return new Place(null, isDeleted, null);
+    }
+    Group group = view.local(row.getId());
+    boolean serves =
+        group != null
+            && view.serves(row.getId())
+            && view.reachesMajority(group)
+            && group.applier().blockedNanos() < BLOCKED_NANOS;
+    int better = serves ? view.leader(row) : view.otherServer(row, 0, (int) watch.getId());
+    CatalogNode node = better == view.self() ? null : state.node(better);
+    return new Place(serves ? group : null, false, node == null ? null : node.getMember());
+  }
+}

@@ -1,0 +1,292 @@
+package io.github.skywalker.paxos;
+
+import static io.github.skywalker.paxos.ManagedCluster.text;
+import static io.github.skywalker.paxos.TestCluster.bytes;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.github.skywalker.api.ControlResult;
+import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.Feed;
+import io.github.skywalker.api.FeedEvent;
+import io.github.skywalker.api.FeedException;
+import io.github.skywalker.api.FeedException.Reason;
+import io.github.skywalker.api.FeedPosition;
+import io.github.skywalker.api.FeedSubscription;
+import io.github.skywalker.api.Feeds;
+import io.github.skywalker.api.GroupFeed;
+import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.client.Client;
+import io.github.skywalker.paxos.backup.ClusterBackup;
+import io.github.skywalker.util.FreePorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Feeds and messages with real threads, sockets and files. */
+class FeedTest {
+  @TempDir Path directory;
+  private ManagedCluster cluster;
+  private Client client;
+
+  private static final class Received {
+    final BlockingQueue<FeedEvent> events = new LinkedBlockingQueue<>();
+    final FeedSubscription subscription;
+
+    Received(Feed feed) throws Exception {
+      subscription = feed.listen(events::add);
+      subscription.started().get(30, SECONDS);
+    }
+
+    FeedEvent next() throws InterruptedException {
+      FeedEvent next = events.poll(30, SECONDS);
+      assertNotNull(next, () -> "no event; " + subscription.ended());
+      return next;
+    }
+
+    void expect(List<String> keys) throws InterruptedException {
+      for (String key : keys) {
+        assertEquals(key, text(next().key()));
+      }
+    }
+  }
+
+  private void start(int nodes, boolean allowsClients) throws IOException {
+    cluster = new ManagedCluster(directory, nodes);
+    cluster.managedOptions =
+        managed ->
+            managed
+                .clientsMaySubscribe(allowsClients)
+                .groupType(
+                    EchoMachine.TYPE,
+                    group ->
+                        group
+                            .machine(new EchoMachine())
+                            .keptInstances(0)
+                            .maxElectionDelay(Duration.ofMillis(100)));
+    cluster.startFirst(nodes);
+    client = Client.builder(cluster.address(0)).timeout(Duration.ofSeconds(30)).connect();
+  }
+
+  @AfterEach
+  void close() {
+    if (client != null) {
+      client.close();
+    }
+    if (cluster != null) {
+      cluster.close();
+    }
+  }
+
+  private int create(String name, int replicas) {
+    return cluster.catalog(0).createGroup(name, EchoMachine.TYPE, replicas).join();
+  }
+
+  private static List<String> numbered(String pattern, int from, int to) {
+    return IntStream.rangeClosed(from, to)
+        .mapToObj(i -> pattern.replace("#", Integer.toString(i)))
+        .toList();
+  }
+
+  private List<String> propose(String group, List<String> commands) {
+    for (var result :
+        commands.stream().map(each -> client.group(group).propose(bytes(each))).toList()) {
+      assertEquals(Status.OK, result.join().status());
+    }
+    return commands;
+  }
+
+  private static Reason endOf(FeedSubscription subscription) {
+    Throwable failure =
+        assertThrows(ExecutionException.class, () -> subscription.ended().get(30, SECONDS));
+    return assertInstanceOf(FeedException.class, failure.getCause()).reason();
+  }
+
+  private static Reason endOf(Feed feed) {
+    return endOf(feed.listen(event -> {}));
+  }
+
+  @Test
+  void eventsAndMessagesContinueWhileEachNodeLoadsACheckpoint() throws Exception {
+    start(3, true);
+    List<Integer> groups = List.of(create("a", 3), create("b", 3));
+    Received replies = new Received(client.feeds().group("a"));
+    Received messages = new Received(client.feeds().group("b"));
+    for (int place = 0; place < 3; place++) {
+      int first = 100 * place + 1;
+      propose("a", numbered("b<m#", first, first + 49));
+      cluster.stop(place);
+      propose("a", numbered("b<m#", first + 50, first + 99));
+      for (int group : groups) {
+        for (int other = 1; other <= 2; other++) {
+          ClusterBackup.checkpoint(cluster.node((place + other) % 3), group).join();
+        }
+      }
+      cluster.start(place).ready().get(30, SECONDS);
+    }
+    messages.expect(numbered("m# from a", 1, 300));
+    replies.expect(numbered("m# EXECUTED #", 1, 300));
+    for (int place = 0; place < 3; place++) {
+      new Received(cluster.node(place).feeds().group("b").fromOldest())
+          .expect(numbered("m# from a", 1, 300));
+    }
+    assertEquals(Map.of(), client.feeds().group("a").status().join().unanswered());
+  }
+
+  @Test
+  void aConsumerHoldsEventsBackAndOtherSubscribersLearnThatTheyFellBehind() throws Exception {
+    start(1, true);
+    int group = create("a", 1);
+    GroupFeed feed = client.feeds().group("a");
+    propose("a", List.of("early"));
+    GroupFeed.Answer read = feed.query(new byte[0], ReadConsistency.LINEARIZABLE).join();
+    assertEquals("1", text(read.value()));
+    feed.commit("index", FeedPosition.parse(read.position().toString())).join();
+    List<String> later = propose("a", numbered("e#", 1, 2_000));
+    cluster.node(0).control().local().checkpoint(group).join();
+    cluster.stop(0);
+    cluster.start(0);
+    new Received(feed.forConsumer("index")).expect(later);
+    new Received(feed.after(read.position()).withPrefix(bytes("e200")))
+        .expect(List.of("e200", "e2000"));
+
+    FeedPosition newest = feed.status().join().newest();
+    feed.commit("index", newest).join();
+    feed.commit("index", read.position()).join();
+    assertEquals(Map.of("index", newest), feed.status().join().consumers());
+    assertEquals(Reason.FELL_BEHIND, endOf(feed.after(read.position())));
+    assertEquals(Reason.HISTORY_CHANGED, endOf(feed.after(new FeedPosition(newest.number(), 7))));
+    FeedPosition beyond = new FeedPosition(newest.number() + 1, 7);
+    assertEquals(Reason.HISTORY_CHANGED, endOf(feed.after(beyond)));
+    assertEquals(
+        Status.CONFLICT,
+        ControlResult.ofFailure(
+                assertThrows(CompletionException.class, feed.commit("index", beyond)::join))
+            .status());
+  }
+
+  @Test
+  void aTypeCoversLaterGroupsAndRepliesTellTheFateOfATarget() throws Exception {
+    start(1, true);
+    create("a", 1);
+    cluster.catalog(0).createGroup("plain", ManagedCluster.TYPE, 1).join();
+    propose("a", List.of("early"));
+    Received all = new Received(client.feeds().type(EchoMachine.TYPE));
+    propose("a", List.of("b<one"));
+    all.expect(List.of("one NO_GROUP"));
+    propose("a", List.of("plain<two"));
+    all.expect(List.of("two NOT_EXECUTED"));
+    for (int round = 0; round < 2; round++) {
+      cluster.node(0).propose(create("b", 1), bytes("first")).join();
+      all.expect(List.of("first"));
+      Received single = new Received(client.feeds().group("b"));
+      cluster.catalog(0).deleteGroup("b").join();
+      assertEquals(Reason.NO_GROUP, endOf(single.subscription));
+    }
+    assertEquals(
+        List.of("a", "plain"),
+        client.feeds().groups().join().stream().map(Feeds.Listed::name).toList());
+    assertEquals(Reason.REFUSED, endOf(client.feeds().group("plain")));
+    client.close();
+    assertEquals(Reason.CLOSED, endOf(all.subscription));
+  }
+
+  @Test
+  void aBlockedSubscriberDelaysNoOtherAndMissesNothing() throws Exception {
+    start(1, true);
+    create("a", 1);
+    Feed feed = client.feeds().group("a").forConsumer("slow");
+    CountDownLatch gate = new CountDownLatch(1);
+    BlockingQueue<String> slow = new LinkedBlockingQueue<>();
+    feed.listen(
+            event -> {
+              gate.await();
+              slow.add(text(event.key()));
+            })
+        .started()
+        .join();
+    Received fast = new Received(feed);
+    List<String> large = propose("a", numbered("#" + "x".repeat(50_000), 1, 60));
+    fast.expect(large);
+    gate.countDown();
+    for (String key : large) {
+      assertEquals(key, slow.poll(30, SECONDS));
+    }
+  }
+
+  @Test
+  void clientsNeedThePermission() throws Exception {
+    start(1, false);
+    assertEquals(Reason.REFUSED, endOf(client.feeds().type(EchoMachine.TYPE)));
+    create("a", 1);
+    assertEquals(Reason.REFUSED, endOf(client.feeds().group("a").after(FeedPosition.START)));
+    new Received(cluster.node(0).feeds().group("a")).expect(propose("a", List.of("for nodes")));
+  }
+
+  @Test
+  void aStaticMachineThatStoresItsOwnStateKeepsItsEventsOverRestarts() throws Exception {
+    EchoMachine durable =
+        new EchoMachine() {
+          private long upTo;
+
+          @Override
+          public byte[] execute(Execution execution) {
+            upTo = execution.instance();
+            return super.execute(execution);
+          }
+
+          @Override
+          public long executedUpTo() {
+            return upTo;
+          }
+
+          @Override
+          public void discardStoredState() {
+            count = 0;
+          }
+        };
+    Member self = new Member(1, "127.0.0.1", FreePorts.find());
+    NodeOptions options =
+        NodeOptions.builder()
+            .self(self)
+            .dataDirectory(directory)
+            .segmentBytes(4 << 20)
+            .diskReserveBytes(0)
+            .group(
+                GroupOptions.builder(0)
+                    .foundingMembers(List.of(self))
+                    .useMaster(false)
+                    .machine(durable)
+                    .build())
+            .build();
+    for (int start = 1; start <= 4; start++) {
+      try (Node node = PaxosNode.start(options)) {
+        assertEquals(
+            Integer.toString(start), text(node.propose(0, bytes("e" + start)).join().output()));
+        new Received(node.feeds().group(0).fromOldest()).expect(numbered("e#", 1, start));
+        if (start == 2) {
+          node.control().local().checkpoint(0).join();
+        }
+      }
+    }
+  }
+}
