@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.machine.feed.FeedState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,7 +27,14 @@ class CaptureTest {
     Error first = new AssertionError("first");
     RuntimeException second = new IllegalStateException("second");
     Capture capture =
-        Capture.of(1, List.of(machine(1, first), machine(2, second), machine(3, null)), null);
+        Capture.of(
+            1,
+            List.of(
+                machine(1, first),
+                machine(2, second),
+                machine(3, null, new FeedState(null).capture())),
+            null,
+            new FeedState(null).capture());
 
     assertSame(first, assertThrows(AssertionError.class, capture::close));
     assertArrayEquals(new Throwable[] {second}, first.getSuppressed());
@@ -42,7 +50,10 @@ class CaptureTest {
     List<StateMachine> machines =
         List.of(machine(1, atClosing), machine(2, null), machine(3, failure));
 
-    assertSame(failure, assertThrows(IOException.class, () -> Capture.of(1, machines, null)));
+    assertSame(
+        failure,
+        assertThrows(
+            IOException.class, () -> Capture.of(1, machines, null, new FeedState(null).capture())));
     assertArrayEquals(new Throwable[] {atClosing}, failure.getSuppressed());
     assertEquals(List.of(1, 2), closed);
   }
