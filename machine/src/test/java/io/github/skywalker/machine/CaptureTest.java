@@ -29,10 +29,7 @@ class CaptureTest {
     Capture capture =
         Capture.of(
             1,
-            List.of(
-                machine(1, first),
-                machine(2, second),
-                machine(3, null, new FeedState(null).capture())),
+            List.of(machine(1, first), machine(2, second), machine(3, null)),
             null,
             new FeedState(null).capture());
 
