@@ -14,9 +14,9 @@ import java.util.random.RandomGenerator;
  * with simulated disks, clocks and network. Nodes crash, restart, lose power, pause and are cut
  * off, and disks and machines are slow. A seed determines the commands and the faults.
  *
- * <p>After each instance, all replicas must have the same {@link StateMachine#stateDigest} and
- * outputs. After the run, all commands are executed again on other machines, which also load a
- * checkpoint, and must give the same answers to queries.
+ * <p>After each instance, all replicas must have the same {@link StateMachine#stateDigest},
+ * outputs, events and messages. After the run, all commands are executed again on other machines,
+ * which also load a checkpoint, and must give the same answers to queries.
  *
  * <p>A run uses only the calling thread.
  */
@@ -61,6 +61,8 @@ public final class Simulation {
         result.figures().getOrDefault(Experiment.QUERIES, 0L),
         result.figures().getOrDefault(Experiment.MOVES, 0L),
         result.figures().getOrDefault(Experiment.ROLLBACKS, 0L),
-        result.figures().getOrDefault(Experiment.NEW_COMMANDS, 0L));
+        result.figures().getOrDefault(Experiment.NEW_COMMANDS, 0L),
+        result.figures().getOrDefault(Experiment.EVENTS, 0L),
+        result.figures().getOrDefault(Experiment.MESSAGES, 0L));
   }
 }

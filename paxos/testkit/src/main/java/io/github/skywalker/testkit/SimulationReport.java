@@ -15,6 +15,8 @@ import java.util.List;
  * @param moves how often a managed group has changed its members
  * @param rollbacks how often a node has returned from the new release to the old one
  * @param newCommands the number of executed commands that only the new release knows
+ * @param events the number of events that the groups have emitted
+ * @param messages the number of messages between groups that their targets have executed
  */
 public record SimulationReport(
     long seed,
@@ -25,15 +27,17 @@ public record SimulationReport(
     long queries,
     long moves,
     long rollbacks,
-    long newCommands) {
+    long newCommands,
+    long events,
+    long messages) {
 
-  /** Creates the report of a run without queries, moves and a new release. */
+  /** Creates the report of a run without queries, moves, a feed and a new release. */
   public SimulationReport(
       long seed,
       long executions,
       long checkpointsLoaded,
       List<String> unchecked,
       List<String> trace) {
-    this(seed, executions, checkpointsLoaded, unchecked, trace, 0, 0, 0, 0);
+    this(seed, executions, checkpointsLoaded, unchecked, trace, 0, 0, 0, 0, 0, 0);
   }
 }

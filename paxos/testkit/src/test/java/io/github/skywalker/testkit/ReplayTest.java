@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.FailedCommand;
+import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Member;
@@ -281,6 +282,56 @@ class ReplayTest {
       assertFailsLikeTheNode(replay, machine);
     }
     assertEquals(before, contentOf(data()));
+  }
+
+  /** Sends each command to its own group, and notes the messages and replies too. */
+  static class Echoes extends Notes {
+    @Override
+    public Optional<FeedOptions> feedOptions() {
+      return Optional.of(FeedOptions.DEFAULT);
+    }
+
+    @Override
+    public Object execute(Execution execution) {
+      byte[] command = execution.copyValue();
+      execution.effects().emit(command, new byte[20_000]);
+      String note =
+          execution
+              .reply()
+              .map(reply -> "reply " + new String(reply.output(), UTF_8))
+              .or(() -> execution.sender().map(sender -> "message of " + sender))
+              .orElseGet(() -> "sent " + execution.effects().send("echoes", command));
+      notes.add(note);
+      return command;
+    }
+  }
+
+  @Test
+  void messagesAndRepliesContinueAfterTheCheckpoint(@TempDir Path data) throws IOException {
+    String address = "127.0.0.1:" + FreePorts.find();
+    Echoes live = new Echoes();
+    ManagedOptions managed =
+        ManagedOptions.builder()
+            .address(address)
+            .join(address)
+            .groupType("echoes", group -> group.machine(live))
+            .build();
+    int group;
+    try (Node node = PaxosNode.start(small(data).managed(managed).build())) {
+      node.ready().join();
+      group = node.control().catalog().createGroup("echoes", "echoes", 1).join();
+      propose(node, group, "a", ProposeOptions.DEFAULT);
+      Await.seconds(30).until(() -> live.notes.contains("reply a"));
+      node.control().local().checkpoint(group).join();
+      propose(node, group, "b", ProposeOptions.DEFAULT);
+      Await.seconds(30).until(() -> live.notes.contains("reply b"));
+    }
+    Echoes machine = new Echoes();
+    try (Replay replay = Replay.ofDataDirectory(data, group, machine)) {
+      assertEquals(List.of("sent true", "message of echoes", "reply a"), machine.notes);
+      replay.run();
+    }
+    assertEquals(live.notes, machine.notes);
   }
 
   @Test

@@ -25,6 +25,17 @@ public record CommandText(@Nullable Function<byte[], String> ofCommand) {
     return ofCommand == null ? ofBytes(command) : ofCommand.apply(command.clone());
   }
 
+  /** The text of a command, a message or a reply. */
+  String of(MachineCall.Command command) {
+    return command
+        .reply()
+        .map(
+            reply ->
+                "reply " + reply.outcome() + " of " + reply.target() + " to " + of(reply.command()))
+        .orElseGet(
+            () -> of(command.bytes()) + command.sender().map(name -> " from " + name).orElse(""));
+  }
+
   /**
    * The text of the commands of a call.
    *
@@ -41,7 +52,7 @@ public record CommandText(@Nullable Function<byte[], String> ofCommand) {
     int rest = commands.size() - most;
     return commands.stream()
         .limit(most)
-        .map(each -> of(each.bytes()))
+        .map(this::of)
         .collect(Collectors.joining(", ", "", rest > 0 ? " and " + rest + " more" : ""));
   }
 

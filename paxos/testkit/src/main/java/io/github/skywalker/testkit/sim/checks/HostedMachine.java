@@ -1,7 +1,9 @@
 package io.github.skywalker.testkit.sim.checks;
 
 import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.StateMachine;
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A user's machine on a simulated node. After each call, its state and outputs are compared with
  * those of the other nodes. A {@link RecordingMachine} or {@link CountingMachine} beside it checks
- * the order of the calls, and provides the outputs that the node gets.
+ * the order of the proposals, and provides the outputs that the node gets for them.
  */
 @NullMarked
 public final class HostedMachine implements QueryMachine {
@@ -139,7 +141,34 @@ public final class HostedMachine implements QueryMachine {
 
   @Override
   public void wakeUp(Instant time) throws Exception {
-    make(new MachineCall(group, all.appliedUpTo(host, group) + 1, time, true, List.of(), 0));
+    wakeUp(time, Effects.NONE);
+  }
+
+  @Override
+  public void wakeUp(Instant time, Effects effects) throws Exception {
+    int version =
+        effects.equals(Effects.NONE) ? 0 : feedOptions().map(FeedOptions::sinceVersion).orElse(0);
+    make(
+        new MachineCall(group, all.appliedUpTo(host, group) + 1, time, true, List.of(), version),
+        effects);
+  }
+
+  @Override
+  public Optional<FeedOptions> feedOptions() {
+    return machine.feedOptions();
+  }
+
+  @Override
+  public void discardStoredState() throws IOException {
+    heldUpTo = 0;
+    trace.event(nodeId, "discards its stored state");
+    try {
+      machine.discardStoredState();
+      states.loaded(node, 0, ReplicaStates.digestOf(machine), "after discardStoredState", "");
+    } catch (Throwable thrown) {
+      failed(judge, node, "discardStoredState", thrown);
+      throw thrown instanceof IOException known ? known : new IOException(thrown);
+    }
   }
 
   @Override
@@ -150,20 +179,25 @@ public final class HostedMachine implements QueryMachine {
   @Override
   @SuppressWarnings("NullAway") // does not see the annotation of the elements in another module
   public @Nullable Object[] executeAll(List<Execution> executions) throws Exception {
-    @Nullable Object[] recorded = recorder.executeAll(executions);
+    List<Execution> proposals = executions.stream().filter(MachineCall::isProposal).toList();
+    @Nullable Object[] recorded =
+        proposals.isEmpty() ? new Object[0] : recorder.executeAll(proposals);
     MachineCall call = MachineCall.of(executions);
-    List<@Nullable Object> outputs = make(call);
-    for (int i = 0; i < outputs.size(); i++) {
-      all.executed(
-          new HostedMachines.Key(group, machineId()),
-          Payload.operation(executions.get(i).value()),
-          call.commands().get(i).bytes(),
-          outputs.get(i));
+    @Nullable Object[] outputs = make(call, executions.get(0).effects()).toArray();
+    for (int i = 0, proposal = 0; i < outputs.length; i++) {
+      if (MachineCall.isProposal(executions.get(i))) {
+        all.executed(
+            new HostedMachines.Key(group, machineId()),
+            Payload.operation(executions.get(i).value()),
+            call.commands().get(i).bytes(),
+            outputs[i]);
+        outputs[i] = recorded[proposal++];
+      }
     }
-    return recorded;
+    return outputs;
   }
 
-  private List<@Nullable Object> make(MachineCall call) throws Exception {
+  private List<@Nullable Object> make(MachineCall call, Effects ofNode) throws Exception {
     if (call.isWakeUp()) {
       trace.event(nodeId, "wakes up at %s", call.time());
     } else {
@@ -171,9 +205,10 @@ public final class HostedMachine implements QueryMachine {
       String version = call.version() == 0 ? "" : " in version " + call.version();
       trace.event(nodeId, "executes instance %d%s: %s", call.instance(), version, commands);
     }
+    CallEffects effects = CallEffects.passingTo(ofNode);
     List<@Nullable Object> outputs;
     try {
-      outputs = call.make(machine, (byte) nodeId);
+      outputs = call.make(machine, (byte) nodeId, effects);
     } catch (Throwable thrown) {
       String commands = text.of(call, ReplicaStates.MAX_COMMANDS);
       failed(
@@ -185,7 +220,7 @@ public final class HostedMachine implements QueryMachine {
       throw thrown;
     }
     heldUpTo = call.instance();
-    states.called(node, call, outputs, digest());
+    states.called(node, call, outputs, effects, digest());
     return outputs;
   }
 

@@ -205,7 +205,9 @@ public final class HostedMachines implements AutoCloseable {
           "after a restart with the state of instance " + durableUpTo,
           "");
     }
-    StateMachine recorder = recorders.create(key.machine(), durableUpTo);
+    // A machine with a feed loads a checkpoint or discards its state.
+    StateMachine recorder =
+        recorders.create(key.machine(), machine.feedOptions().isPresent() ? 0 : durableUpTo);
     return new HostedMachine(host, replica, key.group(), machine, durableUpTo, recorder, this);
   }
 
@@ -243,6 +245,7 @@ public final class HostedMachines implements AutoCloseable {
   /** Adds the numbers that the report of the run shows. */
   public void count(Figures figures) {
     figures.add(Experiment.EXECUTIONS, outputs.size());
+    states.values().forEach(each -> each.count(figures));
     outputs.forEach(
         (proposal, output) -> {
           if (releasesById(proposal.key().machine()).isNew(output.command())) {

@@ -1,6 +1,8 @@
 package io.github.skywalker.testkit.sim.checks;
 
+import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.testkit.sim.world.Payload;
 import java.nio.ByteBuffer;
@@ -8,6 +10,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -18,20 +21,33 @@ import org.jspecify.annotations.Nullable;
  * @param isWakeUp whether the method is {@link StateMachine#wakeUp}; otherwise, it is {@link
  *     StateMachine#executeAll}
  * @param commands the commands of the instance for this machine
- * @param version the {@link Execution#version} of the commands; 0 if there are none
+ * @param version the {@link Execution#version} of the commands. Of a wake-up, the first version
+ *     with a feed if the group has reached it, and otherwise 0.
  */
 @NullMarked
 record MachineCall(
     int group, long instance, Instant time, boolean isWakeUp, List<Command> commands, int version) {
 
-  /** A user's command, and the node that has proposed it. */
-  record Command(int origin, byte[] bytes, boolean isDiskFull) {}
+  /** A user's command, a message or a reply, with the fields of its {@link Execution}. */
+  record Command(
+      int origin,
+      byte[] bytes,
+      boolean isDiskFull,
+      Optional<String> sender,
+      Optional<MessageReply> reply) {}
+
+  /** Whether a client of the simulator has proposed the value, which is then a {@link Payload}. */
+  static boolean isProposal(Execution execution) {
+    return execution.sender().isEmpty() && execution.reply().isEmpty();
+  }
 
   /** The call for executions whose values carry a user's commands. */
   static MachineCall of(List<Execution> executions) {
     List<Command> commands = new ArrayList<>();
     for (Execution each : executions) {
-      commands.add(new Command(each.origin(), Payload.command(each.value()), each.isDiskFull()));
+      byte[] bytes = isProposal(each) ? Payload.command(each.value()) : each.copyValue();
+      commands.add(
+          new Command(each.origin(), bytes, each.isDiskFull(), each.sender(), each.reply()));
     }
     Execution first = executions.get(0);
     return new MachineCall(
@@ -49,9 +65,27 @@ record MachineCall(
    *
    * @param filler the value that replaces each byte
    */
-  List<@Nullable Object> make(StateMachine machine, byte filler) throws Exception {
+  List<@Nullable Object> make(StateMachine machine, byte filler, CallEffects effects)
+      throws Exception {
+    boolean isBeforeFeed =
+        machine.feedOptions().filter(feed -> version < feed.sinceVersion()).isPresent();
+    try {
+      return call(machine, filler, isBeforeFeed ? Effects.NONE : effects);
+    } finally {
+      effects.end();
+    }
+  }
+
+  /** A machine may change the arrays of a reply. */
+  private static MessageReply copyOf(MessageReply reply) {
+    return new MessageReply(
+        reply.target(), reply.command().clone(), reply.outcome(), reply.output().clone());
+  }
+
+  private List<@Nullable Object> call(StateMachine machine, byte filler, Effects effects)
+      throws Exception {
     if (isWakeUp) {
-      machine.wakeUp(time);
+      machine.wakeUp(time, effects);
       return List.of();
     }
     List<byte[]> values = new ArrayList<>();
@@ -62,7 +96,16 @@ record MachineCall(
       ByteBuffer view = ByteBuffer.wrap(value).asReadOnlyBuffer();
       executions.add(
           new Execution(
-              group, instance, command.origin(), view, time, version, command.isDiskFull()));
+              group,
+              instance,
+              command.origin(),
+              view,
+              time,
+              version,
+              command.isDiskFull(),
+              effects,
+              command.sender(),
+              command.reply().map(MachineCall::copyOf)));
     }
     @Nullable Object[] outputs = machine.executeAll(executions);
     values.forEach(value -> Arrays.fill(value, filler));
@@ -71,8 +114,9 @@ record MachineCall(
           "executeAll returned " + outputs.length + " outputs for " + commands.size() + " values");
     }
     List<@Nullable Object> list = new ArrayList<>();
-    for (@Nullable Object output : outputs) {
-      list.add(output);
+    for (int i = 0; i < outputs.length; i++) {
+      // A node ignores the output for a reply.
+      list.add(commands.get(i).reply().isPresent() ? null : outputs[i]);
     }
     return list;
   }

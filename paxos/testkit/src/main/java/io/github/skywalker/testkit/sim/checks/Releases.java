@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
@@ -97,7 +98,8 @@ public final class Releases {
               last.instance() + 1 + calls.size(),
               last.time(),
               false,
-              List.of(new MachineCall.Command(1, command, false)),
+              List.of(
+                  new MachineCall.Command(1, command, false, Optional.empty(), Optional.empty())),
               subject.version()));
     }
     return calls;
@@ -143,6 +145,15 @@ public final class Releases {
             + call.version()
             + ". In this version, the new release must have the same outputs and digests as the old"
             + " one.";
+  }
+
+  /** Explains why two replicas have different events or messages in a call. */
+  String explainEffects(MachineCall call, ReplicaName one, ReplicaName other) {
+    return one.release() == other.release()
+        ? ""
+        : explainDifference(call, one, other)
+            + "\n"
+            + "  A release that adds a feed must name its new version in FeedOptions.sinceVersion.";
   }
 
   /** Explains why a release fails with a checkpoint, which a release has written. */

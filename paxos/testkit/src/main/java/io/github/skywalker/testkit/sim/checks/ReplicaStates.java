@@ -2,6 +2,8 @@ package io.github.skywalker.testkit.sim.checks;
 
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.testkit.sim.world.Experiment;
+import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Judge;
 import java.lang.reflect.Method;
 import java.time.Instant;
@@ -26,6 +28,7 @@ public final class ReplicaStates {
 
   public static final String EQUAL_STATES = "equal states";
   public static final String EQUAL_OUTPUTS = "equal outputs";
+  public static final String EQUAL_EFFECTS = "equal effects";
   public static final String EQUAL_ANSWERS = "equal answers";
 
   /** The largest number of commands in a message. */
@@ -41,6 +44,7 @@ public final class ReplicaStates {
       MachineCall call,
       ReplicaName replica,
       List<@Nullable Object> outputs,
+      CallEffects effects,
       byte @Nullable [] digest) {}
 
   private final int group;
@@ -81,6 +85,18 @@ public final class ReplicaStates {
     return new ArrayList<>(results.values());
   }
 
+  /** Adds the numbers of events and executed messages. */
+  void count(Figures figures) {
+    for (Result each : results.values()) {
+      figures.add(
+          Experiment.EVENTS,
+          each.effects().kept().stream().filter(effect -> !effect.isMessage()).count());
+      figures.add(
+          Experiment.MESSAGES,
+          each.call().commands().stream().filter(command -> command.sender().isPresent()).count());
+    }
+  }
+
   /** The instance of the last call on any replica; 0 if there was none. */
   public long lastInstance() {
     return results.isEmpty() ? 0 : results.lastEntry().getValue().call().instance();
@@ -105,6 +121,7 @@ public final class ReplicaStates {
               new MachineCall(group, 0, Instant.EPOCH, false, List.of(), 0),
               replica,
               List.of(),
+              CallEffects.withoutNode(),
               digest);
     }
     compareStates(initial, replica, digest, "before the first command", "");
@@ -115,10 +132,11 @@ public final class ReplicaStates {
       ReplicaName replica,
       MachineCall call,
       List<@Nullable Object> outputs,
+      CallEffects effects,
       byte @Nullable [] digest) {
     Result expected = results.get(call.order());
     if (expected == null) {
-      results.put(call.order(), new Result(call, replica, outputs, digest));
+      results.put(call.order(), new Result(call, replica, outputs, effects, digest));
       return;
     }
     for (int i = 0; i < outputs.size(); i++) {
@@ -128,7 +146,7 @@ public final class ReplicaStates {
             "%s%s",
             difference(
                 replica + " returns another output than " + expected.replica() + after(call),
-                text.of(call.commands().get(i).bytes()),
+                text.of(call.commands().get(i)),
                 expected.replica(),
                 text.ofOutput(expected.outputs().get(i)),
                 replica,
@@ -137,6 +155,7 @@ public final class ReplicaStates {
         return;
       }
     }
+    compareEffects(expected, replica, effects.kept());
     compareStates(
         expected,
         replica,
@@ -201,6 +220,30 @@ public final class ReplicaStates {
 
   private String at(long instance) {
     return " at instance " + instance + (group == 0 ? "" : " of group " + group);
+  }
+
+  private void compareEffects(
+      Result expected, ReplicaName replica, List<CallEffects.Effect> effects) {
+    List<CallEffects.Effect> first = expected.effects().kept();
+    int at = Arrays.mismatch(first.toArray(), effects.toArray());
+    if (at >= 0) {
+      MachineCall call = expected.call();
+      judge.fail(
+          EQUAL_EFFECTS,
+          "%s%s",
+          difference(
+              replica + " has other events or messages than " + expected.replica() + after(call),
+              text.of(call, MAX_COMMANDS),
+              expected.replica(),
+              textAt(first, at),
+              replica,
+              textAt(effects, at)),
+          releases.explainEffects(call, expected.replica(), replica));
+    }
+  }
+
+  private static String textAt(List<CallEffects.Effect> effects, int index) {
+    return index < effects.size() ? effects.get(index).toString() : "no further event or message";
   }
 
   private void compareStates(

@@ -90,7 +90,8 @@ public final class SecondRun {
             () -> {
               StateMachine machine = create(replica, id);
               call(replica, machine, states, shared);
-              calls.forEach(call -> make(replica, machine, branch, call));
+              calls.forEach(
+                  call -> make(replica, machine, branch, call, CallEffects.withoutNode()));
             });
         closeAll();
       }
@@ -179,19 +180,23 @@ public final class SecondRun {
       if (judge.hasFailed()) {
         return;
       }
-      make(replica, machine, states, each.call());
+      make(replica, machine, states, each.call(), each.effects().forRepetition());
       ask(replica, machine, states, each.call().order());
     }
   }
 
   private void make(
-      ReplicaName replica, StateMachine machine, ReplicaStates states, MachineCall call) {
+      ReplicaName replica,
+      StateMachine machine,
+      ReplicaStates states,
+      MachineCall call,
+      CallEffects effects) {
     if (judge.hasFailed()) {
       return;
     }
     try {
-      List<@Nullable Object> outputs = call.make(machine, (byte) -1);
-      states.called(replica, call, outputs, ReplicaStates.digestOf(machine));
+      List<@Nullable Object> outputs = call.make(machine, (byte) -1, effects);
+      states.called(replica, call, outputs, effects, ReplicaStates.digestOf(machine));
     } catch (Exception | Error thrown) {
       String during =
           "a call of the machine (" + hosted.text.of(call, ReplicaStates.MAX_COMMANDS) + ")";

@@ -30,6 +30,7 @@ public final class ExperimentRunner {
       Set.of(
           ReplicaStates.EQUAL_STATES,
           ReplicaStates.EQUAL_OUTPUTS,
+          ReplicaStates.EQUAL_EFFECTS,
           ReplicaStates.EQUAL_ANSWERS,
           HostedMachine.NO_EXCEPTION,
           HostedMachines.CHECKED_OUTPUTS);

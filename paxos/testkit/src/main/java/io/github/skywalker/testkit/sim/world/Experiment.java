@@ -39,6 +39,8 @@ public record Experiment(
   public static final String QUERIES = "questions answered";
   public static final String MOVES = "replicas moved";
   public static final String ROLLBACKS = "releases rolled back";
+  public static final String EVENTS = "events emitted";
+  public static final String MESSAGES = "messages executed";
   public static final String NEW_COMMANDS = "new commands executed";
 
   /** The largest command in bytes. */
