@@ -98,10 +98,10 @@ public final class FeedState {
     return consumers.get(name);
   }
 
-  /** Adds a consumer if it is new, and there is room. */
+  /** Adds a consumer before the oldest event, if it is new and there is room. */
   public void register(ConsumerPosition consumer) {
     if (!consumers.containsKey(consumer.getName())) {
-      commit(consumer);
+      commit(consumer.toBuilder().setPosition(events.oldest()).build());
     }
   }
 

@@ -77,7 +77,7 @@ class EventLogTest {
     emit(500);
     assertEquals(500, all(feed).size());
     emit(500);
-    assertEquals(18_000, feed.status().bytes(), 2_000);
+    assertEquals(18_000, (double) feed.status().bytes(), 2_000);
     assertNull(feed.events().blockAfter(0));
   }
 
@@ -129,5 +129,12 @@ class EventLogTest {
     emit(1);
     assertTrue(Files.size(directory.resolve("groups/1/feed/1")) > 0);
     assertEquals(51, all(feed).size());
+  }
+
+  @Test
+  void aNewConsumerBeginsAtTheEventsThatAreKeptWhenItsEntryIsExecuted() throws IOException {
+    emit(500);
+    feed.register(ConsumerPosition.newBuilder().setName("late").build());
+    assertEquals(feed.events().oldest(), feed.consumer("late"));
   }
 }

@@ -111,8 +111,7 @@ public final class GroupCalls {
     return read(ReadConsistency.LINEARIZABLE, () -> feed.consumer(name) != null)
         .thenCompose(
             exists -> {
-              ConsumerPosition.Builder first =
-                  ConsumerPosition.newBuilder().setName(name).setPosition(feed.events().oldest());
+              ConsumerPosition.Builder first = ConsumerPosition.newBuilder().setName(name);
               return exists
                   ? CompletableFuture.completedFuture(consumer(name))
                   : change(FeedStep.newBuilder().setRegister(first), () -> consumer(name));
