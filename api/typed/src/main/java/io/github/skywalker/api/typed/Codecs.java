@@ -3,6 +3,7 @@ package io.github.skywalker.api.typed;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
@@ -131,6 +132,39 @@ public final class Codecs<C, Q, R> {
       failure.initCause(invalid);
       throw failure;
     }
+  }
+
+  /**
+   * Returns the command of a message that was sent with {@link #command}.
+   *
+   * @throws IOException if it was encoded with other codecs. In a machine, that halts the group.
+   */
+  public C commandOf(MessageReply reply) throws IOException {
+    try {
+      return commands.decode(reply.command());
+    } catch (RuntimeException invalid) { // A refusal by the codec would drop the reply silently.
+      throw new IOException(
+          "The command for "
+              + reply.target()
+              + " cannot be decoded; use the codecs that have encoded it",
+          invalid);
+    }
+  }
+
+  /**
+   * Returns whether the target of a message, a machine with these codecs, has accepted its command.
+   *
+   * @return {@code NEVER} if the command was refused or not executed, so that the sender can undo
+   *     its own part. {@code UNKNOWN} if the output is lost, or has neither prefix of these codecs.
+   */
+  public Status.Fate fateOf(MessageReply reply) {
+    if (reply.outcome() != MessageReply.Outcome.EXECUTED) {
+      return reply.outcome().fate() == Status.Fate.NEVER ? Status.Fate.NEVER : Status.Fate.UNKNOWN;
+    }
+    if (startsWith(reply.output(), refusalPrefix)) {
+      return Status.Fate.NEVER;
+    }
+    return startsWith(reply.output(), resultPrefix) ? Status.Fate.APPLIED : Status.Fate.UNKNOWN;
   }
 
   private static NodeException notTyped() {

@@ -1,0 +1,56 @@
+package io.github.skywalker.api.typed;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.github.skywalker.api.MessageReply;
+import io.github.skywalker.api.MessageReply.Outcome;
+import io.github.skywalker.api.Status.Fate;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+/** Reads the replies to messages with {@link Codecs}. */
+class MessageRepliesTest {
+  private static final Codecs<String, String, String> CODECS =
+      new Codecs<>(Codec.text(), Codec.text(), Codec.text());
+
+  private static MessageReply reply(Outcome outcome, byte... output) {
+    return new MessageReply("north", CODECS.command("pay"), outcome, output);
+  }
+
+  @Test
+  void aRefusalCountsLikeACommandThatWasNotExecuted() {
+    assertEquals(Fate.APPLIED, CODECS.fateOf(reply(Outcome.EXECUTED, CODECS.encodeResult("paid"))));
+    byte[] refusal = CODECS.encodeRefusal(new RefusedException("no"));
+    assertEquals(Fate.NEVER, CODECS.fateOf(reply(Outcome.EXECUTED, refusal)));
+    assertEquals(Fate.NEVER, CODECS.fateOf(reply(Outcome.NO_GROUP)));
+    assertEquals(Fate.NEVER, CODECS.fateOf(reply(Outcome.NOT_EXECUTED)));
+  }
+
+  @Test
+  void anOutputThatIsLostOrForeignMayHaveBeenARefusal() {
+    assertEquals(Fate.UNKNOWN, CODECS.fateOf(reply(Outcome.OUTPUT_LOST)));
+    assertEquals(Fate.UNKNOWN, CODECS.fateOf(reply(Outcome.TARGET_DELETED)));
+    assertEquals(Fate.UNKNOWN, CODECS.fateOf(reply(Outcome.EXECUTED, (byte) 7)));
+  }
+
+  @Test
+  void aCommandThatCannotBeDecodedIsNoRefusal() throws IOException {
+    Codec<String> refusing =
+        new Codec<>() {
+          @Override
+          public byte[] encode(String value) {
+            return new byte[0];
+          }
+
+          @Override
+          public String decode(byte[] bytes) {
+            throw new RefusedException("unknown command");
+          }
+        };
+    var others = new Codecs<>(refusing, refusing, refusing);
+    MessageReply reply = reply(Outcome.NO_GROUP);
+    assertEquals("pay", CODECS.commandOf(reply));
+    assertThrows(IOException.class, () -> others.commandOf(reply));
+  }
+}
