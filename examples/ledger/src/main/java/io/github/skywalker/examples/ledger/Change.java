@@ -6,6 +6,7 @@ sealed interface Change {
 
   record Deposit(String account, long amount) implements Change {}
 
+  /** The target is an account of the same tenant, or {@code TENANT/ACCOUNT}. */
   record Transfer(String from, String to, long amount) implements Change {}
 
   /** Gives equal shares of an amount to all other accounts. The remainder stays at its source. */

@@ -1,9 +1,14 @@
 package io.github.skywalker.examples.ledger;
 
 import static io.github.skywalker.examples.ledger.TextFormat.CODECS;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.github.skywalker.api.Feed;
+import io.github.skywalker.api.FeedEvent;
+import io.github.skywalker.api.GroupFeed;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.api.typed.RefusedException;
 import io.github.skywalker.client.Client;
@@ -77,7 +82,7 @@ final class Main {
 
   @Command(
       mixinStandardHelpOptions = true,
-      description = "Moves an amount between two accounts.",
+      description = "Moves an amount between two accounts. TO may be TENANT/ACCOUNT.",
       footer = {"Example:", "  ledger transfer acme alice bob 30"})
   int transfer(
       @Mixin Tenant tenant,
@@ -85,7 +90,9 @@ final class Main {
       @Parameters(index = "2", paramLabel = "TO") String to,
       @Parameters(index = "3", paramLabel = "AMOUNT") long amount)
       throws IOException {
-    return propose(tenant, new Change.Transfer(from, to, amount));
+    ProposeOptions how =
+        ProposeOptions.DEFAULT.withRequiredVersion(to.contains("/") ? Ledger.FEED_VERSION : 0);
+    return propose(tenant, new Change.Transfer(from, to, amount), how);
   }
 
   @Command(
@@ -118,6 +125,39 @@ final class Main {
       return fail(REFUSED, TextFormat.REFUSED + refusal.getMessage());
     } catch (CompletionException failed) {
       return fail(REFUSED, "No balance: " + Objects.requireNonNull(failed.getCause()).getMessage());
+    }
+  }
+
+  @Command(
+      mixinStandardHelpOptions = true,
+      description = "Prints one balance or all, and then each change.")
+  int watch(
+      @Mixin Tenant tenant,
+      @Parameters(index = "1", paramLabel = "ACCOUNT", defaultValue = "") String account)
+      throws IOException {
+    try (Client client = Client.connect(tenant.nodes)) {
+      GroupFeed feed = client.feeds().group(tenant.name);
+      Question question = account.isEmpty() ? new Question.All() : new Question.One(account);
+      GroupFeed.Answer now =
+          feed.query(CODECS.query(question), ReadConsistency.LINEARIZABLE).join();
+      print(CODECS.result(now.value()));
+      Feed changes = feed.after(now.position()).withPrefix(account.getBytes(UTF_8));
+      changes.listen(event -> printEvent(event, account)).ended().join();
+      return 0;
+    } catch (RefusedException refusal) {
+      return fail(REFUSED, TextFormat.REFUSED + refusal.getMessage());
+    } catch (CompletionException failed) {
+      return fail(
+          REFUSED, "Cannot watch: " + Objects.requireNonNull(failed.getCause()).getMessage());
+    }
+  }
+
+  private void printEvent(FeedEvent event, String account) throws IOException {
+    if (account.isEmpty() || account.equals(new String(event.key(), UTF_8))) {
+      spec.commandLine().getOut().println(new String(event.value(), UTF_8));
+    }
+    if (System.out.checkError()) {
+      throw new IOException("the output is closed");
     }
   }
 
@@ -163,7 +203,7 @@ final class Main {
   }
 
   private void print(List<Balance> balances) {
-    TextFormat.writeBalances(balances).lines().forEach(spec.commandLine().getOut()::println);
+    balances.stream().map(TextFormat::line).forEach(spec.commandLine().getOut()::println);
   }
 
   private int fail(int exitCode, String message) {

@@ -10,7 +10,7 @@ import picocli.CommandLine.TypeConversionException;
  * for each release, and needs no such class.
  */
 enum Release {
-  /** Lacks the command {@code split}, and limits the number of accounts. */
+  /** Lacks the command {@code split} and the feed, and limits the number of accounts. */
   FIRST("1.0", 0),
 
   /** Adds {@code split}, with a deliberate bug: it throws if a tenant has only one account. */

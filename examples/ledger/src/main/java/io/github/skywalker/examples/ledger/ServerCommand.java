@@ -91,6 +91,7 @@ final class ServerCommand implements Callable<Integer> {
                 "ledger", new RocksGroupType(engine, data.resolve("accounts"), this::configure))
             .replaceAfter(Duration.ofSeconds(replaceAfter))
             .maxClients(MAX_CLIENTS)
+            .clientsMaySubscribe(true)
             .build();
     Node node = PaxosNode.start(options.managed(managed).build());
     return lifetime.run(

@@ -92,16 +92,24 @@ final class TextFormat {
     return text.isEmpty() ? new Question.All() : new Question.One(text);
   }
 
-  static String writeBalances(List<Balance> balances) {
-    return balances.stream()
-        .map(balance -> balance.account() + " " + balance.amount() + "\n")
-        .collect(Collectors.joining());
+  static String line(Balance balance) {
+    String outgoing = balance.outgoing() == 0 ? "" : " outgoing " + balance.outgoing();
+    return balance.account() + " " + balance.amount() + outgoing;
+  }
+
+  private static String writeBalances(List<Balance> balances) {
+    return balances.stream().map(balance -> line(balance) + "\n").collect(Collectors.joining());
   }
 
   private static List<Balance> readBalances(String text) {
     return text.lines()
-        .map(line -> line.split(" ", 2))
-        .map(words -> new Balance(words[0], Long.parseLong(words[1])))
+        .map(line -> line.split(" ", 4))
+        .map(
+            words ->
+                new Balance(
+                    words[0],
+                    Long.parseLong(words[1]),
+                    words.length > 2 ? Long.parseLong(words[3]) : 0))
         .toList();
   }
 }

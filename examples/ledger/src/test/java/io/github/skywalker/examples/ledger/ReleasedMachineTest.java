@@ -84,7 +84,7 @@ final class ReleasedMachineTest {
 
   /** In ISO 8859-1, the umlaut is malformed UTF-8. */
   private String name() {
-    return any("a", "a", "B", "B", "_.-", "n" + random.nextInt(200), "", "ü", "a 1");
+    return any("a", "a", "B", "B", "_.-", "n" + random.nextInt(200), "", "ü", "a 1", "t/a");
   }
 
   private String any(String... texts) {

@@ -1,10 +1,12 @@
 package io.github.skywalker.examples.ledger;
 
 import static io.github.skywalker.examples.ledger.TextFormat.CODECS;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.FeedSubscription;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.api.typed.RefusedException;
@@ -25,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -90,17 +93,42 @@ final class UpgradeTest {
           .until(this::node3HasCheckpoint);
       await(3, "GET", "/health/ready");
       assertThrows(RefusedException.class, () -> open(acme, 10_000, 10_001));
+      assertThrows(RefusedException.class, () -> transferToNobody(acme));
 
       restart(3, Jvm.CLASS_PATH);
       operate("finalize-upgrade");
       awaitNewVersion(acme);
       checkpointAndDeposit(acme);
+      assertRefundIsWatched(client);
       assertEquals(
           "more 0",
           run(released, Main.class, "open", "acme", "more", "--nodes=" + address(1)).strip());
     }
     nodes.close();
     restoreAndGrow();
+  }
+
+  private static void transferToNobody(RemoteGroup tenant) {
+    byte[] transfer = CODECS.command(new Change.Transfer("a0", "nobody/a0", 1));
+    assertEquals(1, CODECS.result(tenant.propose(transfer).join()).get(0).outgoing());
+  }
+
+  /** The feed begins with version 1, so its first event is the last deposit. */
+  private void assertRefundIsWatched(Client client) {
+    List<String> events = new CopyOnWriteArrayList<>();
+    transferToNobody(client.group("acme"));
+    FeedSubscription watch =
+        client
+            .feeds()
+            .group("acme")
+            .fromOldest()
+            .listen(event -> events.add(new String(event.value(), UTF_8)));
+    try (watch) {
+      Await.slowly(PATIENCE_SECONDS, "the refund").until(() -> events.size() >= 3);
+    }
+    assertEquals(
+        List.of("a0 " + deposited, "a0 " + (deposited - 1) + " outgoing 1", "a0 " + deposited),
+        events);
   }
 
   private void restoreAndGrow() throws Exception {
@@ -157,7 +185,7 @@ final class UpgradeTest {
 
   private void deposit(RemoteGroup tenant) {
     assertEquals(
-        List.of(new Balance("a0", ++deposited)),
+        List.of(new Balance("a0", ++deposited, 0)),
         CODECS.result(tenant.propose(CODECS.command(new Change.Deposit("a0", 1))).join()));
   }
 

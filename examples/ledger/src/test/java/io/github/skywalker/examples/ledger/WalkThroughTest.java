@@ -8,6 +8,7 @@ import io.github.skywalker.examples.service.cli.LaunchCommand;
 import io.github.skywalker.examples.service.cluster.AdminPages;
 import io.github.skywalker.util.Await;
 import io.github.skywalker.util.FreePorts;
+import io.github.skywalker.util.Jvm;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -45,7 +47,8 @@ final class WalkThroughTest {
 
   /** The commands that a reader repeats until the cluster has settled. */
   private static final Pattern REPEATED =
-      Pattern.compile("skywalker (zones|placement|versions|failed-command).*");
+      Pattern.compile(
+          "skywalker (zones|placement|versions|failed-command).*|ledger balance (birch|cedar)");
 
   @TempDir Path directory;
 
@@ -55,6 +58,8 @@ final class WalkThroughTest {
               .flatMap(i -> IntStream.of(i, i + AdminPages.PORT_OFFSET))
               .toArray());
   private Process cluster;
+
+  private final List<Process> watches = new ArrayList<>();
 
   /** The number of characters in the first terminal that were compared. */
   private int compared;
@@ -69,6 +74,9 @@ final class WalkThroughTest {
 
   @AfterEach
   void stopTheNodes() throws InterruptedException {
+    for (Process watch : watches) {
+      watch.destroyForcibly().waitFor();
+    }
     if (cluster != null) {
       cluster.destroy();
       cluster.waitFor();
@@ -91,6 +99,10 @@ final class WalkThroughTest {
     }
     assertEquals(List.of("Create tenants", "Add a node", "Kill a node", "Drain a node"), counted);
 
+    checkWatches(page);
+
+    assertRefused("ledger watch nobody", "nobody");
+    assertRefused("ledger watch acme carol", "there is no account carol");
     assertRefused("ledger open nobody alice", "nobody");
     assertRefused("ledger balance nobody", "nobody");
     assertRefused("ledger balance acme carol", "there is no account carol");
@@ -118,6 +130,45 @@ final class WalkThroughTest {
     assertEquals(0, cluster.waitFor());
   }
 
+  /** The watch of the page has run during all moves, the kill and the drain. */
+  private void checkWatches(String page) throws Exception {
+    String all = "ledger watch birch";
+    String shown = "carol 100\n" + page.split("```text\n", -1)[1].split("```", -1)[0];
+    String one = "ledger watch birch carol";
+    type("$", one, "carol 60\n");
+    type("$", "ledger open birch caroline", "caroline 0\n");
+    type("$", "ledger transfer birch carol birch/caroline 1", "carol 59 outgoing 1\n");
+    awaitWatched(all, shown + "caroline 0\ncarol 59 outgoing 1\ncaroline 1\ncarol 59\n");
+    awaitWatched(one, "carol 60\ncarol 59 outgoing 1\ncarol 59\n");
+
+    assertEquals(0, run("skywalker delete-group birch --yes").exitCode());
+    for (Process watch : watches) {
+      assertTrue(watch.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS));
+      assertEquals(1, watch.exitValue());
+    }
+  }
+
+  private void startWatch(String line) throws IOException {
+    List<String> words = List.of((line + " --nodes=" + addressOf(1)).split(" ", -1));
+    watches.add(
+        Jvm.of(Main.class)
+            .arguments(words.subList(1, words.size()))
+            .builder()
+            .redirectOutput(directory.resolve(line).toFile())
+            .redirectError(directory.resolve(line + " errors").toFile())
+            .start());
+  }
+
+  private void awaitWatched(String line, String expected) {
+    Await.slowly(PATIENCE_SECONDS, line)
+        .untilAsserted(
+            () ->
+                assertEquals(
+                    expected,
+                    Files.readString(directory.resolve(line)),
+                    Files.readString(directory.resolve(line + " errors"))));
+  }
+
   private void follow(String text) throws Exception {
     for (MatchResult step : STEP.matcher(text).results().toList()) {
       type(step.group(1), step.group(2), step.group(3));
@@ -137,6 +188,9 @@ final class WalkThroughTest {
     if (line.startsWith("ledger cluster")) {
       startCluster(line);
       awaitInFirstTerminal(expected);
+    } else if (line.startsWith("ledger watch")) {
+      startWatch(line);
+      awaitWatched(line, expected);
     } else if (prompt.equals(">")) {
       cluster.getOutputStream().write((line + "\n").getBytes(UTF_8));
       cluster.getOutputStream().flush();
