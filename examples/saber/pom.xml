@@ -110,6 +110,12 @@
       <version>${kafka.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- For the relay of the manual, which is tested with this broker. -->
+    <dependency>
+      <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-client</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The classes that read ZooKeeper's data directory need these two. -->
     <dependency>
       <groupId>io.dropwizard.metrics</groupId>

@@ -35,7 +35,7 @@ import scala.Option;
 @Tag("extended")
 class KafkaTest {
 
-  private static final List<String> JAVA_OPTIONS =
+  static final List<String> JAVA_OPTIONS =
       List.of("-Xmx128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
   private static final int RECORDS = 50;
 
@@ -85,18 +85,21 @@ class KafkaTest {
   }
 
   private void startBroker(int id, ProcessCluster saber) {
+    KafkaServer broker = newBroker(id, ports.get(id), saber, directory);
+    brokers.add(broker);
+    broker.startup();
+  }
+
+  static KafkaServer newBroker(int id, int port, ProcessCluster saber, Path directory) {
     Properties settings = new Properties();
     settings.put("broker.id", Integer.toString(id));
     settings.put("zookeeper.connect", saber.connectString() + "/kafka");
     settings.put("zookeeper.session.timeout.ms", "40000");
-    settings.put("listeners", "PLAINTEXT://127.0.0.1:" + ports.get(id));
+    settings.put("listeners", "PLAINTEXT://127.0.0.1:" + port);
     settings.put("log.dirs", directory.resolve("broker-" + id).toString());
     settings.put("log.cleaner.enable", "false");
     settings.put("auto.create.topics.enable", "false");
-    KafkaServer broker =
-        new KafkaServer(KafkaConfig.fromProps(settings), Time.SYSTEM, Option.empty(), false);
-    brokers.add(broker);
-    broker.startup();
+    return new KafkaServer(KafkaConfig.fromProps(settings), Time.SYSTEM, Option.empty(), false);
   }
 
   private void stop(KafkaServer broker) {
