@@ -116,5 +116,14 @@
         <peers.systems>etcd,rheakv</peers.systems>
       </properties>
     </profile>
+    <!-- Compares the change feed with the watch of etcd. -->
+    <profile>
+      <id>feed</id>
+      <properties>
+        <jraft.version>${rheakv.version}</jraft.version>
+        <peers.command>store feed</peers.command>
+        <peers.systems>etcd</peers.systems>
+      </properties>
+    </profile>
   </profiles>
 </project>

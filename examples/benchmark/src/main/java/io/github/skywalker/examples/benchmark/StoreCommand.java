@@ -3,24 +3,22 @@ package io.github.skywalker.examples.benchmark;
 import io.github.skywalker.examples.benchmark.limit.LimitMeter;
 import io.github.skywalker.examples.benchmark.store.CheckpointBenchmark;
 import io.github.skywalker.examples.benchmark.store.DataSet;
+import io.github.skywalker.examples.benchmark.store.FeedComparison;
 import io.github.skywalker.examples.benchmark.store.OverwriteBenchmark;
+import io.github.skywalker.examples.benchmark.store.RemoteFeedStore;
 import io.github.skywalker.examples.benchmark.store.RemoteStore;
 import io.github.skywalker.examples.benchmark.store.StoreComparison;
-import io.github.skywalker.examples.benchmark.system.ChildProcess;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The command {@code store}. */
@@ -180,36 +178,7 @@ final class StoreCommand {
               defaultValue = "10",
               description = "number of turns of each store; default ${DEFAULT-VALUE}")
           int rounds,
-      @Option(
-              names = "--data",
-              paramLabel = "DIR",
-              defaultValue = "benchmark-data",
-              description = "directory on the disk to measure; default ${DEFAULT-VALUE}")
-          Path data,
-      @Option(
-              names = "--java-options",
-              paramLabel = "OPTIONS",
-              defaultValue = "-Xms768m -Xmx768m -XX:+AlwaysPreTouch",
-              description = "options for all JVMs, separated by spaces; default ${DEFAULT-VALUE}")
-          String javaOptions,
-      @Option(
-              names = "--etcd",
-              paramLabel = "FILE",
-              defaultValue = "etcd",
-              description =
-                  "the program of etcd, as a path or a name on the PATH; default ${DEFAULT-VALUE}")
-          String etcd,
-      @Option(
-              names = "--peer",
-              paramLabel = "STORE",
-              split = ",",
-              description = "other stores: etcd, rheakv")
-          @Nullable List<String> peers,
-      @Option(
-              names = "--peer-class-path",
-              paramLabel = "PATH",
-              description = "test class path of the module peers")
-          @Nullable String peerClassPath)
+      @Mixin StorePrograms stores)
       throws IOException {
     if (duration.isZero()) {
       throw new IllegalArgumentException("--duration must be above 0");
@@ -221,35 +190,69 @@ final class StoreCommand {
             warmup,
             duration,
             positive("--rounds", rounds));
-    List<String> options = new ArrayList<>(List.of(javaOptions.split(" ", -1)));
-    options.removeIf(String::isEmpty);
-    options.add("--add-opens=java.base/java.lang=ALL-UNNAMED"); // for the serializer of RheaKV
-    options.add("-D" + ETCD + "=" + etcd);
-    Map<String, List<String>> programs = new LinkedHashMap<>();
-    programs.put("skywalker", program(ChildProcess.java(), options, RemoteStore.class.getName()));
-    for (String peer : peers == null ? List.<String>of() : peers) {
-      String main = mainClassOf(peer);
-      if (peerClassPath == null) {
-        throw new IllegalArgumentException("--peer needs --peer-class-path");
-      }
-      programs.put(peer, program(ChildProcess.java(peerClassPath), options, main));
-    }
-    LimitMeter.checkIsDisk(Files.createDirectories(data));
-    return measure(data, directory -> comparison.run(programs, directory.toAbsolutePath(), out));
+    Map<String, List<String>> programs =
+        stores.commands(RemoteStore.class, Map.of("etcd", "EtcdStore", "rheakv", "RheaStore"));
+    LimitMeter.checkIsDisk(Files.createDirectories(stores.data));
+    return measure(
+        stores.data, directory -> comparison.run(programs, directory.toAbsolutePath(), out));
   }
 
-  private static String mainClassOf(String peer) {
-    return StoreCommand.class.getPackageName()
-        + switch (peer) {
-          case "etcd" -> ".EtcdStore";
-          case "rheakv" -> ".RheaStore";
-          default ->
-              throw new IllegalArgumentException("--peer: expected etcd or rheakv; got " + peer);
-        };
-  }
-
-  private static List<String> program(List<String> java, List<String> options, String main) {
-    return Stream.of(java, options, List.of(main)).flatMap(List::stream).toList();
+  @Command(
+      mixinStandardHelpOptions = true,
+      description =
+          "Measures the change feed beside the watch of etcd, and messages between two groups.")
+  int feed(
+      @Option(
+              names = "--subscribers",
+              paramLabel = "N",
+              defaultValue = "1000",
+              description = "subscribers of the group; default ${DEFAULT-VALUE}")
+          int subscribers,
+      @Option(
+              names = "--connections",
+              paramLabel = "N",
+              defaultValue = "10",
+              description = "connections that the subscribers share; default ${DEFAULT-VALUE}")
+          int connections,
+      @Option(
+              names = "--window",
+              paramLabel = "N",
+              defaultValue = "64",
+              description = "puts in flight; default ${DEFAULT-VALUE}")
+          int window,
+      @Option(
+              names = "--warmup",
+              paramLabel = "TIME",
+              defaultValue = "12s",
+              description = "duration of each load before all rounds; default ${DEFAULT-VALUE}")
+          Duration warmup,
+      @Option(
+              names = "--duration",
+              paramLabel = "TIME",
+              defaultValue = "2s",
+              description = "duration of each turn; default ${DEFAULT-VALUE}")
+          Duration duration,
+      @Option(
+              names = "--rounds",
+              paramLabel = "N",
+              defaultValue = "5",
+              description = "number of turns of each load; default ${DEFAULT-VALUE}")
+          int rounds,
+      @Mixin StorePrograms stores)
+      throws IOException {
+    FeedComparison comparison =
+        new FeedComparison(
+            positive("--subscribers", subscribers),
+            positive("--connections", connections),
+            positive("--window", window),
+            warmup,
+            duration,
+            positive("--rounds", rounds));
+    Map<String, List<String>> programs =
+        stores.commands(RemoteFeedStore.class, Map.of("etcd", "EtcdStore"));
+    LimitMeter.checkIsDisk(Files.createDirectories(stores.data));
+    return measure(
+        stores.data, directory -> comparison.run(programs, directory.toAbsolutePath(), out));
   }
 
   private static int positive(String option, int value) {

@@ -88,7 +88,23 @@ final class StoreCommandTest {
   }
 
   @Test
+  @Tag("long")
+  void subscribersAndASecondGroupGetAllPuts() {
+    assertEquals(
+        0,
+        execute(
+            "store feed --subscribers=4 --connections=2 --warmup=0s --duration=100ms --rounds=1"
+                + " --java-options=-XX:TieredStopAtLevel=1"),
+        err::toString);
+    assertPrinted("median +skywalker steady +[1-9]");
+    assertPrinted("median +skywalker messages +[1-9]");
+  }
+
+  @Test
   void wrongOptionsAreNamed() {
+    assertRefused("store feed --subscribers=0", "--subscribers must be at least 1; got 0");
+    assertRefused("store feed --window=10000", "--window must be below 10000; got 10000");
+    assertRefused("store feed --peer=rheakv", "--peer: expected etcd; got rheakv");
     assertRefused("store checkpoints --changes=0", "--changes must be at least 1; got 0");
     assertRefused(
         "store checkpoints --value-bytes=0", "--value-bytes must be between 8 and 500000; got 0");

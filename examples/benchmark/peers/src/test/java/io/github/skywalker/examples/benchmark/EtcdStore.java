@@ -6,8 +6,8 @@ import com.google.protobuf.UnknownFieldSet;
 import io.github.skywalker.examples.benchmark.load.Durations;
 import io.github.skywalker.examples.benchmark.meter.Waiting;
 import io.github.skywalker.examples.benchmark.store.Put;
-import io.github.skywalker.examples.benchmark.store.Store;
 import io.github.skywalker.examples.benchmark.store.StoreWorker;
+import io.github.skywalker.examples.benchmark.store.WatchedStore;
 import io.github.skywalker.examples.benchmark.system.FreePorts;
 import io.github.skywalker.examples.benchmark.system.SystemUnderTest;
 import java.io.Closeable;
@@ -19,10 +19,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
-/**
- * etcd with its default options and a client at the leader, for {@code benchmark store compare}.
- */
-final class EtcdStore implements Store {
+/** etcd with its default options and a client at the leader, for {@code benchmark store}. */
+final class EtcdStore implements WatchedStore {
   // The numbers of fields in the messages of etcd's API.
   private static final int KEY = 1;
   private static final int PUT_VALUE = 2;
@@ -37,6 +35,7 @@ final class EtcdStore implements Store {
   private static final Duration LONGEST_START = Duration.ofMinutes(1);
   private static final Duration POLL = Duration.ofMillis(100);
 
+  private final int leaderPort;
   private final GrpcConnection leader;
 
   private EtcdStore(Path directory, List<Closeable> servers) throws IOException {
@@ -48,7 +47,8 @@ final class EtcdStore implements Store {
       Runtime.getRuntime().addShutdownHook(new Thread(server::destroyForcibly));
       servers.add(() -> server.destroyForcibly().onExit().join());
     }
-    leader = new GrpcConnection(awaitLeader(clientPorts));
+    leaderPort = awaitLeader(clientPorts);
+    leader = new GrpcConnection(leaderPort);
   }
 
   public static void main(String[] arguments) throws IOException {
@@ -129,12 +129,17 @@ final class EtcdStore implements Store {
         .thenApply(range -> bytes(bytes(range, RANGE_ROWS), ROW_VALUE).toByteArray());
   }
 
+  @Override
+  public Watches connect() throws IOException {
+    return new EtcdWatches(new GrpcConnection(leaderPort));
+  }
+
   private static ByteString encode(Put put) {
     return encode(KEY, ByteString.copyFrom(put.key()))
         .concat(encode(PUT_VALUE, ByteString.copyFrom(put.value())));
   }
 
-  private static ByteString encode(int number, ByteString content) {
+  static ByteString encode(int number, ByteString content) {
     return UnknownFieldSet.Field.newBuilder()
         .addLengthDelimited(content)
         .build()

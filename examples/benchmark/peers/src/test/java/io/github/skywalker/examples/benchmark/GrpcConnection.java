@@ -20,14 +20,18 @@ import io.netty.handler.codec.http2.Http2DataFrame;
 import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
 import io.netty.handler.codec.http2.Http2HeadersFrame;
 import io.netty.handler.codec.http2.Http2MultiplexHandler;
+import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2StreamChannelBootstrap;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
-/** Unary gRPC calls on one connection over loopback. Concurrent calls share writes. Thread: any. */
+/** gRPC calls on one connection over loopback. Concurrent calls share writes. Thread: any. */
 final class GrpcConnection implements Closeable {
   static final String HOST = "127.0.0.1";
 
@@ -35,6 +39,9 @@ final class GrpcConnection implements Closeable {
   private static final int PREFIX_BYTES = 1 + Integer.BYTES;
 
   private static final int MAX_COMBINED_FLUSHES = 256;
+
+  /** Large enough that flow control does not slow the server. */
+  private static final int WINDOW_BYTES = 16 << 20;
 
   private final EventLoopGroup loop = new NioEventLoopGroup(1);
   private final Channel connection;
@@ -52,7 +59,10 @@ final class GrpcConnection implements Closeable {
                         .pipeline()
                         .addLast(
                             new FlushConsolidationHandler(MAX_COMBINED_FLUSHES, true),
-                            Http2FrameCodecBuilder.forClient().build(),
+                            Http2FrameCodecBuilder.forClient()
+                                .initialSettings(
+                                    Http2Settings.defaultSettings().initialWindowSize(WINDOW_BYTES))
+                                .build(),
                             new Http2MultiplexHandler(new ChannelInboundHandlerAdapter()));
                   }
                 })
@@ -66,7 +76,16 @@ final class GrpcConnection implements Closeable {
   }
 
   CompletableFuture<ByteString> call(String path, ByteString request) {
-    Call call = new Call(path, request);
+    List<ByteString> answers = new ArrayList<>(1);
+    return open(new Call(path, request, true, answers::add)).thenApply(done -> answers.get(0));
+  }
+
+  /** Sends one request, and passes on each answer. The future completes when the stream ends. */
+  CompletableFuture<Void> stream(String path, ByteString request, Consumer<ByteString> answers) {
+    return open(new Call(path, request, false, answers));
+  }
+
+  private CompletableFuture<Void> open(Call call) {
     var unused =
         new Http2StreamChannelBootstrap(connection)
             .handler(call)
@@ -74,10 +93,10 @@ final class GrpcConnection implements Closeable {
             .addListener(
                 opened -> {
                   if (!opened.isSuccess()) {
-                    call.answer.completeExceptionally(opened.cause());
+                    call.ended.completeExceptionally(opened.cause());
                   }
                 });
-    return call.answer;
+    return call.ended;
   }
 
   @Override
@@ -86,14 +105,18 @@ final class GrpcConnection implements Closeable {
   }
 
   private static final class Call extends SimpleChannelInboundHandler<Object> {
-    private final CompletableFuture<ByteString> answer = new CompletableFuture<>();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final String path;
     private final ByteString request;
+    private final boolean isUnary;
+    private final Consumer<ByteString> answers;
     private ByteString received = ByteString.EMPTY;
 
-    Call(String path, ByteString request) {
+    Call(String path, ByteString request, boolean isUnary, Consumer<ByteString> answers) {
       this.path = path;
       this.request = request;
+      this.isUnary = isUnary;
+      this.answers = answers;
     }
 
     @Override
@@ -111,7 +134,7 @@ final class GrpcConnection implements Closeable {
       ByteBuf body = stream.alloc().buffer(PREFIX_BYTES + request.size());
       body.writeBoolean(false).writeInt(request.size()).writeBytes(request.toByteArray());
       stream
-          .writeAndFlush(new DefaultHttp2DataFrame(body, true))
+          .writeAndFlush(new DefaultHttp2DataFrame(body, isUnary))
           .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
     }
 
@@ -119,19 +142,37 @@ final class GrpcConnection implements Closeable {
     protected void channelRead0(ChannelHandlerContext stream, Object frame) {
       if (frame instanceof Http2DataFrame data) {
         received = received.concat(ByteString.copyFrom(data.content().nioBuffer()));
+        passOnAnswers();
       } else if (frame instanceof Http2HeadersFrame last && last.isEndStream()) {
         if (last.headers().contains("grpc-status", "0")) {
-          answer.complete(received.substring(PREFIX_BYTES));
+          ended.complete(null);
         } else {
-          answer.completeExceptionally(new IOException(path + " has answered " + last.headers()));
+          ended.completeExceptionally(new IOException(path + " has answered " + last.headers()));
         }
       }
     }
 
+    private void passOnAnswers() {
+      while (received.size() >= PREFIX_BYTES) {
+        int end =
+            PREFIX_BYTES + received.substring(1, PREFIX_BYTES).asReadOnlyByteBuffer().getInt();
+        if (received.size() < end) {
+          return;
+        }
+        answers.accept(received.substring(PREFIX_BYTES, end));
+        received = received.substring(end);
+      }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext stream, Throwable cause) {
+      ended.completeExceptionally(cause);
+    }
+
     @Override
     public void channelInactive(ChannelHandlerContext stream) {
-      if (!answer.isDone()) {
-        answer.completeExceptionally(new IOException(path + " has ended without an answer"));
+      if (!ended.isDone()) {
+        ended.completeExceptionally(new IOException(path + " has ended without an answer"));
       }
     }
   }

@@ -10,12 +10,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The library's client for three {@link StoreNode}s, and the program of all four processes. */
-public final class RemoteStore implements Store {
-  private final Client client;
+public class RemoteStore implements Store {
+  final Client client;
   private final RemoteGroup group;
 
   private RemoteStore(Path directory, List<Closeable> servers) throws IOException {
-    List<String> addresses = StoreWorker.startServers(RemoteStore.class, directory, servers);
+    this(StoreWorker.startServers(RemoteStore.class, directory, servers));
+  }
+
+  RemoteStore(List<String> addresses) throws IOException {
     client = Client.connect(addresses.toArray(String[]::new));
     group = client.group(StoreNode.GROUP);
   }
@@ -29,7 +32,7 @@ public final class RemoteStore implements Store {
       throws IOException {
     StoreNode node = new StoreNode(address, addresses, directory);
     if (addresses.indexOf(address) == addresses.size() - 1) {
-      var unused = node.createGroupOrClose(addresses.size());
+      var unused = node.createGroupOrClose(StoreNode.GROUP, addresses.size());
     }
     return node;
   }

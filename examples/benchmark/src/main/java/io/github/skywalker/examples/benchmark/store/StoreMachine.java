@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.Objects;
 
 /** A key-value store. A command sets keys, and a query reads one. */
-final class StoreMachine extends RocksMachine<List<Put>, byte[], byte[]> {
+class StoreMachine extends RocksMachine<List<Put>, byte[], byte[]> {
   static final Codecs<List<Put>, byte[], byte[]> CODECS =
       new Codecs<>(new PutsCodec(), new BytesCodec(), new BytesCodec());
 
-  private static final byte[] EMPTY = {};
+  static final byte[] EMPTY = {};
 
   StoreMachine(RocksDatabase database) {
     super(database, CODECS);

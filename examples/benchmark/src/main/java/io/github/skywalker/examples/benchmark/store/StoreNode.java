@@ -7,6 +7,7 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.examples.benchmark.meter.Waiting;
 import io.github.skywalker.examples.benchmark.system.ManagedNodes;
+import io.github.skywalker.machine.rocksdb.RocksDatabase;
 import io.github.skywalker.machine.rocksdb.RocksEngine;
 import io.github.skywalker.machine.rocksdb.RocksGroupType;
 import io.github.skywalker.paxos.PaxosNode;
@@ -14,6 +15,8 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 
 /** A managed node for a {@link StoreMachine}, with the default options of the library. */
 final class StoreNode implements Closeable {
@@ -23,22 +26,37 @@ final class StoreNode implements Closeable {
   private final Node node;
 
   StoreNode(String address, List<String> founders, Path directory) throws IOException {
+    this(address, founders, directory, Map.of(GROUP, StoreMachine::new));
+  }
+
+  /**
+   * Starts a node with a machine for each name. A name stands for a type, and for its only group.
+   */
+  StoreNode(
+      String address,
+      List<String> founders,
+      Path directory,
+      Map<String, Function<RocksDatabase, StoreMachine>> machines)
+      throws IOException {
     engine = RocksEngine.builder().build();
-    RocksGroupType type =
-        new RocksGroupType(
-            engine,
-            directory.resolve("databases"),
-            (group, database) -> group.machine(new StoreMachine(database)));
-    ManagedOptions managed =
+    ManagedOptions.Builder managed =
         ManagedOptions.builder()
             .address(address)
             .join(founders.toArray(String[]::new))
-            .maxClients(1)
-            .groupType(GROUP, type)
-            .build();
+            .maxClients(1 + FeedComparison.MAX_CONNECTIONS)
+            .clientsMaySubscribe(true);
+    machines.forEach(
+        (name, machine) ->
+            managed.groupType(
+                name,
+                new RocksGroupType(
+                    engine,
+                    directory.resolve("databases").resolve(name),
+                    (group, database) -> group.machine(machine.apply(database)))));
     try {
       node =
-          PaxosNode.start(NodeOptions.builder().managed(managed).dataDirectory(directory).build());
+          PaxosNode.start(
+              NodeOptions.builder().managed(managed.build()).dataDirectory(directory).build());
     } catch (IOException | RuntimeException failed) {
       engine.close();
       throw failed;
@@ -46,15 +64,14 @@ final class StoreNode implements Closeable {
   }
 
   /** Waits for a number of nodes, creates the group on them, and returns its id. */
-  int createGroupOrClose(int replicas) throws IOException {
+  int createGroupOrClose(String name, int replicas) throws IOException {
     try {
       Waiting.result("The start of the node", node.ready());
       Catalog catalog = node.control().catalog();
       ManagedNodes.await(
           "the nodes have not joined",
           () -> catalog.layout().nodes().stream().filter(Layout.Host::isUp).count() == replicas);
-      return Waiting.result(
-          "The creation of the group", catalog.createGroup(GROUP, GROUP, replicas));
+      return Waiting.result("The creation of the group", catalog.createGroup(name, name, replicas));
     } catch (IOException | RuntimeException failed) {
       close();
       throw failed;

@@ -29,7 +29,8 @@ import java.util.stream.Stream;
 
 /**
  * The process with the client of one store in a {@link StoreComparison}. It starts the servers and
- * writes all keys. Then it answers each line with a duration by a load of that length.
+ * writes all keys. Then it answers each line with a duration by a load of that length, and runs the
+ * {@link FeedLoads}.
  */
 public final class StoreWorker implements Target {
   /** The request to read some keys. */
@@ -124,6 +125,9 @@ public final class StoreWorker implements Target {
       data.check(store);
       return ChildProcess.READY;
     }
+    if (line.startsWith(FeedLoads.REQUEST) && store instanceof WatchedStore watched) {
+      return new FeedLoads(watched, data, load.lanes().size()).answer(line);
+    }
     Generator generator = new Generator(this, load);
     long cpuBefore = cpuNanos();
     long begun = System.nanoTime();
@@ -135,7 +139,7 @@ public final class StoreWorker implements Target {
   }
 
   /** Returns the processor time of the client and the servers. */
-  private static long cpuNanos() {
+  static long cpuNanos() {
     ProcessHandle self = ProcessHandle.current();
     return Stream.concat(Stream.of(self), self.children())
         .flatMap(process -> process.info().totalCpuDuration().stream())

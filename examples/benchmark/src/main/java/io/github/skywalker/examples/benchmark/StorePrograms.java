@@ -1,0 +1,87 @@
+package io.github.skywalker.examples.benchmark;
+
+import io.github.skywalker.examples.benchmark.system.ChildProcess;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options for the processes of stores that are compared. */
+final class StorePrograms {
+  @Option(
+      names = "--data",
+      paramLabel = "DIR",
+      defaultValue = "benchmark-data",
+      description = "directory on the disk to measure; default ${DEFAULT-VALUE}")
+  Path data = Path.of("");
+
+  @Option(
+      names = "--java-options",
+      paramLabel = "OPTIONS",
+      defaultValue = "-Xms768m -Xmx768m -XX:+AlwaysPreTouch",
+      description = "options for all JVMs, separated by spaces; default ${DEFAULT-VALUE}")
+  private String javaOptions = "";
+
+  @Option(
+      names = "--etcd",
+      paramLabel = "FILE",
+      defaultValue = "etcd",
+      description =
+          "the program of etcd, as a path or a name on the PATH; default ${DEFAULT-VALUE}")
+  private String etcd = "";
+
+  @Option(
+      names = "--peer",
+      paramLabel = "STORE",
+      split = ",",
+      description = "other stores: etcd; for compare also rheakv")
+  private @Nullable List<String> peers;
+
+  @Option(
+      names = "--peer-class-path",
+      paramLabel = "PATH",
+      description = "test class path of the module peers")
+  private @Nullable String peerClassPath;
+
+  /**
+   * Returns the command that starts each store, by its name. The library comes first.
+   *
+   * @param own the main class for the library
+   * @param known the main classes in the module {@code peers}, by the names of their stores
+   */
+  Map<String, List<String>> commands(Class<?> own, Map<String, String> known) {
+    List<String> options = new ArrayList<>(List.of(javaOptions.split(" ", -1)));
+    options.removeIf(String::isEmpty);
+    options.add("--add-opens=java.base/java.lang=ALL-UNNAMED"); // for the serializer of RheaKV
+    options.add("-D" + StoreCommand.ETCD + "=" + etcd);
+    Map<String, List<String>> programs = new LinkedHashMap<>();
+    programs.put("skywalker", program(ChildProcess.java(), options, own.getName()));
+    for (String peer : peers == null ? List.<String>of() : peers) {
+      String main = known.get(peer);
+      if (main == null) {
+        throw new IllegalArgumentException(
+            "--peer: expected "
+                + String.join(" or ", new TreeSet<>(known.keySet()))
+                + "; got "
+                + peer);
+      }
+      if (peerClassPath == null) {
+        throw new IllegalArgumentException("--peer needs --peer-class-path");
+      }
+      programs.put(
+          peer,
+          program(
+              ChildProcess.java(peerClassPath), options, getClass().getPackageName() + "." + main));
+    }
+    return programs;
+  }
+
+  private static List<String> program(List<String> java, List<String> options, String main) {
+    return Stream.of(java, options, List.of(main)).flatMap(List::stream).toList();
+  }
+}
