@@ -24,6 +24,7 @@ import java.util.TreeMap;
  * @param connections the connections with other nodes
  * @param certificateExpiry the {@link TlsFiles#expiry} of the node; empty without TLS, and in a
  *     {@link NodeReport} from another node
+ * @param feeds the change feeds and messages of the open groups
  */
 public record NodeStatistics(
     Proposals proposals,
@@ -32,7 +33,27 @@ public record NodeStatistics(
     Checkpoints checkpoints,
     List<Queue> queues,
     Connections connections,
-    Optional<Instant> certificateExpiry) {
+    Optional<Instant> certificateExpiry,
+    FeedStatistics feeds) {
+  /** Creates the totals of a node without feeds. */
+  public NodeStatistics(
+      Proposals proposals,
+      Log log,
+      Groups groups,
+      Checkpoints checkpoints,
+      List<Queue> queues,
+      Connections connections,
+      Optional<Instant> certificateExpiry) {
+    this(
+        proposals,
+        log,
+        groups,
+        checkpoints,
+        queues,
+        connections,
+        certificateExpiry,
+        FeedStatistics.NONE);
+  }
 
   /** Creates the totals of a node without TLS. */
   public NodeStatistics(

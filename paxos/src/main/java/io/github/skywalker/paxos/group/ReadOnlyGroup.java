@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.group;
 
+import io.github.skywalker.api.FeedStatus;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Membership;
@@ -9,6 +10,7 @@ import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Version;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -121,6 +123,16 @@ public final class ReadOnlyGroup implements GroupMembers {
 
   public long appliedUpTo() {
     return group.applier().appliedUpTo();
+  }
+
+  /** The state of the feed, as far as this replica has applied the log. */
+  public FeedStatus feed() {
+    return group.applier().feed().status();
+  }
+
+  /** The number of sent messages without a reply, for all targets that have any. */
+  public Map<String, Integer> unansweredMessages() {
+    return group.applier().feed().sent().unanswered();
   }
 
   public int pendingProposals() {

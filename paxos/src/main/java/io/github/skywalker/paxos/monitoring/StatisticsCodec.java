@@ -1,5 +1,9 @@
 package io.github.skywalker.paxos.monitoring;
 
+import com.google.common.collect.Iterables;
+import io.github.skywalker.api.FeedStatistics;
+import io.github.skywalker.api.FeedStatistics.Backlog;
+import io.github.skywalker.api.FeedStatistics.Lag;
 import io.github.skywalker.api.NodeStatistics;
 import io.github.skywalker.api.NodeStatistics.Checkpoints;
 import io.github.skywalker.api.NodeStatistics.Connections;
@@ -10,11 +14,13 @@ import io.github.skywalker.api.NodeStatistics.Proposals;
 import io.github.skywalker.api.NodeStatistics.Queue;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.DurationTotals;
+import io.github.skywalker.proto.FeedTotals;
 import io.github.skywalker.proto.NodeTotals;
 import io.github.skywalker.proto.QueueTotals;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -52,7 +58,8 @@ public final class StatisticsCodec {
             .setIncomingConnections(connections.incoming())
             .setMaxIncomingConnections(connections.maxIncoming())
             .setDroppedMessages(connections.droppedMessages())
-            .setRefused(connections.refused());
+            .setRefused(connections.refused())
+            .setFeeds(write(statistics.feeds()));
     statistics
         .proposals()
         .results()
@@ -64,6 +71,30 @@ public final class StatisticsCodec {
               .setBytes(queue.unit() == Queue.Unit.BYTES)
               .setSize(queue.size())
               .setLimit(queue.limit()));
+    }
+    return out.build();
+  }
+
+  private static FeedTotals write(FeedStatistics feeds) {
+    FeedTotals.Builder out =
+        FeedTotals.newBuilder()
+            .setSizeBytes(feeds.sizeBytes())
+            .setConsumerLag(feeds.consumerLag())
+            .setUnanswered(feeds.unanswered());
+    for (Lag lag : Iterables.limit(feeds.consumers(), FeedStatistics.MAX_REPORTED)) {
+      out.addConsumers(
+          FeedTotals.Lag.newBuilder()
+              .setConsumer(lag.consumer())
+              .setGroup(lag.group())
+              .setEvents(lag.events())
+              .setDeleted(lag.deleted()));
+    }
+    for (Backlog backlog : Iterables.limit(feeds.targets(), FeedStatistics.MAX_REPORTED)) {
+      out.addTargets(
+          FeedTotals.Backlog.newBuilder()
+              .setTarget(backlog.target())
+              .setGroup(backlog.group())
+              .setMessages(backlog.messages()));
     }
     return out.build();
   }
@@ -104,7 +135,24 @@ public final class StatisticsCodec {
             in.getIncomingConnections(),
             in.getMaxIncomingConnections(),
             in.getDroppedMessages(),
-            in.getRefused()));
+            in.getRefused()),
+        Optional.empty(),
+        read(in.getFeeds()));
+  }
+
+  private static FeedStatistics read(FeedTotals in) {
+    return new FeedStatistics(
+        in.getSizeBytes(),
+        in.getConsumerLag(),
+        in.getUnanswered(),
+        in.getConsumersList().stream()
+            .map(
+                lag ->
+                    new Lag(lag.getConsumer(), lag.getGroup(), lag.getEvents(), lag.getDeleted()))
+            .toList(),
+        in.getTargetsList().stream()
+            .map(each -> new Backlog(each.getTarget(), each.getGroup(), each.getMessages()))
+            .toList());
   }
 
   private static Durations read(DurationTotals in) {

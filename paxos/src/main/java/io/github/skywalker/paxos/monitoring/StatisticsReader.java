@@ -1,5 +1,9 @@
 package io.github.skywalker.paxos.monitoring;
 
+import io.github.skywalker.api.FeedStatistics;
+import io.github.skywalker.api.FeedStatistics.Backlog;
+import io.github.skywalker.api.FeedStatistics.Lag;
+import io.github.skywalker.api.FeedStatus;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.NodeStatistics;
 import io.github.skywalker.api.NodeStatistics.Checkpoints;
@@ -16,6 +20,7 @@ import io.github.skywalker.paxos.runtime.CountingObserver;
 import io.github.skywalker.paxos.runtime.LogObserver;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogStore;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -77,7 +82,36 @@ public final class StatisticsReader {
             traffic.refused()
                 + events.refusals.sum()
                 + services.resources().loops().droppedMessages()),
-        certificate.expiry());
+        certificate.expiry(),
+        feeds());
+  }
+
+  private FeedStatistics feeds() {
+    long bytes = 0;
+    List<Lag> lags = new ArrayList<>();
+    List<Backlog> backlogs = new ArrayList<>();
+    for (ReadOnlyGroup group : groups) {
+      FeedStatus feed = group.feed();
+      bytes += feed.bytes();
+      feed.consumers()
+          .forEach(
+              (name, position) ->
+                  lags.add(
+                      new Lag(
+                          name,
+                          group.id(),
+                          feed.newest().number() - position.number(),
+                          Math.max(0, feed.oldest().number() - position.number()))));
+      group
+          .unansweredMessages()
+          .forEach((target, messages) -> backlogs.add(new Backlog(target, group.id(), messages)));
+    }
+    return new FeedStatistics(
+        bytes,
+        lags.stream().mapToLong(Lag::events).sum(),
+        backlogs.stream().mapToLong(Backlog::messages).sum(),
+        lags,
+        backlogs);
   }
 
   private Groups groups() {

@@ -17,8 +17,10 @@ import static io.github.skywalker.paxos.operations.Parameter.TO;
 import static io.github.skywalker.paxos.operations.Parameter.TYPE;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.common.primitives.Ints;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ControlResult;
+import io.github.skywalker.api.GroupFeed;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeControl;
@@ -41,6 +43,7 @@ public final class Operations {
               storage(),
               versions(),
               CommandOperations.all(),
+              FeedOperations.all(),
               layout(),
               catalog())
           .flatMap(List::stream)
@@ -63,6 +66,21 @@ public final class Operations {
   public static Operation named(String name) {
     return find(name)
         .orElseThrow(() -> new IllegalArgumentException("There is no operation \"" + name + '"'));
+  }
+
+  /**
+   * Returns the feed of the group that an operator has named. A word stands for a number only if no
+   * group has it as its name.
+   *
+   * @throws IllegalArgumentException if the word cannot name a group
+   */
+  public static GroupFeed feedOf(Node node, String word) {
+    Integer id = Ints.tryParse(word);
+    return id == null
+            || id < 0
+            || LayoutRows.of(node).flatMap(rows -> rows.layout().group(word)).isPresent()
+        ? node.feeds().group(word)
+        : node.feeds().group(id);
   }
 
   private static List<Operation> reports() {

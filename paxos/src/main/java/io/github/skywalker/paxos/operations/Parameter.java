@@ -62,6 +62,7 @@ public record Parameter(
 
   static final Parameter NAMED_GROUP = name("group", "the name or the number of a group");
   static final Parameter NAME = name("name", "the name of a group");
+  static final Parameter CONSUMER = name("consumer", "the name of a consumer");
   static final Parameter TYPE = name("type", "the type of a group");
   static final Parameter REPLICAS =
       number(

@@ -1,5 +1,7 @@
 package io.github.skywalker.api.metrics;
 
+import io.github.skywalker.api.FeedStatistics.Backlog;
+import io.github.skywalker.api.FeedStatistics.Lag;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
@@ -10,6 +12,7 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tags;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleBiFunction;
 import java.util.function.ToDoubleFunction;
@@ -27,14 +30,17 @@ final class NodeMeters {
    * Creates the meters that contain the totals of all groups.
    *
    * @param queues the queues of the node
+   * @param consumers the named consumers that get series of their own
    */
-  NodeMeters(List<Queue> queues) {
+  NodeMeters(List<Queue> queues, Set<String> consumers) {
     addProposals();
     addLog();
     addGroups();
     addQueues(queues);
     addLayout();
     addConnections();
+    addFeeds();
+    consumers.forEach(this::addConsumer);
   }
 
   List<NumberMeter> numbers() {
@@ -143,6 +149,50 @@ final class NodeMeters {
         "instances",
         "The same number in the group where it is highest",
         now -> now.groups().maxApplyingLag());
+  }
+
+  private void addFeeds() {
+    gauge(
+        "skywalker.feed.size",
+        "bytes",
+        "Size of the kept events of all groups",
+        now -> now.feeds().sizeBytes());
+    gauge(
+        "skywalker.feed.lag",
+        "events",
+        "Events that named consumers have not committed, in all groups",
+        now -> now.feeds().consumerLag());
+    gauge(
+        "skywalker.feed.consumers.overtaken",
+        null,
+        "Named consumers whose next event was deleted in a group",
+        now -> now.feeds().consumers().stream().filter(lag -> lag.deleted() > 0).count());
+    gauge(
+        "skywalker.feed.unanswered",
+        "messages",
+        "Messages to other groups without a reply",
+        now -> now.feeds().unanswered());
+    gauge(
+        "skywalker.feed.unanswered.max",
+        "messages",
+        "The same number for the pair of groups where it is highest",
+        now -> now.feeds().targets().stream().mapToInt(Backlog::messages).max().orElse(0));
+  }
+
+  private void addConsumer(String name) {
+    add(
+        "skywalker.consumer.lag",
+        Meter.Type.GAUGE,
+        "events",
+        Tags.of("consumer", name),
+        "Events that the consumer has not committed, in the group where it is furthest behind",
+        now ->
+            now.feeds().consumers().stream()
+                .filter(lag -> lag.consumer().equals(name))
+                .mapToLong(Lag::events)
+                .asDoubleStream()
+                .findAny()
+                .orElse(Double.NaN));
   }
 
   private void addLayout() {

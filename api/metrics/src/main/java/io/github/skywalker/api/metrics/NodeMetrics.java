@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -34,9 +35,13 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
   /** The most groups in {@link #withGroups}. */
   public static final int MAX_GROUPS = 100;
 
+  /** The most names in {@link #withConsumers}. */
+  public static final int MAX_CONSUMERS = 100;
+
   private final Node node;
   private final Tags tags;
   private final SortedSet<Integer> groups;
+  private final Set<String> consumers;
 
   /** Remove the registered meters. Guarded by itself. */
   private final List<Runnable> removals = new ArrayList<>();
@@ -56,13 +61,15 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
     this(
         node,
         Tags.of("node.id", Integer.toString(node.self().nodeId())).and(tags),
-        Collections.emptySortedSet());
+        Collections.emptySortedSet(),
+        Set.of());
   }
 
-  private NodeMetrics(Node node, Tags tags, SortedSet<Integer> groups) {
+  private NodeMetrics(Node node, Tags tags, SortedSet<Integer> groups, Set<String> consumers) {
     this.node = node;
     this.tags = tags;
     this.groups = groups;
+    this.consumers = consumers;
   }
 
   /**
@@ -82,12 +89,31 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
               + copy.size()
               + ". The other metrics contain the totals of all groups.");
     }
-    return new NodeMetrics(node, tags, copy);
+    return new NodeMetrics(node, tags, copy, consumers);
+  }
+
+  /**
+   * Returns metrics that also have the lags of single consumers of feeds, with the additional tag
+   * {@code consumer}.
+   *
+   * @param names at most {@value #MAX_CONSUMERS}; the consumers need not exist yet
+   */
+  public NodeMetrics withConsumers(Collection<String> names) {
+    Set<String> copy = Set.copyOf(names);
+    if (copy.size() > MAX_CONSUMERS) {
+      throw new IllegalArgumentException(
+          "NodeMetrics.withConsumers accepts at most "
+              + MAX_CONSUMERS
+              + " names; got "
+              + copy.size()
+              + ". The other metrics contain the totals of all consumers.");
+    }
+    return new NodeMetrics(node, tags, groups, copy);
   }
 
   @Override
   public void bindTo(MeterRegistry registry) {
-    NodeMeters meters = new NodeMeters(node.statistics().queues());
+    NodeMeters meters = new NodeMeters(node.statistics().queues(), consumers);
     List<NumberMeter> numbers = new ArrayList<>(meters.numbers());
     groups.forEach(group -> numbers.addAll(GroupMeters.of(group)));
     synchronized (removals) {

@@ -35,7 +35,7 @@ final class MetricsPageTest {
 
   /** The units of Prometheus that are used, and the things that are counted. */
   private static final Set<String> UNITS =
-      Set.of("seconds", "bytes", "instances", "requests", "proposals");
+      Set.of("seconds", "bytes", "instances", "requests", "proposals", "events", "messages");
 
   @TempDir private Path directory;
 
@@ -47,7 +47,10 @@ final class MetricsPageTest {
     PrometheusMeterRegistry registry =
         new PrometheusMeterRegistry(PrometheusConfig.DEFAULT).throwExceptionOnRegistrationFailure();
     try (TestNodes nodes = new TestNodes(directory, 1).startAll()) {
-      new NodeMetrics(nodes.node(1)).withGroups(List.of(0)).bindTo(registry);
+      new NodeMetrics(nodes.node(1))
+          .withConsumers(List.of("index"))
+          .withGroups(List.of(0))
+          .bindTo(registry);
       metrics = Exposition.of(registry);
     }
     page = Files.readString(PAGE);

@@ -1,10 +1,14 @@
 package io.github.skywalker.api.metrics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClusterControl;
+import io.github.skywalker.api.FeedStatistics;
+import io.github.skywalker.api.FeedStatistics.Backlog;
+import io.github.skywalker.api.FeedStatistics.Lag;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
@@ -29,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Gives each field of the statistics another value, and finds it in the right series. */
@@ -52,7 +57,16 @@ final class ValuesTest {
               new Queue("proposals", Unit.BYTES, 43, 44),
               new Queue("outgoing", Unit.BYTES, 45, 46)),
           new Connections(51, 52, 53, 54, 55),
-          Optional.of(Instant.ofEpochSecond(61)));
+          Optional.of(Instant.ofEpochSecond(61)),
+          new FeedStatistics(
+              81,
+              82,
+              83,
+              List.of(
+                  new Lag("index", 1, 5, 0),
+                  new Lag("index", 2, 84, 0),
+                  new Lag("cache", 1, 85, 3)),
+              List.of(new Backlog("a", 1, 2), new Backlog("b", 1, 86))));
 
   /** Returns a layout with three groups that lack replicas, of which two move. */
   private static Layout layout() {
@@ -102,7 +116,7 @@ final class ValuesTest {
   void eachSeriesHasItsOwnValue() {
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     Node node = node();
-    new NodeMetrics(node).bindTo(registry);
+    new NodeMetrics(node).withConsumers(List.of("index", "absent")).bindTo(registry);
 
     Map<String, Double> found = new TreeMap<>();
     Exposition.of(registry)
@@ -114,6 +128,7 @@ final class ValuesTest {
                     name.replace("skywalker_", "")
                         .replace("node_id=\"7\"", "")
                         .replace("{,", "{")
+                        .replace(",}", "}")
                         .replace("{}", "")
                         .replace("\"", ""),
                     value);
@@ -121,6 +136,14 @@ final class ValuesTest {
             });
     assertEquals(new TreeMap<>(expected()), found);
     assertEquals(7, node.self().nodeId()); // Keeps the node, to which the registry refers weakly.
+  }
+
+  @Test
+  void tooManyNamedConsumersAreRefused() {
+    List<String> names =
+        IntStream.rangeClosed(0, NodeMetrics.MAX_CONSUMERS).mapToObj(i -> "c" + i).toList();
+    NodeMetrics metrics = new NodeMetrics(node());
+    assertThrows(IllegalArgumentException.class, () -> metrics.withConsumers(names));
   }
 
   /** The pom runs all tests with several versions of Micrometer. */
@@ -181,6 +204,13 @@ final class ValuesTest {
     values.put("connections_limit", 53.0);
     values.put("messages_dropped_total", 54.0);
     values.put("refusals_total", 55.0);
+    values.put("feed_size_bytes", 81.0);
+    values.put("feed_lag_events", 82.0);
+    values.put("feed_unanswered_messages", 83.0);
+    values.put("feed_unanswered_max_messages", 86.0);
+    values.put("feed_consumers_overtaken", 1.0);
+    values.put("consumer_lag_events{consumer=index}", 84.0);
+    values.put("consumer_lag_events{consumer=absent}", Double.NaN);
     return values;
   }
 }

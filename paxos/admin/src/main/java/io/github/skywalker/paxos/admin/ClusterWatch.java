@@ -158,6 +158,7 @@ final class ClusterWatch {
     state.put(
         "nodes",
         answers.stream().map(answer -> json(answer, figures.get(answer.node.nodeId()))).toList());
+    state.put("feeds", FeedTables.json(reports, layout));
     latest = state;
   }
 

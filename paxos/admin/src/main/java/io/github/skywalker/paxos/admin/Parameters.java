@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.admin;
 
 import io.github.skywalker.paxos.operations.Parameter;
 import io.netty.handler.codec.http.QueryStringDecoder;
+import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -23,6 +24,16 @@ record Parameters(QueryStringDecoder query) {
   String text(String name) {
     List<String> values = query.parameters().getOrDefault(name, List.of());
     return values.isEmpty() ? "" : values.get(0);
+  }
+
+  byte[] bytes(String name) {
+    try {
+      return HexFormat.of().parseHex(text(name));
+    } catch (IllegalArgumentException malformed) {
+      throw new IllegalArgumentException(
+          "The parameter \"" + name + "\" must have two hexadecimal digits for each byte",
+          malformed);
+    }
   }
 
   int number(String name) {

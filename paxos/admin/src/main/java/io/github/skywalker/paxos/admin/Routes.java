@@ -30,6 +30,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +43,7 @@ final class Routes {
 
   private static final String OPERATIONS = "/operations/";
   private static final String BACKUP = "/backup/";
+  private static final String EVENTS = "/feed/events";
 
   /** The number of groups on one page of the table. */
   static final int PAGE = 20;
@@ -52,6 +54,7 @@ final class Routes {
   private final Probes probes;
   private final OperationRoutes operations;
   private final BackupRoutes backups;
+  private final EventRoute events;
   private final PrometheusMeterRegistry metrics =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
@@ -65,6 +68,7 @@ final class Routes {
     this.probes = new Probes(node);
     this.operations = new OperationRoutes(node);
     this.backups = new BackupRoutes(node);
+    this.events = new EventRoute(node);
     this.files =
         Map.of(
             "/",
@@ -115,7 +119,7 @@ final class Routes {
   /** Refuses a request, with JSON at the addresses whose answers are JSON. */
   private static CompletableFuture<Response> refuse(
       FullHttpRequest request, HttpResponseStatus status, String reason) {
-    boolean isJson = request.uri().startsWith(OPERATIONS) || request.uri().startsWith(BACKUP);
+    boolean isJson = Stream.of(OPERATIONS, BACKUP, EVENTS).anyMatch(request.uri()::startsWith);
     return done(isJson ? Response.error(status, reason) : Response.text(status, reason));
   }
 
@@ -138,7 +142,7 @@ final class Routes {
     }
     boolean isAction =
         operation == null
-            ? path.startsWith("/actions/") || path.startsWith(BACKUP)
+            ? path.startsWith("/actions/") || path.startsWith(BACKUP) || path.equals(EVENTS)
             : !operation.isReadOnly();
     if (!request.method().equals(isAction ? HttpMethod.POST : HttpMethod.GET)) {
       return refuse(request, METHOD_NOT_ALLOWED, isAction ? "Use POST." : "Use GET.");
@@ -235,6 +239,7 @@ final class Routes {
       case "/actions/reset-time" -> operations.action("reset-time", 0);
       case "/actions/checkpoint" ->
           operations.action("checkpoint", given.node(), given.text("group"));
+      case EVENTS -> events.next(given);
       case "/backup/content" -> done(backups.content());
       case "/backup/checkpoint" -> backups.checkpoint(given);
       case "/backup/piece" -> backups.piece(given);

@@ -140,6 +140,8 @@ function show(state) {
   const names = new Map(nodes.map(node => [node.id, nodeName(node.id, "Node ")]));
   charts.forEach(chart => chart.update(samples, names));
   match($("nodes").tBodies[0], nodes, node => node.id, () => row($("nodes"), 9), showNode);
+  showBacklogs($("consumers"), state.feeds?.consumers);
+  showBacklogs($("targets"), state.feeds?.targets);
   match($("source"), nodes, node => node.id, node => new Option(nodeName(node.id, "node "), node.id), () => {});
   if (!$("source").dataset.isSet) {
     $("source").value = state.self;
@@ -195,6 +197,18 @@ function showNode(line, node) {
   fill(log, bytes(figures[4]), node.checkpointBytes ? `checkpoints ${bytes(node.checkpointBytes)}` : "");
   fill(disk, node.diskBytes ? bytes(node.freeDiskBytes) : "–", node.diskBytes ? `of ${bytes(node.diskBytes)}` : "");
   fill(since, uptime(node.uptime));
+}
+
+/** Fills the table of consumers or of targets. An empty table is hidden. */
+function showBacklogs(table, entries = []) {
+  table.parentElement.hidden = entries.length === 0;
+  match(table.tBodies[0], entries, entry => entry.name, () => row(table, 3), (line, entry) => {
+    const [name, group, size] = line.cells;
+    fill(name, entry.name);
+    fill(group, entry.group);
+    fill(size, count(entry.count), entry.deleted ? `${count(entry.deleted)} already deleted` : "");
+    size.classList.toggle("bad-text", entry.deleted > 0);
+  });
 }
 
 /* The groups. */

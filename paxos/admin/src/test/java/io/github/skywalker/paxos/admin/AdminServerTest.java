@@ -186,7 +186,12 @@ final class AdminServerTest {
       assertFalse(json(post).get("ok").getAsBoolean());
     }
     for (String path :
-        List.of("/backup/content", "/backup/checkpoint", "/backup/piece", "/operations/balance")) {
+        List.of(
+            "/backup/content",
+            "/backup/checkpoint",
+            "/backup/piece",
+            "/feed/events",
+            "/operations/balance")) {
       assertStatus(401, request("POST " + path, "Host: localhost"));
       assertStatus(405, request("GET " + path, "Host: localhost", WITH_TOKEN));
     }
@@ -209,6 +214,11 @@ final class AdminServerTest {
     assertError(400, "/operations/remove-group?group=1", "needs the id of the node");
     assertError(409, "/operations/remove-group?group=1&node=7", "node 7 is not connected");
     assertError(409, "/backup/piece?group=1&instance=5&file=-1&offset=-1&length=-1", "");
+    assertError(400, "/feed/events?group=1&from=oldest", "optionally after and prefix");
+    assertError(400, "/feed/events?group=1&prefix=x", "two hexadecimal digits");
+    assertError(409, "/feed/events?group=1", "feed");
+    assertError(409, "/feed/events?group=99", "99");
+    assertError(409, "/feed/events?group=shop", "shop");
     assertEquals(NodeProcess.GROUPS, node.groups().size());
   }
 

@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClusterControl;
+import io.github.skywalker.api.ClusterControl.GroupSelection;
+import io.github.skywalker.api.FeedPosition;
+import io.github.skywalker.api.FeedStatistics;
+import io.github.skywalker.api.GroupFeed;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
@@ -13,6 +17,7 @@ import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeReport;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.EffectsMachine;
 import io.github.skywalker.paxos.FragileMachine;
 import io.github.skywalker.paxos.ManagedCluster;
 import io.github.skywalker.util.Await;
@@ -123,6 +128,64 @@ final class ManagedPageTest {
     assertTrue(shown.contains("skywalker failed-command " + group), shown);
     assertTrue(shown.contains("a restart alone does not help"), shown);
     awaitCount("#problems img", 0);
+  }
+
+  @Test
+  void thePageShowsTheConsumersAndMessagesOfOtherNodes() throws Exception {
+    EffectsMachine.start(cluster, 3);
+    Node node = cluster.node(0);
+    cluster.catalog(0).drain(cluster.id(1)).join();
+    int group = cluster.catalog(0).createGroup("shop", EffectsMachine.TYPE, 2).join();
+    cluster.catalog(0).createGroup(NAME, EffectsMachine.TYPE, 1).join();
+    open(cluster.node(1));
+    awaitText("placement", "shop");
+    browser.await("$('consumers').parentElement.hidden && $('targets').parentElement.hidden");
+
+    GroupFeed feed = node.feeds().group("shop");
+    feed.commit(NAME, FeedPosition.START).join();
+    EffectsMachine.run(node, group, "k=1", "k=2", "k=3", "to " + NAME, "to " + NAME);
+    awaitFirstRow("consumers", NAME + ",shop,3");
+    awaitFirstRow("targets", NAME + ",shop,2");
+
+    FeedPosition third = feed.status().join().newest();
+    for (int i = 0; i < FeedStatistics.MAX_REPORTED; i++) {
+      feed.commit(i + "x".repeat(100), third).join();
+    }
+    EffectsMachine.overflow(node, group);
+    awaitText("consumers", "already deleted");
+    awaitCount("#consumers tbody tr", FeedStatistics.MAX_REPORTED);
+    awaitCount(".backlogs img", 0);
+    Await.seconds(30)
+        .untilAsserted(
+            () -> {
+              FeedStatistics sent =
+                  cluster
+                      .node(1)
+                      .control()
+                      .report(cluster.id(0), GroupSelection.NONE)
+                      .join()
+                      .statistics()
+                      .feeds();
+              assertEquals(6 + 3 * FeedStatistics.MAX_REPORTED, sent.consumerLag());
+              assertEquals(2, sent.unanswered());
+              assertEquals(
+                  node.statistics().feeds().consumers().subList(0, FeedStatistics.MAX_REPORTED),
+                  sent.consumers());
+            });
+    picture("feeds", 1280, 3600);
+    browser.setScreen(390, 844, true, false);
+    browser.await("document.documentElement.scrollWidth <= 390");
+    assertEquals("[]", browser.errors());
+  }
+
+  private void awaitFirstRow(String table, String cells) throws Exception {
+    browser.await("!$('" + table + "').parentElement.hidden");
+    browser.await(
+        "[...$('"
+            + table
+            + "').rows[1].cells].map(cell => cell.innerText).join() === '"
+            + cells
+            + "'");
   }
 
   @Test

@@ -36,8 +36,8 @@ public final class AdminAccess implements Transport {
       paramLabel = "FILE",
       defaultValue = "${env:SKYWALKER_ADMIN_TOKEN_FILE}",
       description =
-          "file with the token in its first line, for changes and backups; default: the variable"
-              + " SKYWALKER_ADMIN_TOKEN_FILE")
+          "file with the token in its first line, for changes, backups and events; default: the"
+              + " variable SKYWALKER_ADMIN_TOKEN_FILE")
   private @Nullable Path tokenFile;
 
   @Option(

@@ -21,6 +21,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -111,6 +112,15 @@ final class AdminClient implements Transport {
   /** Makes all further requests go to the server of an answer. */
   void stayWith(HttpResponse<?> answer) {
     addresses = List.of(answer.uri().resolve("/"));
+  }
+
+  /** Makes further requests try the server of an answer first. */
+  void prefer(HttpResponse<?> answer) {
+    String server = answer.uri().getAuthority();
+    addresses =
+        addresses.stream()
+            .sorted(Comparator.comparing(each -> !server.equals(each.getAuthority())))
+            .toList();
   }
 
   /**

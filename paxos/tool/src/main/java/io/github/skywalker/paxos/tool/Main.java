@@ -73,6 +73,7 @@ public final class Main {
     }
     DataLayout plain = new DataLayout() {};
     program
+        .addSubcommand(new WatchCommand())
         .addSubcommand(new BackupCommand())
         .addSubcommand(new RestoreCommand(plain))
         .addSubcommand(new RecoverCommand(plain))
