@@ -162,6 +162,16 @@ public final class ManagedOptions {
   }
 
   /**
+   * The types of which clients may create groups, each with a limit. A client is refused while the
+   * cluster has that many groups of the type, including those that nodes have created.
+   *
+   * <p>Default: none.
+   */
+  public SortedMap<String, Integer> clientsMayCreate() {
+    return Collections.unmodifiableSortedMap(values.clientsMayCreate);
+  }
+
+  /**
    * The size of the largest proposal or question of a client, in bytes.
    *
    * <p>Default: 1 MiB, like {@link GroupOptions#maxProposalBytes}, which applies too.
@@ -188,6 +198,7 @@ public final class ManagedOptions {
     private Duration pinTime = Duration.ofDays(1);
     private int maxClients;
     private boolean clientsMaySubscribe;
+    private SortedMap<String, Integer> clientsMayCreate = new TreeMap<>();
     private int maxClientValueBytes = 1 << 20;
 
     private Builder() {}
@@ -285,6 +296,18 @@ public final class ManagedOptions {
       return this;
     }
 
+    /**
+     * Adds a type to {@link ManagedOptions#clientsMayCreate}, with a limit of 1 to {@link
+     * Catalog#MAX_GROUPS}.
+     */
+    public Builder clientsMayCreate(String type, int maxGroups) {
+      clientsMayCreate.put(
+          type,
+          Checks.between(
+              "The limit in ManagedOptions.clientsMayCreate", maxGroups, 1, Catalog.MAX_GROUPS));
+      return this;
+    }
+
     /** Sets {@link ManagedOptions#maxClientValueBytes}: 1 byte to 16 MiB. */
     public Builder maxClientValueBytes(int bytes) {
       this.maxClientValueBytes =
@@ -296,13 +319,22 @@ public final class ManagedOptions {
      * Builds the options.
      *
      * @return the options; later calls on this builder do not change them
-     * @throws IllegalArgumentException if {@link ManagedOptions#join} is missing
+     * @throws IllegalArgumentException if {@link ManagedOptions#join} is missing, or {@link
+     *     ManagedOptions#clientsMayCreate} names an unknown type
      */
     public ManagedOptions build() {
       Checks.that(!join.isEmpty(), "ManagedOptions.join is required");
+      for (String type : clientsMayCreate.keySet()) {
+        Checks.that(
+            groupTypes.containsKey(type),
+            "ManagedOptions.clientsMayCreate names the unknown type \""
+                + type
+                + "\". Add it with groupType");
+      }
       try {
         Builder copy = (Builder) clone();
         copy.groupTypes = new TreeMap<>(groupTypes);
+        copy.clientsMayCreate = new TreeMap<>(clientsMayCreate);
         return new ManagedOptions(copy);
       } catch (CloneNotSupportedException impossible) {
         throw new AssertionError(impossible);

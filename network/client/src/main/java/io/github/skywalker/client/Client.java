@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -107,6 +108,30 @@ public final class Client implements AutoCloseable {
         GroupKey.of(Catalog.checkName("the name of a group", name)),
         destinations.router(),
         timeout);
+  }
+
+  /**
+   * Creates a group, like {@link Catalog#createGroup}. The nodes must allow that: see {@link
+   * io.github.skywalker.api.ManagedOptions#clientsMayCreate}. The call can be repeated after any
+   * failure.
+   *
+   * @return the id of the group, also if it existed with this type before. The future fails with a
+   *     {@link io.github.skywalker.api.NodeException}. Its status is {@code CONFLICT} if the type
+   *     is not allowed or has reached its limit, if the group exists with another type, or if the
+   *     cluster has too few nodes. After a {@code TIMEOUT}, the group may exist.
+   * @throws IllegalArgumentException if an argument is invalid
+   */
+  public CompletableFuture<Integer> createGroup(String name, String type, int replicas) {
+    Builder.check(
+        replicas >= 1 && replicas <= Catalog.MAX_REPLICAS,
+        "createGroup needs 1 to " + Catalog.MAX_REPLICAS + " replicas; got " + replicas);
+    return destinations
+        .router()
+        .createGroup(
+            Catalog.checkName("the name of a group", name),
+            Catalog.checkName("the type of a group", type),
+            replicas,
+            timeout);
   }
 
   /**

@@ -87,6 +87,12 @@ final class Query<T> {
       answer.complete(bytes);
     } else if (reply.getKind() == GroupReply.Kind.REFUSED) {
       fail(Replies.statusOf(reply), explainRefusal(reply.getDetail()));
+    } else if (reply.getKind() == GroupReply.Kind.NO_GROUP
+        && kind == GroupRequest.Kind.CREATE_GROUP) {
+      fail(
+          Status.CONFLICT,
+          "A node runs version 0.3.0, which lets clients create no groups. Upgrade all nodes"
+              + " first.");
     } else if (reply.getKind() == GroupReply.Kind.NO_GROUP) {
       fail(Status.INVALID_NODE, reply.getDetail());
     } else if (Replies.isHalted(reply)) {

@@ -1,16 +1,19 @@
 package io.github.skywalker.network.requests;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.proto.CreateGroup;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.RunLoop;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -161,6 +164,24 @@ public final class RequestRouter<T> {
   public CompletableFuture<byte[]> callFeed(
       GroupKey group, byte[] call, ReadConsistency consistency, Duration timeout) {
     return ask(group, GroupRequest.Kind.FEED_CALL, 0, call, consistency, timeout);
+  }
+
+  /**
+   * Asks the catalog for a group, and returns its id. The request is repeated like a query. Thread:
+   * any.
+   */
+  public CompletableFuture<Integer> createGroup(
+      String name, String type, int replicas, Duration timeout) {
+    CreateGroup create =
+        CreateGroup.newBuilder().setName(name).setType(type).setReplicas(replicas).build();
+    return ask(
+            GroupKey.of(Catalog.GROUP),
+            GroupRequest.Kind.CREATE_GROUP,
+            0,
+            create.toByteArray(),
+            ReadConsistency.LINEARIZABLE,
+            timeout)
+        .thenApply(id -> ByteBuffer.wrap(id).getInt());
   }
 
   private CompletableFuture<byte[]> ask(

@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.backup;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.SortedSet;
 
@@ -45,4 +46,11 @@ public interface BackupSource {
   default boolean isManaged() throws IOException {
     return false;
   }
+
+  /**
+   * Pauses the messages between managed groups; see {@link
+   * io.github.skywalker.api.Catalog#holdMessages}. A backup then takes checkpoints of several
+   * groups before it reads them. Default: does nothing, so a backup fails if messages keep flowing.
+   */
+  default void holdMessages(long holder, Duration time) throws IOException {}
 }

@@ -1,7 +1,5 @@
 package io.github.skywalker.paxos.backup;
 
-import com.google.common.collect.Sets;
-import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Node;
@@ -9,28 +7,14 @@ import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.managed.CatalogImages;
-import io.github.skywalker.proto.CatalogGroup;
-import io.github.skywalker.proto.CatalogImage;
-import io.github.skywalker.storage.checkpoint.CheckpointManifest;
-import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
-import io.github.skywalker.storage.checkpoint.StagedCheckpoint;
-import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.DurableFiles;
-import io.github.skywalker.util.Checksum;
-import io.github.skywalker.util.SuspensionClocks;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -49,7 +33,8 @@ import org.slf4j.LoggerFactory;
  * BackupManifest#omittedGroups}.
  *
  * <p>The backup of a node of a managed cluster contains the catalog and all its groups. The node
- * reads each group from a node that holds it.
+ * reads each group from a node that holds it. If the copies disagree on the messages between their
+ * groups, the backup pauses all messages while it takes newer checkpoints.
  *
  * <p>All state machines must support checkpoints. The node may be a master, another member or a
  * follower; a follower disturbs the cluster least.
@@ -65,20 +50,6 @@ public final class ClusterBackup {
 
   /** The default of {@link #bytesPerSecond}. */
   public static final long DEFAULT_BYTES_PER_SECOND = 16L << 20;
-
-  private static final int PIECE_BYTES = 256 << 10;
-
-  /**
-   * The most attempts to copy a group. An attempt can fail because the node deletes the checkpoint:
-   * the node keeps it only for a limited time after each request for a piece.
-   */
-  private static final int ATTEMPTS = 3;
-
-  /** The most rounds over the groups of a managed cluster that could not be read yet. */
-  private static final int ROUNDS = 5;
-
-  /** The pause after the first round. It doubles with each round. */
-  private static final long FIRST_PAUSE_MILLIS = 200;
 
   private static final int ID_BYTES = 16;
 
@@ -187,7 +158,8 @@ public final class ClusterBackup {
    * @throws IncompleteBackupException if the backup of a managed cluster lacks groups. The
    *     directory then keeps the other groups.
    * @throws IOException if the directory cannot be used or has too little space, if the {@link
-   *     #base} is no backup, or if the state of a group cannot be read; the message names the group
+   *     #base} is no backup, if the copies do not come to agree on their messages, or if the state
+   *     of a group cannot be read; the message names the group
    */
   public BackupManifest writeTo(Path directory) throws IOException {
     if (base != null) {
@@ -218,21 +190,25 @@ public final class ClusterBackup {
     try (TargetDirectory target = TargetDirectory.open(directory)) {
       byte[] id = new byte[ID_BYTES];
       new SecureRandom().nextBytes(id);
-      Instant began = now();
+      Instant began = GroupCopier.now();
       boolean isManaged = source.isManaged();
       SortedMap<Integer, BackupManifest.Group> groups = new TreeMap<>();
       SortedMap<Integer, String> omitted = new TreeMap<>();
-      IntPredicate isStatic =
-          isManaged
-              ? CatalogImages.staticGroups(copyManaged(target, groups, omitted))
-              : group -> true;
+      GroupCopier copier = new GroupCopier(source, target, base, bytesPerSecond, progress);
+      IntPredicate isStatic = group -> true;
+      if (isManaged) {
+        ManagedCopy managed = new ManagedCopy(copier, groups, omitted);
+        managed.copyAll();
+        new MessageAlignment(source, copier, managed).run();
+        isStatic = CatalogImages.staticGroups(managed.catalog());
+      }
       List<Integer> ids = source.groups().stream().filter(isStatic::test).toList();
       int all = groups.size() + ids.size();
       for (int group : ids) {
-        progress.accept(new BackupProgress(all, groups.size(), 0, 0));
-        groups.put(group, copy(target, group, all, groups.size()));
+        copier.announce(all, groups.size());
+        groups.put(group, copier.copyNewest(group));
       }
-      progress.accept(new BackupProgress(all, groups.size(), 0, 0));
+      copier.announce(all, groups.size());
       source.otherGroups().stream()
           .filter(isStatic::test)
           .forEach(
@@ -244,7 +220,7 @@ public final class ClusterBackup {
               HexFormat.of().formatHex(id),
               source.clusterName(),
               began,
-              now(),
+              GroupCopier.now(),
               List.copyOf(groups.values()),
               new TreeSet<>(omitted.keySet()),
               isManaged);
@@ -263,226 +239,6 @@ public final class ClusterBackup {
         throw new IncompleteBackupException(directory, manifest, omitted.values());
       }
       return manifest;
-    }
-  }
-
-  /**
-   * Copies the catalog and its groups. If a group cannot be read, the next round begins with a
-   * newer catalog, which shows whether the group was deleted or recovered meanwhile.
-   *
-   * @param copied receives the groups that are in the backup
-   * @param omitted receives the reason for each group that exists and could not be read
-   * @return the catalog in the backup
-   */
-  private CatalogImage copyManaged(
-      TargetDirectory target,
-      Map<Integer, BackupManifest.Group> copied,
-      Map<Integer, String> omitted)
-      throws IOException {
-    Set<Integer> wanted = new HashSet<>();
-    for (int round = 1; ; round++) {
-      CatalogImage catalog = copyCatalog(target, copied);
-      SortedMap<Integer, String> names = new TreeMap<>();
-      for (CatalogGroup row : catalog.getGroupsList()) {
-        // A static group may have been converted meanwhile.
-        if (round == 1
-            || row.getId() < Catalog.GROUP
-            || wanted.contains(row.getId())
-            || row.getFormerList().stream().anyMatch(wanted::contains)
-            || (row.hasRecoveredFrom() && wanted.contains(row.getRecoveredFrom()))) {
-          names.put(row.getId(), row.getName());
-        }
-      }
-      wanted.addAll(names.keySet());
-      for (int deleted : List.copyOf(Sets.difference(copied.keySet(), names.keySet()))) {
-        copied.remove(deleted);
-        discard(target, deleted);
-      }
-      omitted.clear();
-      for (int group : List.copyOf(Sets.difference(names.keySet(), copied.keySet()))) {
-        try {
-          progress.accept(new BackupProgress(names.size(), copied.size(), 0, 0));
-          copied.put(group, copyOnce(target, group, names.size(), copied.size()));
-        } catch (UnreadableException failed) {
-          discard(target, group);
-          omitted.put(
-              group, "\"" + names.get(group) + "\" (group " + group + "): " + failed.getMessage());
-        }
-      }
-      if (omitted.isEmpty() || round == ROUNDS) {
-        return catalog;
-      }
-      pause(FIRST_PAUSE_MILLIS << (round - 1));
-    }
-  }
-
-  private CatalogImage copyCatalog(
-      TargetDirectory target, Map<Integer, BackupManifest.Group> copied) throws IOException {
-    discard(target, Catalog.GROUP);
-    BackupManifest.Group catalog =
-        copy(target, Catalog.GROUP, Math.max(1, copied.size()), copied.size());
-    copied.put(Catalog.GROUP, catalog);
-    return CatalogImages.read(
-        GroupCheckpoints.openReadOnly(target.path(), Catalog.GROUP)
-            .directoryOf(catalog.instance()));
-  }
-
-  private static void discard(TargetDirectory target, int group) throws IOException {
-    GroupCheckpoints.open(target.disk(), target.path(), group).deleteAll();
-  }
-
-  private static void pause(long millis) throws InterruptedIOException {
-    try {
-      Thread.sleep(millis);
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("The backup was interrupted");
-    }
-  }
-
-  private static Instant now() {
-    return SuspensionClocks.timeOfDay().truncatedTo(ChronoUnit.SECONDS);
-  }
-
-  private BackupManifest.Group copy(TargetDirectory target, int group, int groups, int doneGroups)
-      throws IOException {
-    for (int attempt = 1; ; attempt++) {
-      try {
-        return copyOnce(target, group, groups, doneGroups);
-      } catch (IOException failed) {
-        if (attempt == ATTEMPTS
-            || !(failed instanceof UnreadableException)
-            || failed instanceof NoCheckpointException) {
-          throw new IOException(
-              (group == Catalog.GROUP && source.isManaged() ? "The catalog" : "Group " + group)
-                  + " cannot be backed up: "
-                  + failed.getMessage(),
-              failed);
-        }
-      }
-    }
-  }
-
-  private BackupManifest.Group copyOnce(
-      TargetDirectory target, int group, int groups, int doneGroups) throws IOException {
-    Instant taken = now();
-    long instance;
-    try {
-      instance = source.checkpoint(group);
-    } catch (InterruptedIOException interrupted) {
-      throw interrupted;
-    } catch (IOException failed) {
-      throw new NoCheckpointException(failed);
-    }
-    return instance == 0
-        ? new BackupManifest.Group(group, 0, taken, 0, 0, 0)
-        : copy(
-            target,
-            group,
-            instance,
-            taken,
-            (all, done) -> progress.accept(new BackupProgress(groups, doneGroups, all, done)));
-  }
-
-  /** Receives the progress of one group. */
-  private interface Copied {
-    void bytes(long all, long done);
-  }
-
-  private BackupManifest.Group copy(
-      TargetDirectory target, int group, long instance, Instant taken, Copied copied)
-      throws IOException {
-    byte[] manifest = readManifest(group, instance);
-    int checksum = Checksum.of(manifest);
-    CheckpointManifest content = CheckpointManifest.decode(manifest);
-    GroupCheckpoints place = GroupCheckpoints.open(target.disk(), target.path(), group);
-    StagedCheckpoint staged =
-        StagedCheckpoint.open(
-            place,
-            base == null ? place : GroupCheckpoints.openReadOnly(base, group),
-            instance,
-            checksum,
-            manifest.length);
-    try {
-      staged.write(0, 0, manifest);
-      while (!staged.isPlanned()) {
-        var unused = copyPiece(group, instance, staged);
-      }
-      target.requireSpace(staged.lackedBytes());
-      do {
-        copyFiles(group, instance, staged, done -> copied.bytes(content.totalBytes(), done));
-      } while (!staged.seal());
-    } catch (DamagedException atSource) {
-      throw new UnreadableException(atSource);
-    } finally {
-      staged.close();
-    }
-    return new BackupManifest.Group(
-        group, instance, taken, content.files().size(), content.totalBytes(), checksum);
-  }
-
-  private void copyFiles(int group, long instance, StagedCheckpoint into, Consumer<Long> copied)
-      throws IOException {
-    Pace pace = new Pace(bytesPerSecond);
-    while (!into.isComplete()) {
-      int bytes = copyPiece(group, instance, into);
-      copied.accept(into.doneBytes());
-      pace.await(bytes);
-    }
-  }
-
-  /** Copies the next piece, and returns its length. */
-  private int copyPiece(int group, long instance, StagedCheckpoint into) throws IOException {
-    int file = into.file();
-    long offset = into.offset();
-    int length = (int) Math.min(PIECE_BYTES, into.sizeOf(file) - offset);
-    byte[] piece = read(group, instance, file, offset, length);
-    if (!into.write(file, offset, piece)) {
-      throw new UnreadableException(new IOException("the node has sent no data"));
-    }
-    return piece.length;
-  }
-
-  private byte[] readManifest(int group, long instance) throws IOException {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    byte[] piece;
-    do {
-      piece = read(group, instance, 0, bytes.size(), PIECE_BYTES);
-      bytes.writeBytes(piece);
-    } while (piece.length == PIECE_BYTES && bytes.size() <= CheckpointManifest.MAX_BYTES);
-    return bytes.toByteArray();
-  }
-
-  private byte[] read(int group, long instance, int file, long offset, int length)
-      throws IOException {
-    try {
-      return source.read(group, instance, file, offset, length);
-    } catch (InterruptedIOException interrupted) {
-      throw interrupted;
-    } catch (IOException failed) {
-      throw new UnreadableException(failed);
-    }
-  }
-
-  /**
-   * Thrown if a checkpoint cannot be read to its end, so that a newer one may be copied instead.
-   */
-  private static class UnreadableException extends IOException {
-
-    private static final long serialVersionUID = 1L;
-
-    UnreadableException(IOException cause) {
-      super(cause.getMessage(), cause);
-    }
-  }
-
-  /** Thrown if the source takes no checkpoint. An immediate repetition would fail too. */
-  private static final class NoCheckpointException extends UnreadableException {
-
-    private static final long serialVersionUID = 1L;
-
-    NoCheckpointException(IOException cause) {
-      super(cause);
     }
   }
 }

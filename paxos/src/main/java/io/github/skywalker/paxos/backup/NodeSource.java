@@ -4,6 +4,9 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Node;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -21,8 +24,8 @@ final class NodeSource implements BackupSource {
 
   private final Node node;
 
-  /** The node that has taken the last checkpoint. */
-  private int holder;
+  /** The node that has taken the last checkpoint of each group. */
+  private final Map<Integer, Integer> holders = new HashMap<>();
 
   NodeSource(Node node) {
     this.node = node;
@@ -54,7 +57,7 @@ final class NodeSource implements BackupSource {
       return await(ClusterBackup.checkpoint(node, group), CHECKPOINT_SECONDS);
     }
     Catalog.Taken taken = await(node.control().catalog().checkpoint(group), CHECKPOINT_SECONDS);
-    holder = taken.nodeId();
+    holders.put(group, taken.nodeId());
     return taken.instance();
   }
 
@@ -65,9 +68,19 @@ final class NodeSource implements BackupSource {
         isManaged()
             ? node.control()
                 .catalog()
-                .readCheckpoint(group, new Catalog.Taken(holder, instance), file, offset, length)
+                .readCheckpoint(
+                    group,
+                    new Catalog.Taken(holders.getOrDefault(group, 0), instance),
+                    file,
+                    offset,
+                    length)
             : node.control().readCheckpoint(group, instance, file, offset, length),
         READ_SECONDS);
+  }
+
+  @Override
+  public void holdMessages(long holder, Duration time) throws IOException {
+    await(node.control().catalog().holdMessages(holder, time), READ_SECONDS);
   }
 
   private static <T> T await(CompletableFuture<T> future, long seconds) throws IOException {

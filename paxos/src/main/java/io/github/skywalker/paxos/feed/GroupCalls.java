@@ -69,7 +69,7 @@ public final class GroupCalls {
               FeedStep.newBuilder().setRemove(checkName(call.getRemove())),
               FeedAnswer::getDefaultInstance);
       case DELIVER -> deliver(call.getDeliver());
-      case LIST, CALL_NOT_SET ->
+      case LIST, TABLES, CALL_NOT_SET ->
           throw new IllegalArgumentException("the kind of the call is unknown");
     };
   }

@@ -219,6 +219,16 @@ public final class Proposals {
     return requireNonNull(last);
   }
 
+  /**
+   * Queues a value for the first machine. The future is completed like a {@link LibraryCallback}.
+   */
+  public CompletableFuture<ProposeResult> libraryPropose(byte[] value) {
+    CompletableFuture<ProposeResult> result = new CompletableFuture<>();
+    hasSessions = true;
+    propose(value, ProposeOptions.DEFAULT, new SessionCallback(result::complete));
+    return result;
+  }
+
   /** Queues the decision to skip a command. It is accepted although the machines have stopped. */
   void skip(Skip skip, ProposeCallback callback) {
     ProposeResult refused = check.takePlace(0);

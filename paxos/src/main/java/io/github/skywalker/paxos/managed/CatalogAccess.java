@@ -60,7 +60,8 @@ final class CatalogAccess {
         });
   }
 
-  private static CatalogResult resultOf(ProposeResult outcome) {
+  /** Returns the result of a command, or throws its failure or refusal. */
+  static CatalogResult resultOf(ProposeResult outcome) {
     if (!(outcome.output() instanceof byte[] bytes)) {
       throw new NodeException(
           outcome.status() == Status.OK ? Status.TIMEOUT : outcome.status(),

@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.managed;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.LostMessages;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.group.Group;
@@ -11,7 +12,9 @@ import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogResult;
 import io.github.skywalker.proto.CreateGroup;
+import io.github.skywalker.proto.MessageHold;
 import io.github.skywalker.proto.MoveReplica;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +31,7 @@ final class CatalogCalls implements Catalog {
   private final CatalogAccess access;
   private final GroupEndings endings;
   private final Sources sources;
+  private final LossSurvey losses;
   private final Supplier<Layout> layout;
 
   CatalogCalls(
@@ -36,6 +40,7 @@ final class CatalogCalls implements Catalog {
       CatalogAccess access,
       GroupEndings endings,
       Sources sources,
+      LossSurvey losses,
       Supplier<Layout> layout) {
     this.types = resources.options().managed().orElseThrow().groupTypes().keySet();
     this.callbacks = resources.loops().callbacks();
@@ -43,6 +48,7 @@ final class CatalogCalls implements Catalog {
     this.access = access;
     this.endings = endings;
     this.sources = sources;
+    this.losses = losses;
     this.layout = layout;
   }
 
@@ -58,17 +64,25 @@ final class CatalogCalls implements Catalog {
   @Override
   public CompletableFuture<Integer> createGroup(String name, String type, int replicas) {
     check(name, type);
+    return toUser(
+        access.submit(creation(view, name, type, replicas, 0)).thenApply(CatalogResult::getGroup));
+  }
+
+  /** Returns the command that creates a group. The limit is that for clients, or 0. */
+  static CatalogCommand.Builder creation(
+      ClusterView view, String name, String type, int replicas, int limit) {
     CreateGroup.Builder create =
-        CreateGroup.newBuilder().setName(name).setType(type).setReplicas(checkReplicas(replicas));
+        CreateGroup.newBuilder()
+            .setName(checkName(name))
+            .setType(type)
+            .setReplicas(checkReplicas(replicas))
+            .setLimit(limit);
     view.catalog()
         .nodes()
         .map(node -> node.getMember().getNode())
         .filter(node -> !view.works(node))
         .forEach(create::addDown);
-    return toUser(
-        access
-            .submit(CatalogCommand.newBuilder().setCreate(create))
-            .thenApply(CatalogResult::getGroup));
+    return CatalogCommand.newBuilder().setCreate(create);
   }
 
   private void check(String name, String type) {
@@ -240,6 +254,24 @@ final class CatalogCalls implements Catalog {
   @Override
   public CompletableFuture<Integer> recoverGroup(int group) {
     return toUser(endings.recover(group));
+  }
+
+  @Override
+  public CompletableFuture<LostMessages> lostMessages() {
+    return toUser(losses.run());
+  }
+
+  @Override
+  public CompletableFuture<Void> holdMessages(long holder, Duration time) {
+    if (time.isNegative() || time.compareTo(MAX_HOLD_TIME) > 0) {
+      throw new IllegalArgumentException(
+          "Messages can be held for 0 to " + MAX_HOLD_TIME.toMinutes() + " minutes; got " + time);
+    }
+    return view.hasFormat4()
+        ? run(
+            CatalogCommand.newBuilder()
+                .setHold(MessageHold.newBuilder().setHolder(holder).setMillis(time.toMillis())))
+        : CompletableFuture.completedFuture(null);
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.github.skywalker.proto.GroupSize;
 import io.github.skywalker.proto.KeptReplica;
 import io.github.skywalker.proto.PlacedNode;
 import io.github.skywalker.proto.RecoverGroup;
+import io.github.skywalker.proto.Recovery;
 import io.github.skywalker.proto.ReplicaFailure;
 import io.github.skywalker.proto.SizeReport;
 import java.util.HashSet;
@@ -56,6 +57,8 @@ final class CatalogCommands {
       case REPLICA -> replica(command.getReplica());
       case SIZES -> sizes(command.getSizes());
       case MOVE -> ManualMove.begin(state, command.getMove());
+      case HOLD -> MessageHolds.execute(state, command.getHold());
+      case COPIED -> copied(command.getCopied());
       // A command of a later version must not take effect on some nodes only.
       case COMMAND_NOT_SET ->
           throw new IllegalStateException(
@@ -156,6 +159,15 @@ final class CatalogCommands {
                   + "\" exists with the type \""
                   + existing.getType()
                   + "\"");
+    }
+    if (asked.getLimit() > 0 && state.groupsOfType(asked.getType()) >= asked.getLimit()) {
+      return refusal(
+          Status.CONFLICT,
+          "clients may create groups of the type \""
+              + asked.getType()
+              + "\" only while the cluster has fewer than "
+              + asked.getLimit()
+              + ". Delete one, or raise ManagedOptions.clientsMayCreate");
     }
     if (state.namedGroups() >= Catalog.MAX_GROUPS || state.nextGroup() == Integer.MAX_VALUE) {
       return refusal(
@@ -276,7 +288,11 @@ final class CatalogCommands {
             .addFormer(lost.getId())
             .addAllKept(lost.getKeptList())
             .addAllCopied(copiedAfter(lost, asked))
+            .addAllRecoveries(lost.getRecoveriesList())
             .build();
+    if (asked.hasUpTo()) {
+      group = Lineage.begun(group);
+    }
     if (lost.hasSize()) { // The copy may be older, so any checkpoint of it replaces this size.
       group =
           group.toBuilder()
@@ -307,6 +323,18 @@ final class CatalogCommands {
             .setUpTo(asked.getUpTo())
             .build());
     return List.copyOf(copied.values());
+  }
+
+  private CatalogResult copied(Recovery reported) {
+    CatalogGroup group = state.group(reported.getGroup());
+    if (group == null) { // Its founder must not open it, since a later recovery may copy it.
+      return refusal(
+          Status.INVALID_NODE, "the cluster has no group with the id " + reported.getGroup());
+    }
+    if (!Lineage.isKnown(group)) {
+      state.put(Lineage.copied(group, reported.getUpTo()));
+    }
+    return DONE;
   }
 
   private CatalogResult keep(KeptReplica replica) {

@@ -146,6 +146,8 @@ public final class CatalogImages {
                 .setName(group.getName())
                 .setType(group.getType())
                 .setReplicas(group.getReplicas())
+                .addAllCopied(group.getCopiedList())
+                .addAllRecoveries(group.getRecoveriesList())
                 .addAllFounders(members)
                 .addAllMembers(members)
                 .build());

@@ -5,6 +5,7 @@ import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogImage;
 import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.KeptReplica;
+import io.github.skywalker.proto.MessageHold;
 import io.github.skywalker.proto.PlacedNode;
 import java.util.Collection;
 import java.util.List;
@@ -46,6 +47,9 @@ final class CatalogState {
   /** The groups that name failed replicas. */
   private final Set<Integer> failing = new ConcurrentSkipListSet<>();
 
+  private final Map<String, Integer> groupsByType = new ConcurrentHashMap<>();
+  private final Map<Long, MessageHold> messageHolds = new ConcurrentSkipListMap<>();
+
   private volatile int nextGroup;
   private volatile boolean isPaused;
 
@@ -56,6 +60,7 @@ final class CatalogState {
     adopted.addAll(image.getAdoptedList());
     nextGroup = image.getNextGroup();
     isPaused = image.getPaused();
+    image.getHoldsList().forEach(hold -> messageHolds.put(hold.getHolder(), hold));
   }
 
   /** Returns the state before the first command. */
@@ -77,6 +82,7 @@ final class CatalogState {
         .addAllAdopted(adopted)
         .setNextGroup(nextGroup)
         .setPaused(isPaused)
+        .addAllHolds(messageHolds.values())
         .build();
   }
 
@@ -144,6 +150,10 @@ final class CatalogState {
     return ids.size();
   }
 
+  int groupsOfType(String type) {
+    return groupsByType.getOrDefault(type, 0);
+  }
+
   Set<Integer> own() {
     return own;
   }
@@ -197,6 +207,9 @@ final class CatalogState {
 
   void put(CatalogGroup group) {
     CatalogGroup before = groups.put(group.getId(), group);
+    if (before == null) {
+      groupsByType.merge(group.getType(), 1, Integer::sum);
+    }
     group.getFormerList().forEach(former -> recoveredBy.put(former, group.getId()));
     if (before != null && group.getFormerCount() == 0) {
       before.getFormerList().forEach(recoveredBy::remove);
@@ -227,6 +240,7 @@ final class CatalogState {
     failing.remove(group.getId());
     group.getFormerList().forEach(former -> recoveredBy.remove(former, group.getId()));
     count(groups.remove(group.getId()), -1);
+    groupsByType.computeIfPresent(group.getType(), (type, count) -> count == 1 ? null : count - 1);
     own.remove(group.getId());
   }
 
@@ -248,5 +262,10 @@ final class CatalogState {
 
   void setPaused(boolean paused) {
     isPaused = paused;
+  }
+
+  /** Returns the holds of messages by their holders. Only commands change the map. */
+  Map<Long, MessageHold> messageHolds() {
+    return messageHolds;
   }
 }

@@ -11,14 +11,12 @@ import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.FeedAnswer;
 import io.github.skywalker.proto.FeedCall;
 import io.github.skywalker.proto.FeedStep;
-import io.github.skywalker.proto.KeptReplica;
 import io.github.skywalker.proto.MessageRange;
 import io.github.skywalker.proto.MessageResult;
 import io.github.skywalker.proto.SentMessages;
 import io.github.skywalker.proto.WaitingMessage;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +63,7 @@ final class Courier {
   @Nullable CompletableFuture<?> step(boolean hasFailed) {
     SentMessages sent = group.applier().feed().sent().first(target, hasFailed ? 1 : MAX_BATCH);
     CatalogGroup own = view.catalog().group(group.id());
-    if (sent == null || own == null) {
+    if (sent == null || own == null || !Lineage.isKnown(own)) {
       return null;
     }
     if (!sent.hasBound()) {
@@ -162,18 +160,8 @@ final class Courier {
   }
 
   /** Returns the id that a group had when it sent a message. Rule O8. */
-  static int senderOf(CatalogGroup own, WaitingMessage message) {
-    int sender = own.getId();
-    for (KeptReplica former :
-        own.getCopiedList().stream()
-            .sorted(Comparator.comparingInt(KeptReplica::getGroup).reversed())
-            .toList()) {
-      if (message.getInstance() > former.getUpTo()) {
-        break;
-      }
-      sender = former.getGroup();
-    }
-    return sender;
+  private static int senderOf(CatalogGroup own, WaitingMessage message) {
+    return Lineage.senderAt(own, message.getInstance());
   }
 
   private CompletableFuture<FeedAnswer> call(int to, FeedCall.Delivery.Builder delivery) {

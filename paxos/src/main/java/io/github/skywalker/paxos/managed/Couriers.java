@@ -33,16 +33,23 @@ final class Couriers {
   private final Clock clock;
   private final ClusterView view;
   private final CatalogAccess catalog;
+  private final MessageHolds holds;
   private final FeedCalls calls;
 
   /** The replicas that have a feed. Thread: management loop. */
   private final Map<Group, Sender> senders = new LinkedHashMap<>();
 
-  Couriers(NodeResources resources, ClusterView view, CatalogAccess catalog, FeedCalls calls) {
+  Couriers(
+      NodeResources resources,
+      ClusterView view,
+      CatalogAccess catalog,
+      MessageHolds holds,
+      FeedCalls calls) {
     this.loop = resources.loops().ofHeartbeats();
     this.clock = resources.clock();
     this.view = view;
     this.catalog = catalog;
+    this.holds = holds;
     this.calls = calls;
   }
 
@@ -100,6 +107,7 @@ final class Couriers {
     /** A master that still replays its log would deliver old messages. Thread: any. */
     private boolean delivers() {
       return group.view().leads()
+          && !holds.areInForce(clock.nanos())
           && !group.applier().isStopped()
           && group.equals(view.local(group.id()))
           && group.applier().appliedUpTo() >= group.view().master().map(Master::version).orElse(0L);

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.managed;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.paxos.feed.GroupCalls;
@@ -47,6 +48,14 @@ final class FeedRequests implements WatchedGroups {
           .reads()
           .libraryBarrier(null)
           .thenApply(applied -> list(call.getList()).toByteArray());
+    }
+    if (call.hasTables() && !from.isClient()) {
+      return group
+          .reads()
+          .libraryRead(ReadConsistency.LINEARIZABLE, () -> group.applier().feed().messages())
+          .thenApply(
+              all ->
+                  FeedAnswer.newBuilder().setTables(MessageCut.outline(all)).build().toByteArray());
     }
     if (from.isClient() && (!allowsClients || call.hasDeliver())) {
       throw new IllegalArgumentException(

@@ -4,6 +4,7 @@ import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.KeptReplica;
+import io.github.skywalker.proto.Recovery;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -60,6 +61,21 @@ final class FormerReplicas {
                 upTo == 0
                     ? CompletableFuture.completedFuture(null)
                     : catalog.run(CatalogCommand.newBuilder().setKeep(kept.setUpTo(upTo))));
+  }
+
+  /**
+   * Tells the catalog where the copy of a recovery ends, before it is opened. Rule G20. Thread:
+   * any.
+   */
+  CompletableFuture<Void> reportCopy(CatalogGroup row) {
+    if (Lineage.isKnown(row)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    Recovery.Builder copy = Recovery.newBuilder().setGroup(row.getId());
+    return groups
+        .lastInstance(row.getId())
+        .thenCompose(
+            last -> catalog.run(CatalogCommand.newBuilder().setCopied(copy.setUpTo(last))));
   }
 
   /** Called when the replica of a deleted group is removed. */

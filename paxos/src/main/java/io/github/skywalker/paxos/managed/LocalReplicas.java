@@ -261,7 +261,8 @@ final class LocalReplicas {
         isCopiedHere(row)
             ? groups
                 .copy(row.getRecoveredFrom(), row.getId(), Membership.founding(founders))
-                .thenCompose(copied -> open(row, type, founders))
+                .thenCompose(copied -> former.reportCopy(row))
+                .thenCompose(reported -> open(row, type, founders))
             : open(row, type, founders);
     return opened.whenComplete(
         (nothing, failure) -> {

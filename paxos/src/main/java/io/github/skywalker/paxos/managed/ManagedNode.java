@@ -91,6 +91,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   private final RequestServer server;
   private final FeedRequests feedRequests;
   private final RoutedFeeds feeds;
+  private final MessageHolds holds;
   private final Couriers couriers;
   private final NodeDestinations destinations;
   private final CatalogCalls calls;
@@ -160,13 +161,10 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
     this.loading = new CatalogLoading(resources);
     CatalogAccess access = new CatalogAccess(view, destinations.catalogRouter(), loading);
     this.feeds = createFeeds(resources);
-    this.couriers =
-        new Couriers(
-            resources,
-            view,
-            access,
-            FeedCalls.through(destinations.messageRouter, DEFAULT_TIMEOUT));
     this.tasks = new Tasks(loop, clock, options.lease().dividedBy(2), this::checkSoon);
+    this.holds = new MessageHolds(view, tasks, access);
+    FeedCalls betweenGroups = FeedCalls.through(destinations.messageRouter, DEFAULT_TIMEOUT);
+    this.couriers = new Couriers(resources, view, access, holds, betweenGroups);
     this.outages = new Outages(view, managed);
     this.typeVersions = new TypeVersions(view, peers);
     this.planner = new Planner(options, view, machine, outages, typeVersions, tasks, access);
@@ -188,7 +186,13 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
     this.endings = new GroupEndings(resources, network, view, access, surveys);
     this.calls =
         new CatalogCalls(
-            resources, view, access, endings, new Sources(view, checkpoints), this::layout);
+            resources,
+            view,
+            access,
+            endings,
+            new Sources(view, checkpoints),
+            new LossSurvey(loop, view, access, betweenGroups),
+            this::layout);
     this.joining = new Joining(resources, cluster, network, view, this::joined);
     this.registration =
         new Registration(
@@ -329,6 +333,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
       if (phase != Phase.CATCHING_UP && replicas.check(now) && isRegistered) {
         phase = Phase.STARTED;
       }
+      holds.check(catalog.view().leads(), now);
       couriers.check();
       feedRequests.watches.checkAdditions();
       planner.check(outages.check(now), now);

@@ -46,6 +46,7 @@ final class RequestServer {
 
   private final ClusterView view;
   private final FeedRequests feeds;
+  private final ClientCreations creations;
   private final int maxOutputBytes;
   private final AtomicInteger turn = new AtomicInteger();
   private final OpenAttempts attempts = new OpenAttempts();
@@ -53,6 +54,7 @@ final class RequestServer {
   RequestServer(NodeOptions options, ClusterView view, FeedRequests feeds) {
     this.feeds = feeds;
     this.view = view;
+    this.creations = new ClientCreations(options.managed().orElseThrow(), view);
     this.maxOutputBytes = options.maxFrameBytes() / 2;
   }
 
@@ -115,10 +117,11 @@ final class RequestServer {
         request.getName().isEmpty()
             ? view.catalog().group(request.getGroup())
             : view.catalog().group(request.getName());
-    boolean mayList =
-        request.getKind() == GroupRequest.Kind.FEED_CALL
+    boolean mayAsk =
+        request.getKind() == GroupRequest.Kind.CREATE_GROUP
+            || request.getKind() == GroupRequest.Kind.FEED_CALL
             || request.getKind() == GroupRequest.Kind.PROBE;
-    return row != null && row.getId() == Catalog.GROUP && from.isClient() && !mayList ? null : row;
+    return row != null && row.getId() == Catalog.GROUP && from.isClient() && !mayAsk ? null : row;
   }
 
   private void serve(
@@ -144,6 +147,9 @@ final class RequestServer {
       query(from, request, row, group);
     } else if (request.getKind() == GroupRequest.Kind.FEED_CALL) {
       answerLater(from, request, row, group, feeds.call(from, request, row, group));
+    } else if (request.getKind() == GroupRequest.Kind.CREATE_GROUP
+        && row.getId() == Catalog.GROUP) {
+      answerLater(from, request, row, group, creations.create(request, group));
     } else {
       String notReached =
           request.getRequiredVersion() == 0

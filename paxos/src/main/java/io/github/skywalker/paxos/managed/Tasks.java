@@ -27,6 +27,7 @@ final class Tasks {
   static final int REGISTER = -2;
   static final int LIST = -3;
   static final int SIZES = -4;
+  static final int HOLDS = -5;
 
   /** Is longer than the time in which a command to the catalog fails. */
   private static final Duration SLOW = Duration.ofSeconds(30);

@@ -14,7 +14,10 @@ import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogImage;
 import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.CreateGroup;
+import io.github.skywalker.proto.MessageHold;
 import io.github.skywalker.proto.PlacedNode;
+import io.github.skywalker.proto.RecoverGroup;
+import io.github.skywalker.proto.Recovery;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -98,5 +101,68 @@ final class CatalogImagesTest {
   void nodesThatHaveNeverRegisteredCannotFoundTheCatalog() {
     List<CatalogCopy> copies = List.of(CatalogCopy.newBuilder().setNode(9).build());
     assertThrows(IOException.class, () -> CatalogImages.recovered(withGroups(0).image(), copies));
+  }
+
+  private static void recover(CatalogState state, int source) {
+    int id = state.group("g0").getId();
+    RecoverGroup.Builder recovery = RecoverGroup.newBuilder().setGroup(id).setNode(1).setUpTo(1);
+    new CatalogCommands(state)
+        .execute(
+            CatalogCommand.newBuilder()
+                .setRecover(source == id ? recovery : recovery.setSource(source))
+                .build());
+  }
+
+  private static void reportCopy(CatalogState state, long upTo) {
+    new CatalogCommands(state)
+        .execute(
+            CatalogCommand.newBuilder()
+                .setCopied(Recovery.newBuilder().setGroup(state.group("g0").getId()).setUpTo(upTo))
+                .build());
+  }
+
+  @Test
+  void eachInstanceKeepsItsSenderThroughRecoveriesAndRestores() throws IOException {
+    CatalogState state = withGroups(1);
+    recover(state, FIRST);
+    assertFalse(Lineage.isKnown(state.group("g0")));
+    reportCopy(state, 10);
+    reportCopy(state, 12); // A founder with an old catalog repeats its report.
+    recover(state, FIRST); // This branch is given up.
+    reportCopy(state, 8);
+    recover(state, FIRST + 1); // This copy is never opened.
+    recover(state, FIRST + 3);
+    reportCopy(state, 15);
+
+    for (CatalogImage image :
+        List.of(
+            state.image(),
+            CatalogImages.restored(state.image(), Set.of(FIRST + 4), nodes(1)),
+            CatalogImages.recovered(
+                state.image(), List.of(CatalogCopy.newBuilder().setNode(1).build())))) {
+      CatalogGroup row = new CatalogState(0, image).group("g0");
+      assertEquals(
+          List.of(FIRST, FIRST + 1, FIRST + 1, FIRST + 4),
+          IntStream.of(10, 11, 15, 16)
+              .mapToObj(instance -> Lineage.senderAt(row, instance))
+              .toList());
+    }
+  }
+
+  @Test
+  void holdsAreBoundedSurviveALateExpiryAndEndWithARestore() {
+    CatalogState state = withGroups(0);
+    for (int holder = 0; holder <= MessageHolds.MAX_HOLDS; holder++) {
+      assertEquals(
+          holder < MessageHolds.MAX_HOLDS ? "" : "UNAVAILABLE",
+          MessageHolds.execute(
+                  state, MessageHold.newBuilder().setHolder(holder).setMillis(5).build())
+              .getRefusal());
+    }
+    MessageHold expiry = state.messageHolds().get(0L).toBuilder().clearMillis().build();
+    MessageHolds.execute(state, MessageHold.newBuilder().setMillis(5).build());
+    MessageHolds.execute(state, expiry);
+    assertEquals(MessageHolds.MAX_HOLDS, new CatalogState(0, state.image()).messageHolds().size());
+    assertEquals(0, CatalogImages.restored(state.image(), Set.of(), nodes(1)).getHoldsCount());
   }
 }

@@ -4,9 +4,11 @@ import static io.netty.handler.codec.http.HttpResponseStatus.CONFLICT;
 import static io.netty.handler.codec.http.HttpResponseStatus.OK;
 
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.LostMessages;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.paxos.backup.ClusterBackup;
 import io.github.skywalker.paxos.operations.Request;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -64,6 +66,47 @@ record BackupRoutes(Node node) {
                         .readCheckpoint(
                             group, new Catalog.Taken(holder, instance), file, offset, length))
                 .thenApply(piece -> new Response(OK, "application/octet-stream", piece)));
+  }
+
+  CompletableFuture<Response> hold(Parameters given) {
+    long holder = given.longNumber("holder");
+    long millis = given.longNumber("millis");
+    return orRefusal(
+        () ->
+            node.control()
+                .catalog()
+                .holdMessages(holder, Duration.ofMillis(millis))
+                .thenApply(done -> Response.json(OK, Map.of("millis", millis))));
+  }
+
+  CompletableFuture<Response> lostMessages() {
+    return orRefusal(() -> node.control().catalog().lostMessages().thenApply(BackupRoutes::report));
+  }
+
+  private static Response report(LostMessages lost) {
+    return Response.json(
+        OK,
+        Map.of(
+            "ranges",
+            lost.ranges().stream().map(BackupRoutes::row).toList(),
+            "uncheckedGroups",
+            lost.uncheckedGroups()));
+  }
+
+  private static Map<String, Object> row(LostMessages.Range range) {
+    return Map.of(
+        "sender",
+        range.sender(),
+        "senderId",
+        range.senderId(),
+        "target",
+        range.target(),
+        "first",
+        range.first(),
+        "last",
+        range.last(),
+        "lostBy",
+        range.lostBy().name());
   }
 
   CompletableFuture<Response> outages() {

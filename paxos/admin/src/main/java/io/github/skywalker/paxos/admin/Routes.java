@@ -245,6 +245,8 @@ final class Routes {
       case "/backup/piece" -> backups.piece(given);
       case "/backup/outages" -> backups.outages();
       case "/backup/recover" -> backups.recover(given);
+      case "/backup/hold" -> backups.hold(given);
+      case "/backup/lost-messages" -> backups.lostMessages();
       default -> done(notFound());
     };
   }

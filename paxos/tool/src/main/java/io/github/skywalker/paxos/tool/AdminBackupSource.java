@@ -5,6 +5,7 @@ import io.github.skywalker.paxos.backup.BackupSource;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedSet;
@@ -17,8 +18,8 @@ final class AdminBackupSource implements BackupSource {
   private final JsonObject content;
   private final PrintWriter out;
 
-  /** The node of a managed cluster that has taken the last checkpoint. */
-  private int holder;
+  /** The node of a managed cluster that has taken the last checkpoint of each group. */
+  private final Map<Integer, Integer> holders = new HashMap<>();
 
   /** Asks the first node that answers for its groups. The whole backup comes through this node. */
   AdminBackupSource(AdminClient client, PrintWriter out) throws IOException {
@@ -72,7 +73,9 @@ final class AdminBackupSource implements BackupSource {
                 client.send(
                     true, "/backup/checkpoint", Map.of("group", group), AdminClient.CHANGE_TIME));
     JsonObject taken = AdminClient.json(answer, "instance");
-    holder = taken.has("node") ? taken.get("node").getAsInt() : 0;
+    if (taken.has("node")) {
+      holders.put(group, taken.get("node").getAsInt());
+    }
     return taken.get("instance").getAsLong();
   }
 
@@ -92,7 +95,8 @@ final class AdminBackupSource implements BackupSource {
                 offset,
                 "length",
                 length));
-    if (holder != 0) {
+    Integer holder = holders.get(group);
+    if (holder != null) {
       piece.put("node", holder);
     }
     HttpResponse<byte[]> answer = client.send(true, "/backup/piece", piece, AdminClient.READ_TIME);
@@ -100,5 +104,18 @@ final class AdminBackupSource implements BackupSource {
       throw AdminClient.refusal(answer);
     }
     return answer.body();
+  }
+
+  @Override
+  public void holdMessages(long holder, Duration time) throws IOException {
+    HttpResponse<byte[]> answer =
+        client.send(
+            true,
+            "/backup/hold",
+            Map.of("holder", holder, "millis", time.toMillis()),
+            AdminClient.READ_TIME);
+    if (answer.statusCode() != 200) {
+      throw AdminClient.refusal(answer);
+    }
   }
 }

@@ -45,12 +45,26 @@ final class RecoverGroupCommand implements Callable<Integer> {
       description = "recovers the groups; without this option, the command only shows their state")
   private boolean accepted;
 
+  @Option(
+      names = "--lost-messages",
+      description = "only lists the messages between groups that earlier recoveries have lost")
+  private boolean listsMessages;
+
   @Override
   public Integer call() throws IOException {
+    PrintWriter out = spec.commandLine().getOut();
+    if (listsMessages) {
+      if (all || accepted || !names.isEmpty()) {
+        throw new IllegalArgumentException(
+            "--lost-messages covers all groups and recovers none. Give no names, --all or"
+                + " --accept-data-loss with it.");
+      }
+      return LostMessagesReport.print(access.client(), out) ? 0 : 1;
+    }
     if (all != names.isEmpty()) {
       throw new IllegalArgumentException("Give either the names of groups or --all.");
     }
-    PrintWriter out = spec.commandLine().getOut();
+
     List<Catalog.Outage> outages = outages();
     if (outages.isEmpty()) {
       out.println("All groups have a majority.");
@@ -64,6 +78,13 @@ final class RecoverGroupCommand implements Callable<Integer> {
     boolean areRecovered = true;
     for (Catalog.Outage outage : outages) {
       areRecovered &= recover(outage, out);
+    }
+    try {
+      var unused = LostMessagesReport.print(access.client(), out);
+    } catch (IOException failed) { // The recoveries have taken effect nevertheless.
+      out.println("The messages between groups were not compared: " + failed.getMessage());
+      out.println(LostMessagesReport.ADVICE);
+      out.flush();
     }
     return areRecovered ? 0 : 1;
   }

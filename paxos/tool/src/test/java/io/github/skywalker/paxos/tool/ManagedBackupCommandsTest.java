@@ -10,6 +10,7 @@ import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.CorrespondentMachine;
 import io.github.skywalker.paxos.ManagedCluster;
 import io.github.skywalker.paxos.admin.AdminOptions;
 import io.github.skywalker.paxos.admin.AdminServer;
@@ -71,11 +72,7 @@ class ManagedBackupCommandsTest {
       cluster.awaitSettled(door, all -> all.groups().size() == 3);
       try (AdminServer server =
           AdminServer.start(cluster.node(door), AdminOptions.onLoopback(0).withToken(TOKEN))) {
-        String access =
-            " --admin 127.0.0.1:"
-                + server.address().getPort()
-                + " --admin-token-file "
-                + Files.writeString(directory.resolve("token"), TOKEN);
+        String access = accessTo(server);
         expect(0, "backup --to " + whole + access, "3 groups");
         expect(0, "recover-group --all" + access, "All groups have a majority");
         expect(1, "recover-group pair --accept-data-loss" + access, "has a majority");
@@ -90,7 +87,9 @@ class ManagedBackupCommandsTest {
             0,
             "recover-group --all --accept-data-loss" + access,
             "\"pair\" continues with the number 1000003");
+        assertTrue(printed.contains("No lost messages"), printed);
         assertEquals("pair", valuesOf(cluster.node(door), "pair"));
+        expect(2, "recover-group pair --lost-messages" + access, "Give no names");
       }
 
       cluster.stop(door);
@@ -141,6 +140,54 @@ class ManagedBackupCommandsTest {
           "is not that of a restore");
       expect(0, "restore-managed --from " + whole + node + data, "with 2 groups");
       assertEquals("pair", valuesOf(restored.start(0), "pair"));
+    }
+  }
+
+  private String accessTo(AdminServer server) throws IOException {
+    return " --admin 127.0.0.1:"
+        + server.address().getPort()
+        + " --admin-token-file "
+        + Files.writeString(directory.resolve("token"), TOKEN);
+  }
+
+  @Test
+  void messagesAreBackedUpAndThoseThatARecoveryHasLostArePrinted() throws IOException {
+    try (ManagedCluster cluster = new ManagedCluster(directory, 5)) {
+      cluster.managedOptions = CorrespondentMachine::addType;
+      cluster.startFirst(5).awaitSettled(0, all -> all.groups().get(0).replicas().size() == 5);
+      cluster.catalog(0).pauseMoves().join();
+      cluster.catalog(0).createGroup("r", CorrespondentMachine.TYPE, 3).join();
+      cluster.catalog(0).createGroup("p", CorrespondentMachine.TYPE, 1).join();
+      Layout layout = cluster.awaitSettled(0, all -> true);
+      List<Integer> members =
+          layout.group("r").orElseThrow().replicas().stream()
+              .map(replica -> cluster.placeOf(replica.nodeId()))
+              .toList();
+      Node node = cluster.node(cluster.placeOf(layout.group("p").orElseThrow().master()));
+      try (AdminServer server =
+          AdminServer.start(node, AdminOptions.onLoopback(0).withToken(TOKEN))) {
+        String access = accessTo(server);
+        cluster.stop(members.get(0));
+        CorrespondentMachine.exchange(node, "r", "p", "lost");
+        cluster.stop(members.get(1));
+        cluster.stop(members.get(2));
+        cluster.start(members.get(0));
+        Await.seconds(45)
+            .untilAsserted(
+                () ->
+                    expect(
+                        1,
+                        "recover-group r" + access,
+                        Integer.toString(cluster.id(members.get(0))) + "  "));
+        expect(0, "recover-group r --accept-data-loss" + access, "have lost these messages");
+        CorrespondentMachine.exchange(node, "r", "p", "new");
+        assertEquals(List.of("lost", "new"), CorrespondentMachine.texts(node, "p", "got"));
+
+        CorrespondentMachine.tell(node, "r", "flow p");
+        expect(0, "recover-group --lost-messages" + access, "lost by");
+        assertTrue(printed.replaceAll(" +", " ").contains("r 1000001 p 1 to 1 sender"), printed);
+        expect(0, "backup --to " + directory.resolve("backup") + access, "3 groups");
+      }
     }
   }
 }

@@ -1,0 +1,42 @@
+package io.github.skywalker.api;
+
+import java.util.List;
+
+/**
+ * The messages on which two groups disagree since a recovery. See {@link Catalog#lostMessages}.
+ *
+ * @param uncheckedGroups the names of the groups that have not answered. Further messages from or
+ *     to them may be lost.
+ */
+public record LostMessages(List<Range> ranges, List<String> uncheckedGroups) {
+  /** The group whose recovery has lost messages. */
+  public enum Side {
+    /**
+     * The target has executed the messages, and the sender has lost the commands that sent them.
+     */
+    SENDER,
+
+    /**
+     * The sender has got the replies, and the target has lost the executions. They are not
+     * repeated.
+     */
+    TARGET
+  }
+
+  /**
+   * Consecutive messages. Those of one group to another have the numbers 1, 2, 3, and so on.
+   *
+   * @param senderId the id that the sender had when it sent them. A recovered sender uses the lost
+   *     numbers again under its new id.
+   * @param first the number of the first lost message
+   * @param last the number of the last lost message
+   */
+  public record Range(
+      String sender, int senderId, String target, long first, long last, Side lostBy) {}
+
+  /** Copies the lists. */
+  public LostMessages {
+    ranges = List.copyOf(ranges);
+    uncheckedGroups = List.copyOf(uncheckedGroups);
+  }
+}

@@ -1,0 +1,237 @@
+package io.github.skywalker.paxos.backup;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.storage.checkpoint.CheckpointManifest;
+import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
+import io.github.skywalker.storage.checkpoint.StagedCheckpoint;
+import io.github.skywalker.storage.disk.DamagedException;
+import io.github.skywalker.util.Checksum;
+import io.github.skywalker.util.SuspensionClocks;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes checkpoints at the source of a backup, and copies them to its directory. Not thread-safe.
+ */
+final class GroupCopier {
+  private static final int PIECE_BYTES = 256 << 10;
+
+  /**
+   * The most attempts to copy a group. An attempt can fail because the node deletes the checkpoint:
+   * the node keeps it only for a limited time after each request for a piece.
+   */
+  private static final int ATTEMPTS = 3;
+
+  /** A checkpoint at the source. Its instance is 0 if the group has executed nothing. */
+  record Taken(int group, long instance, Instant time) {}
+
+  /** Work that must go on during a long copy. */
+  interface Upkeep {
+    void run() throws IOException;
+  }
+
+  private final BackupSource source;
+  private final TargetDirectory target;
+  private final @Nullable Path base;
+  private final long bytesPerSecond;
+  private final Consumer<BackupProgress> progress;
+  private int groups;
+  private int doneGroups;
+
+  GroupCopier(
+      BackupSource source,
+      TargetDirectory target,
+      @Nullable Path base,
+      long bytesPerSecond,
+      Consumer<BackupProgress> progress) {
+    this.source = source;
+    this.target = target;
+    this.base = base;
+    this.bytesPerSecond = bytesPerSecond;
+    this.progress = progress;
+  }
+
+  /** Reports the progress between two groups. */
+  void announce(int all, int done) {
+    groups = all;
+    doneGroups = done;
+    progress.accept(new BackupProgress(all, done, 0, 0));
+  }
+
+  /** Returns the directory of a group in the backup. */
+  GroupCheckpoints placeOf(int group) throws IOException {
+    return GroupCheckpoints.open(target.disk(), target.path(), group);
+  }
+
+  static Instant now() {
+    return SuspensionClocks.timeOfDay().truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  /** Takes and copies a checkpoint of a group without which the backup fails. */
+  BackupManifest.Group copyNewest(int group) throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return copy(take(group), () -> {});
+      } catch (IOException failed) {
+        if (attempt == ATTEMPTS
+            || !(failed instanceof UnreadableException)
+            || failed instanceof NoCheckpointException) {
+          throw new IOException(
+              (group == Catalog.GROUP && source.isManaged() ? "The catalog" : "Group " + group)
+                  + " cannot be backed up: "
+                  + failed.getMessage(),
+              failed);
+        }
+      }
+    }
+  }
+
+  Taken take(int group) throws IOException {
+    Instant time = now();
+    try {
+      return new Taken(group, source.checkpoint(group), time);
+    } catch (InterruptedIOException interrupted) {
+      throw interrupted;
+    } catch (IOException failed) {
+      throw new NoCheckpointException(failed);
+    }
+  }
+
+  /**
+   * Copies a checkpoint. It replaces the copy of an earlier instance, and shares its immutable
+   * files.
+   */
+  BackupManifest.Group copy(Taken taken, Upkeep afterPiece) throws IOException {
+    int group = taken.group();
+    long instance = taken.instance();
+    if (instance == 0) {
+      return new BackupManifest.Group(group, 0, taken.time(), 0, 0, 0);
+    }
+    byte[] manifest = readManifest(group, instance);
+    int checksum = Checksum.of(manifest);
+    CheckpointManifest content = CheckpointManifest.decode(manifest);
+    GroupCheckpoints place = placeOf(group);
+    StagedCheckpoint staged =
+        StagedCheckpoint.open(
+            place,
+            base == null || place.newest() > 0 ? place : GroupCheckpoints.openReadOnly(base, group),
+            instance,
+            checksum,
+            manifest.length);
+    try {
+      staged.write(0, 0, manifest);
+      while (!staged.isPlanned()) {
+        var unused = copyPiece(group, instance, staged);
+      }
+      target.requireSpace(staged.lackedBytes());
+      do {
+        copyFiles(group, instance, staged, content.totalBytes(), afterPiece);
+      } while (!staged.seal());
+    } catch (DamagedException atSource) {
+      throw new UnreadableException(atSource);
+    } finally {
+      staged.close();
+    }
+    place.keep(0, kept -> kept == instance);
+    return new BackupManifest.Group(
+        group, instance, taken.time(), content.files().size(), content.totalBytes(), checksum);
+  }
+
+  private void copyFiles(
+      int group, long instance, StagedCheckpoint into, long totalBytes, Upkeep afterPiece)
+      throws IOException {
+    Pace pace = new Pace(bytesPerSecond);
+    while (!into.isComplete()) {
+      int bytes = copyPiece(group, instance, into);
+      progress.accept(new BackupProgress(groups, doneGroups, totalBytes, into.doneBytes()));
+      afterPiece.run();
+      pace.await(bytes);
+    }
+  }
+
+  /** Copies the next piece, and returns its length. */
+  private int copyPiece(int group, long instance, StagedCheckpoint into) throws IOException {
+    int file = into.file();
+    long offset = into.offset();
+    int length = (int) Math.min(PIECE_BYTES, into.sizeOf(file) - offset);
+    byte[] piece = read(group, instance, file, offset, length);
+    if (!into.write(file, offset, piece)) {
+      throw new UnreadableException(new IOException("the node has sent no data"));
+    }
+    return piece.length;
+  }
+
+  /** Reads one file of a checkpoint at the source into memory. */
+  byte[] readFile(CheckpointManifest manifest, CheckpointManifest.Item item) throws IOException {
+    int file = manifest.files().indexOf(item) + 1;
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    byte[] piece;
+    do {
+      piece = read(manifest.group(), manifest.instance(), file, bytes.size(), PIECE_BYTES);
+      bytes.writeBytes(piece);
+    } while (piece.length > 0 && bytes.size() < item.size());
+    byte[] content = bytes.toByteArray();
+    if (!item.equals(
+        new CheckpointManifest.Item(item.name(), content.length, Checksum.of(content)))) {
+      throw new UnreadableException(
+          new DamagedException("the file " + item.name() + " is damaged"));
+    }
+    return content;
+  }
+
+  /** Makes the node keep a checkpoint for some more time. */
+  void retain(Taken taken) throws IOException {
+    if (taken.instance() > 0) {
+      var unused = read(taken.group(), taken.instance(), 0, 0, 1);
+    }
+  }
+
+  byte[] readManifest(int group, long instance) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    byte[] piece;
+    do {
+      piece = read(group, instance, 0, bytes.size(), PIECE_BYTES);
+      bytes.writeBytes(piece);
+    } while (piece.length == PIECE_BYTES && bytes.size() <= CheckpointManifest.MAX_BYTES);
+    return bytes.toByteArray();
+  }
+
+  private byte[] read(int group, long instance, int file, long offset, int length)
+      throws IOException {
+    try {
+      return source.read(group, instance, file, offset, length);
+    } catch (InterruptedIOException interrupted) {
+      throw interrupted;
+    } catch (IOException failed) {
+      throw new UnreadableException(failed);
+    }
+  }
+
+  /**
+   * Thrown if a checkpoint cannot be read to its end, so that a newer one may be copied instead.
+   */
+  static class UnreadableException extends IOException {
+
+    private static final long serialVersionUID = 1L;
+
+    UnreadableException(IOException cause) {
+      super(cause.getMessage(), cause);
+    }
+  }
+
+  /** Thrown if the source takes no checkpoint. An immediate repetition would fail too. */
+  private static final class NoCheckpointException extends UnreadableException {
+
+    private static final long serialVersionUID = 1L;
+
+    NoCheckpointException(IOException cause) {
+      super(cause);
+    }
+  }
+}

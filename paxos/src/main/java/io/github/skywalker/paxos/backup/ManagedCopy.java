@@ -1,0 +1,185 @@
+package io.github.skywalker.paxos.backup;
+
+import com.google.common.collect.Sets;
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.paxos.backup.GroupCopier.Taken;
+import io.github.skywalker.paxos.backup.GroupCopier.UnreadableException;
+import io.github.skywalker.paxos.managed.CatalogImages;
+import io.github.skywalker.paxos.managed.MessageCut;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogImage;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+/** The catalog and its groups in a backup that is being written. Not thread-safe. */
+final class ManagedCopy {
+  /** The most rounds over the groups of a managed cluster that could not be read yet. */
+  static final int ROUNDS = 5;
+
+  /** The pause after the first round. It doubles with each round. */
+  private static final long FIRST_PAUSE_MILLIS = 200;
+
+  private final GroupCopier copier;
+  private final SortedMap<Integer, BackupManifest.Group> copied;
+  private final Map<Integer, String> omitted;
+
+  /** The groups that belong in the backup, with their former ids. */
+  private final Set<Integer> wanted = new HashSet<>();
+
+  /** The names of all groups in the copy of the catalog. */
+  private final SortedMap<Integer, String> names = new TreeMap<>();
+
+  private CatalogImage catalog = CatalogImage.getDefaultInstance();
+  private int deletions;
+
+  /**
+   * Creates an empty copy.
+   *
+   * @param copied receives the groups that are in the backup
+   * @param omitted receives the reason for each group that exists and could not be read
+   */
+  ManagedCopy(
+      GroupCopier copier,
+      SortedMap<Integer, BackupManifest.Group> copied,
+      Map<Integer, String> omitted) {
+    this.copier = copier;
+    this.copied = copied;
+    this.omitted = omitted;
+  }
+
+  /**
+   * Copies the catalog and its groups. If a group cannot be read, the next round begins with a
+   * newer catalog, which shows whether the group was deleted or recovered meanwhile.
+   */
+  void copyAll() throws IOException {
+    for (int round = 1; ; round++) {
+      copyCatalog();
+      omitted.clear();
+      Set<Integer> missing = missing();
+      int all = copied.size() + missing.size();
+      for (int group : missing) {
+        try {
+          copier.announce(all, copied.size());
+          copy(copier.take(group), () -> {});
+        } catch (UnreadableException failed) {
+          omitted.put(group, describe(group) + ": " + failed.getMessage());
+        }
+      }
+      if (omitted.isEmpty() || round == ROUNDS) {
+        return;
+      }
+      pauseAfter(round);
+    }
+  }
+
+  /** Copies the present catalog, and drops the groups that it has deleted or recovered. */
+  void copyCatalog() throws IOException {
+    CatalogImage before = catalog;
+    boolean isFirst = wanted.isEmpty();
+    copier.announce(Math.max(1, copied.size()), copied.size());
+    discard(Catalog.GROUP);
+    BackupManifest.Group copy = copier.copyNewest(Catalog.GROUP);
+    copied.put(Catalog.GROUP, copy);
+    catalog = CatalogImages.read(copier.placeOf(Catalog.GROUP).directoryOf(copy.instance()));
+    names.clear();
+    for (CatalogGroup row : catalog.getGroupsList()) {
+      names.put(row.getId(), row.getName());
+      // A static group may have been converted meanwhile.
+      if (isFirst || row.getId() < Catalog.GROUP || recoversWanted(row)) {
+        wanted.add(row.getId());
+      }
+    }
+    for (int ended : List.copyOf(Sets.difference(copied.keySet(), names.keySet()))) {
+      discard(ended);
+    }
+    omitted.keySet().retainAll(names.keySet());
+    if (!isFirst && hasDeletedSince(before)) {
+      deletions++;
+    }
+  }
+
+  private boolean recoversWanted(CatalogGroup row) {
+    return row.getFormerList().stream().anyMatch(wanted::contains)
+        || (row.hasRecoveredFrom() && wanted.contains(row.getRecoveredFrom()))
+        || row.getRecoveriesList().stream().anyMatch(each -> wanted.contains(each.getSource()));
+  }
+
+  private boolean hasDeletedSince(CatalogImage before) {
+    return !IntStream.concat(
+            before.getGroupsList().stream().mapToInt(CatalogGroup::getId),
+            IntStream.range(before.getNextGroup(), catalog.getNextGroup()))
+        .allMatch(MessageCut.presentIds(catalog)::containsKey);
+  }
+
+  /**
+   * Adds or replaces the copy of a group. If its checkpoint is unreadable, the group is {@link
+   * #missing} afterwards.
+   */
+  void copy(Taken taken, GroupCopier.Upkeep afterPiece) throws IOException {
+    wanted.add(taken.group());
+    try {
+      copied.put(taken.group(), copier.copy(taken, afterPiece));
+    } catch (UnreadableException failed) {
+      discard(taken.group());
+      throw failed;
+    }
+  }
+
+  private void discard(int group) throws IOException {
+    copied.remove(group);
+    copier.placeOf(group).deleteAll();
+  }
+
+  CatalogImage catalog() {
+    return catalog;
+  }
+
+  /** Returns how many copies of the catalog have shown further deletions. */
+  int deletions() {
+    return deletions;
+  }
+
+  /** Returns the copies, without that of the catalog. */
+  List<BackupManifest.Group> groups() {
+    return copied.values().stream().filter(group -> group.id() != Catalog.GROUP).toList();
+  }
+
+  /** Returns the groups in the catalog, apart from itself and the omitted ones. */
+  Set<Integer> available() {
+    Set<Integer> ids = new TreeSet<>(Sets.difference(names.keySet(), omitted.keySet()));
+    ids.remove(Catalog.GROUP);
+    return ids;
+  }
+
+  /** Returns the groups that must still be copied. */
+  Set<Integer> missing() {
+    Set<Integer> ids = available();
+    ids.removeIf(id -> copied.containsKey(id) || !wanted.contains(id));
+    return ids;
+  }
+
+  boolean omits(int group) {
+    return omitted.containsKey(group);
+  }
+
+  String describe(int group) {
+    return "\"" + names.get(group) + "\" (group " + group + ")";
+  }
+
+  static void pauseAfter(int round) throws InterruptedIOException {
+    try {
+      Thread.sleep(FIRST_PAUSE_MILLIS << (round - 1));
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("The backup was interrupted");
+    }
+  }
+}

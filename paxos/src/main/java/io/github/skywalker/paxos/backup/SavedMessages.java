@@ -1,0 +1,70 @@
+package io.github.skywalker.paxos.backup;
+
+import io.github.skywalker.paxos.backup.GroupCopier.Taken;
+import io.github.skywalker.paxos.checkpoint.CheckpointWithLog;
+import io.github.skywalker.paxos.managed.MessageCut;
+import io.github.skywalker.proto.FeedImage;
+import io.github.skywalker.proto.MessageImage;
+import io.github.skywalker.storage.checkpoint.CheckpointManifest;
+import io.github.skywalker.storage.checkpoint.CheckpointManifest.Item;
+import io.github.skywalker.storage.checkpoint.FeedDirectory;
+import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
+import java.io.IOException;
+import java.nio.file.Files;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The messages in a checkpoint, without their commands and outputs.
+ *
+ * @param hasLog whether it is a {@link CheckpointWithLog}. The image then lacks the effects of its
+ *     log, which only the machines can compute.
+ */
+record SavedMessages(long instance, MessageImage image, boolean hasLog) {
+
+  private static final SavedMessages NONE =
+      new SavedMessages(0, MessageImage.getDefaultInstance(), false);
+
+  private interface Content {
+    byte[] of(Item file) throws IOException;
+  }
+
+  static SavedMessages inBackup(GroupCopier copier, BackupManifest.Group group) throws IOException {
+    if (group.instance() == 0) {
+      return NONE;
+    }
+    GroupCheckpoints place = copier.placeOf(group.id());
+    return read(
+        place.manifest(group.instance()),
+        file -> Files.readAllBytes(place.directoryOf(group.instance()).resolve(file.name())));
+  }
+
+  static SavedMessages atSource(GroupCopier copier, Taken taken) throws IOException {
+    if (taken.instance() == 0) {
+      return NONE;
+    }
+    CheckpointManifest manifest =
+        CheckpointManifest.decode(copier.readManifest(taken.group(), taken.instance()));
+    return read(manifest, file -> copier.readFile(manifest, file));
+  }
+
+  private static SavedMessages read(CheckpointManifest manifest, Content content)
+      throws IOException {
+    MessageImage image = NONE.image;
+    for (Item file : manifest.files()) {
+      if (file.name().equals(FeedDirectory.STATE)) {
+        image = MessageCut.outline(FeedImage.parseFrom(content.of(file)).getMessages());
+      }
+    }
+    return new SavedMessages(manifest.instance(), image, CheckpointWithLog.describes(manifest));
+  }
+
+  boolean isEmpty() {
+    return image.equals(NONE.image);
+  }
+
+  /** Whether another checkpoint of the group is known to have the same messages. */
+  boolean matches(@Nullable SavedMessages other) {
+    return other != null
+        && (instance == other.instance || (!hasLog && !other.hasLog && image.equals(other.image)));
+  }
+}

@@ -1,0 +1,308 @@
+package io.github.skywalker.paxos.backup;
+
+import static io.github.skywalker.paxos.CorrespondentMachine.TYPE;
+import static io.github.skywalker.paxos.CorrespondentMachine.exchange;
+import static io.github.skywalker.paxos.CorrespondentMachine.tell;
+import static io.github.skywalker.paxos.CorrespondentMachine.texts;
+import static io.github.skywalker.paxos.backup.ManagedCalls.assertRefused;
+import static io.github.skywalker.paxos.backup.ManagedCalls.bytes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.LostMessages;
+import io.github.skywalker.api.LostMessages.Range;
+import io.github.skywalker.api.LostMessages.Side;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.paxos.CorrespondentMachine;
+import io.github.skywalker.paxos.ManagedCluster;
+import io.github.skywalker.util.Await;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.function.IntConsumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Backups and recoveries of groups that exchange messages. */
+@Tag("extended")
+final class MessageBackupTest {
+  @TempDir Path directory;
+
+  private ManagedCluster cluster;
+  private Node node;
+
+  /** A node that is disturbed before the checkpoints of a backup. */
+  private final class Source implements BackupSource {
+    final NodeSource real = new NodeSource(node);
+    IntConsumer beforeCheckpoint = group -> {};
+    boolean canHold = true;
+    boolean isHeld;
+    boolean wasHeld;
+
+    /** Runs a step before the first checkpoint of a group. */
+    Source before(String name, Runnable step) {
+      int id = catalog().findGroup(name).join();
+      beforeCheckpoint =
+          group -> {
+            if (group == id) {
+              beforeCheckpoint = later -> {};
+              step.run();
+            }
+          };
+      return this;
+    }
+
+    @Override
+    public String clusterName() {
+      return real.clusterName();
+    }
+
+    @Override
+    public SortedSet<Integer> groups() {
+      return real.groups();
+    }
+
+    @Override
+    public boolean isManaged() {
+      return true;
+    }
+
+    @Override
+    public long checkpoint(int group) throws IOException {
+      beforeCheckpoint.accept(group);
+      return real.checkpoint(group);
+    }
+
+    @Override
+    public byte[] read(int group, long instance, int file, long offset, int length)
+        throws IOException {
+      return real.read(group, instance, file, offset, length);
+    }
+
+    @Override
+    public void holdMessages(long holder, Duration time) throws IOException {
+      if (canHold) {
+        real.holdMessages(holder, time);
+        isHeld = !time.isZero();
+        wasHeld = true;
+      }
+    }
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  private void start(int nodes, String... groups) throws IOException {
+    cluster = new ManagedCluster(directory.resolve("former"), nodes);
+    cluster.managedOptions = CorrespondentMachine::addType;
+    node = cluster.startFirst(nodes).node(0);
+    node.ready().join();
+    for (String name : groups) {
+      create(name, 1);
+    }
+  }
+
+  private Catalog catalog() {
+    return node.control().catalog();
+  }
+
+  private int create(String name, int replicas) {
+    int id = catalog().createGroup(name, TYPE, replicas).join();
+    tell(node, name, "stop");
+    return id;
+  }
+
+  /** Replaces the cluster by one node with its backup. */
+  private void backUpAndRestore(Source source) throws IOException {
+    Path backup = directory.resolve("backup");
+    ClusterBackup.of(source).writeTo(backup);
+    assertFalse(source.isHeld);
+    cluster.close();
+    cluster = new ManagedCluster(directory.resolve("new"), 1);
+    cluster.managedOptions = CorrespondentMachine::addType;
+    ManagedRestore.Host host = ManagedRestore.Host.parse(cluster.address(0) + "=zone-0");
+    ManagedRestore.of(backup, List.of(host)).createNode(host.address(), cluster.dataDirectory(0));
+    node = cluster.start(0);
+  }
+
+  private void awaitMoreReplies(String sender) {
+    int before = texts(node, sender, "EXECUTED").size();
+    Await.seconds(20).until(() -> texts(node, sender, "EXECUTED").size() > before + 2);
+  }
+
+  private void assertExactlyOnce(String sender, String target) {
+    tell(node, sender, "stop");
+    exchange(node, sender, target, "last");
+    assertEquals(texts(node, sender, "sent"), texts(node, target, "got"));
+    assertEquals(texts(node, sender, "sent"), texts(node, sender, "EXECUTED"));
+  }
+
+  @Test
+  void steadyMessagesInARingAreExecutedOnceAfterARestore() throws IOException {
+    start(3, "a", "b", "c");
+    Map<String, String> ring = Map.of("a", "b", "b", "c", "c", "a");
+    ring.forEach((sender, target) -> tell(node, sender, "flow " + target));
+    ClusterBackup.of(node).writeTo(directory.resolve("backup")); // The next one replaces it.
+    Source source = new Source();
+    source.beforeCheckpoint =
+        group -> {
+          if (!source.isHeld) {
+            ring.keySet().forEach(this::awaitMoreReplies);
+          }
+        };
+    backUpAndRestore(source);
+    assertTrue(source.wasHeld);
+    ring.forEach(this::assertExactlyOnce);
+  }
+
+  @Test
+  void copiesThatAgreeNeedNoPause() throws IOException {
+    start(1, "a", "b");
+    exchange(node, "a", "b", "first");
+    Source source = new Source();
+    backUpAndRestore(source);
+    assertFalse(source.wasHeld);
+    assertExactlyOnce("a", "b");
+  }
+
+  @Test
+  void aBackupFailsIfTheMessagesDoNotPause() throws IOException {
+    start(1, "a", "b");
+    tell(node, "a", "flow b");
+    Source source = new Source();
+    source.canHold = false;
+    source.beforeCheckpoint = group -> awaitMoreReplies("a");
+    assertRefused(
+        "could lose or repeat messages between groups: the messages have not paused",
+        () -> backUpAndRestore(source));
+    assertFalse(Files.exists(directory.resolve("backup")));
+  }
+
+  @Test
+  void aNewGroupJoinsTheBackupIfACopyDependsOnIt() throws IOException {
+    start(1, "a");
+    backUpAndRestore(
+        new Source()
+            .before(
+                "a",
+                () -> {
+                  create("new", 1);
+                  create("unrelated", 1);
+                  exchange(node, "a", "new", "first");
+                }));
+    assertExactlyOnce("a", "new");
+    assertRefused("no group with the name", () -> catalog().findGroup("unrelated").join());
+  }
+
+  @Test
+  void theLastMessageOfAGroupThatIsDeletedMeanwhileIsKept() throws IOException {
+    start(1, "heir", "closed");
+    backUpAndRestore(
+        new Source()
+            .before(
+                "closed",
+                () -> {
+                  exchange(node, "closed", "heir", "rest");
+                  catalog().deleteGroup("closed").join();
+                }));
+    assertEquals(List.of("rest"), texts(node, "heir", "got"));
+  }
+
+  @Test
+  void messagesInTheLogOfAGroupThatWaitsAtACommandAreKept() throws IOException {
+    start(1, "target");
+    int failing = create("failing", 1);
+    backUpAndRestore(
+        new Source()
+            .before(
+                "failing",
+                () -> {
+                  exchange(node, "failing", "target", "first");
+                  var unused = node.propose(failing, bytes("fail"));
+                  Await.seconds(30).until(() -> node.report(failing).haltReason().isPresent());
+                }));
+    assertEquals(List.of("first"), texts(node, "target", "got"));
+  }
+
+  @Test
+  void aHoldThatIsNotEndedExpires() throws IOException {
+    start(1, "a", "b");
+    assertRefused("0 to 60 minutes", () -> catalog().holdMessages(1, Duration.ofHours(2)).join());
+    Duration time = Duration.ofMillis(500);
+    long began = System.nanoTime();
+    catalog().holdMessages(1, time).join();
+    exchange(node, "a", "b", "late");
+    assertTrue(System.nanoTime() - began >= time.toNanos());
+  }
+
+  @Test
+  void aRecoveryReportsItsLostMessagesAndRepeatsNone() throws IOException {
+    start(5);
+    cluster.awaitSettled(0, layout -> layout.groups().get(0).replicas().size() == 5);
+    catalog().pauseMoves().join();
+    int former = create("r", 3);
+    int partner = create("p", 1);
+    Layout layout = cluster.awaitSettled(0, all -> true);
+    List<Integer> members =
+        layout.group("r").orElseThrow().replicas().stream()
+            .map(replica -> cluster.placeOf(replica.nodeId()))
+            .toList();
+    node = cluster.node(cluster.placeOf(layout.group("p").orElseThrow().master()));
+    exchange(node, "r", "p", "answered");
+    exchange(node, "p", "r", "kept");
+
+    // The survivor has a message whose delivery it misses.
+    for (int member : members) {
+      cluster.catalog(member).holdMessages(1, Catalog.MAX_HOLD_TIME).join();
+    }
+    tell(node, "r", "send p waiting");
+    cluster.node(members.get(0)).readBarrier(former, ReadConsistency.LINEARIZABLE).join();
+    cluster.stop(members.get(0));
+    catalog().holdMessages(1, Duration.ZERO).join();
+    exchange(node, "r", "p", "lost-1");
+    exchange(node, "r", "p", "lost-2");
+    exchange(node, "p", "r", "lost");
+    assertEquals(new LostMessages(List.of(), List.of()), catalog().lostMessages().join());
+    cluster.stop(members.get(1));
+    cluster.stop(members.get(2));
+    cluster.start(members.get(0));
+    Await.seconds(45)
+        .until(
+            () ->
+                catalog().outages().exceptionally(noMajority -> List.of()).join().stream()
+                    .anyMatch(outage -> outage.survivor() == cluster.id(members.get(0))));
+
+    // The waiting message stays until the restore, which must still know its former sender.
+    catalog().holdMessages(1, Catalog.MAX_HOLD_TIME).join();
+    catalog().recoverGroup(former).join();
+    LostMessages lost =
+        new LostMessages(
+            List.of(
+                new Range("p", partner, "r", 2, 2, Side.TARGET),
+                new Range("r", former, "p", 3, 4, Side.SENDER)),
+            List.of());
+    assertEquals(lost, catalog().lostMessages().join());
+    tell(node, "r", "send p new");
+    backUpAndRestore(new Source());
+
+    exchange(node, "r", "p", "restored");
+    exchange(node, "p", "r", "restored");
+    assertEquals(
+        List.of("answered", "waiting", "lost-1", "lost-2", "new", "restored"),
+        texts(node, "p", "got"));
+    assertEquals(List.of("kept", "restored"), texts(node, "r", "got"));
+    assertEquals(lost, catalog().lostMessages().join());
+  }
+}
