@@ -240,6 +240,49 @@ final class DiskSpaceTest {
     await(() -> cluster.node(1).health().warnings().isEmpty());
   }
 
+  @Test
+  void deletionsInManySmallGroupsEndAFullDisk() throws Exception {
+    prepare(1);
+    HookedWorld world = cluster.world(1);
+    world.diskBytes = 4 * SMALL_DISK_BYTES;
+    cluster.groups = 40;
+    cluster.groupOptions =
+        group -> {
+          Counter counter = new Counter();
+          counter.ballast = world.disk();
+          counter.grows = true;
+          counter.executed.set((512 << 10) / VALUE_BYTES);
+          return group.machine(counter).maxProposalBytes(64 << 10).maxValueBytes(64 << 10);
+        };
+    cluster.nodeOptions =
+        node -> node.segmentBytes(SEGMENT_BYTES).diskReserveBytes(SMALL_DISK_BYTES);
+    cluster.startFounders();
+    for (int group = 0; group < cluster.groups; group++) {
+      proposeTo(group, new byte[1]);
+      cluster.node(1).control().local().checkpoint(group).get(60, TimeUnit.SECONDS);
+    }
+    world.diskBytes = world.usedPages.bytes() + SMALL_DISK_BYTES + 3L * SEGMENT_BYTES;
+    for (int group = 0; group < cluster.groups; group++) {
+      proposeTo(group, new byte[60 << 10]); // The log looks at the disk when it begins a segment.
+    }
+    world.diskBytes = world.usedPages.bytes() + SMALL_DISK_BYTES - 2L * SEGMENT_BYTES;
+    Await.slowly(20, "a refusal").until(() -> "refused".equals(proposeTo(0, new byte[1])));
+
+    for (int group = 0; group < cluster.groups; group++) {
+      proposeTo(group, new byte[0]);
+    }
+
+    Await.slowly(20, "space").until(() -> cluster.node(1).health().warnings().isEmpty());
+    await(() -> proposeTo(0, new byte[1]) instanceof Long);
+  }
+
+  private Object proposeTo(int group, byte[] value) {
+    ProposeResult result =
+        cluster.node(1).propose(group, value, ProposeOptions.DEFAULT.withMachine(COUNTER)).join();
+    assertEquals(Status.OK, result.status(), result::detail);
+    return result.output();
+  }
+
   /** This load does not wait, so a node pauses if one of its checkpoints is slow. */
   @Test
   void nodesWithSmallDisksContinueUnderFullLoad() throws Exception {

@@ -1,0 +1,33 @@
+package io.github.skywalker.paxos.stages;
+
+import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
+import io.github.skywalker.paxos.checkpoint.CheckpointSpace;
+import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
+import io.github.skywalker.paxos.checkpoint.LogCleaner;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.runtime.Loops;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.Executor;
+
+/** The checkpoints and the log of a group, and its loop. Thread: any. */
+record SpaceHolder(
+    Group group, CheckpointScheduler checkpoints, LogCleaner cleaner, Executor loop) {
+  static List<SpaceHolder> allOf(Collection<Group> groups, Loops loops) {
+    List<SpaceHolder> all = new ArrayList<>();
+    for (Group group : groups) {
+      GroupCheckpointing parts = group.checkpointing();
+      if (parts != null) {
+        all.add(
+            new SpaceHolder(
+                group, parts.checkpoints(), parts.cleaner(), loops.ofGroup(group.id())));
+      }
+    }
+    return all;
+  }
+
+  CheckpointSpace space() {
+    return checkpoints.space();
+  }
+}
