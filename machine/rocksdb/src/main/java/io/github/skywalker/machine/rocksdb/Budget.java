@@ -22,6 +22,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -35,6 +36,8 @@ import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.WriteBufferManager;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The memory, threads and open files that the databases of an engine share, and the options of
@@ -42,12 +45,15 @@ import org.rocksdb.WriteBufferManager;
  * buffers. Thread: any.
  */
 final class Budget {
+  private static final Logger log = LoggerFactory.getLogger(Budget.class);
 
   /** RocksDB raises a lower limit of open files to this number. */
   static final int MIN_FILES_PER_DATABASE = 20;
 
   private static final int MAX_FILES_PER_DATABASE = 1024;
   private static final int SPACE_CHECK_MILLIS = 50;
+  private static final int COMMIT_CHECK_MILLIS = 1000;
+  private static final long MAX_DEFERRED_BYTES = 16 << 20;
   private static final int MAX_WRITERS = 16;
   private static final int IDLE_THREAD_SECONDS = 2;
 
@@ -87,8 +93,11 @@ final class Budget {
           new LinkedBlockingQueue<>(),
           daemons("rocksdb-compaction-%d"));
 
+  final CommitBudget commits;
+
+  /** Each of its two tasks has a thread, because a commit can wait for the check of the space. */
   private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(daemons("rocksdb-space-%d"));
+      Executors.newScheduledThreadPool(2, daemons("rocksdb-timer-%d"));
 
   private final long memoryBytes;
   private final int threads;
@@ -113,9 +122,26 @@ final class Budget {
     // It must not stall writes: with several databases, a stall can last forever.
     this.buffers = new WriteBufferManager(memoryBytes / 2, cache, false);
     this.filesPerDatabase = shareOfFiles(1);
-    var unused =
-        timer.scheduleWithFixedDelay(
-            this::checkSpace, SPACE_CHECK_MILLIS, SPACE_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    this.commits = new CommitBudget(Math.min(MAX_DEFERRED_BYTES, memoryBytes / 8));
+    repeat("check the free space", SPACE_CHECK_MILLIS, this::checkSpace);
+    repeat("commit old changes", COMMIT_CHECK_MILLIS, commits::commitOld);
+  }
+
+  /** Runs a task periodically until the engine closes. Logs the first of consecutive failures. */
+  void repeat(String purpose, long millis, Runnable task) {
+    AtomicBoolean isFailing = new AtomicBoolean();
+    Runnable guarded =
+        () -> {
+          try {
+            task.run();
+            isFailing.set(false);
+          } catch (RuntimeException | Error failure) { // It would end the repetition.
+            if (!isFailing.getAndSet(true)) {
+              log.error("The RocksDB engine cannot {}, and keeps trying", purpose, failure);
+            }
+          }
+        };
+    var unused = timer.scheduleWithFixedDelay(guarded, millis, millis, TimeUnit.MILLISECONDS);
   }
 
   /** Databases with the same parent directory share one look at the free space. */
@@ -254,6 +280,7 @@ final class Budget {
       closed = true;
     }
     timer.shutdown();
+    commits.finish();
     databases.forEach(RocksFiles::close);
     buffers.close();
     filter.close();

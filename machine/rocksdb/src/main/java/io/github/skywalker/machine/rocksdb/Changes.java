@@ -15,6 +15,7 @@ import org.rocksdb.WriteBatch;
 /** Changes of records that are not written yet. Deleted ranges take effect before the rest. */
 final class Changes {
   private static final int RECORD_OVERHEAD = 128;
+  private static final int TOLERATED_DELETIONS = 256;
 
   /** A range counts this much, because each read checks all ranges. */
   private static final int RANGE_BYTES = 256 << 10;
@@ -62,10 +63,15 @@ final class Changes {
 
   private final List<Change> unsorted = new ArrayList<>();
   private long bytes;
-  private boolean hasDeletions;
+  private long deletions;
 
   boolean hasDeletions() {
-    return hasDeletions;
+    return deletions > 0;
+  }
+
+  /** Returns whether ranges are read, and each read may step over many deleted records. */
+  boolean slowsRanges() {
+    return deletions > TOLERATED_DELETIONS && !sorted.isEmpty();
   }
 
   long bytes() {
@@ -83,7 +89,7 @@ final class Changes {
     }
     bytes += (value == null ? 0 : value.length) - (change.value == null ? 0L : change.value.length);
     change.value = value;
-    hasDeletions |= value == null;
+    deletions += value == null ? 1 : 0;
   }
 
   void deleteRange(byte[] from, byte[] to) {
@@ -92,7 +98,7 @@ final class Changes {
     covered.clear();
     ranges.add(new Range(from, to));
     bytes += RANGE_BYTES;
-    hasDeletions = true;
+    deletions++;
   }
 
   /** Returns the change of a record; null if it is unchanged. */

@@ -163,6 +163,16 @@ public final class RocksDatabase implements AutoCloseable {
     return pending.bytes();
   }
 
+  /** Returns whether pages need a commit, after which {@link Tombstones} bounds their cost. */
+  boolean hasSlowPages() {
+    return pending.slowsRanges();
+  }
+
+  /** Frees the heap of changes that will never be committed. */
+  void dropPending() {
+    pending = new Changes();
+  }
+
   /**
    * Writes all changes atomically.
    *
@@ -176,6 +186,11 @@ public final class RocksDatabase implements AutoCloseable {
   public void commitInBackground(long instance) {
     lastWrite = CompletableFuture.runAsync(takeChanges(requirePositive(instance)), writers);
     writing = lastWrite;
+  }
+
+  /** Runs an action when the last commit is written or has failed. */
+  void whenWritten(Runnable action) {
+    var unused = lastWrite.whenComplete((written, failure) -> action.run());
   }
 
   private static long requirePositive(long instance) {

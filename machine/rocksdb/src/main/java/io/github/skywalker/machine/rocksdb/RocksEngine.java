@@ -72,7 +72,8 @@ public final class RocksEngine implements AutoCloseable {
 
     /**
      * Sets the memory for the block cache, indexes and write buffers of all databases, outside of
-     * the heap. At least 16 MiB. Default: 128 MiB.
+     * the heap. Changes that wait for a commit also take an eighth of this amount on the heap, up
+     * to 16 MiB. At least 16 MiB. Default: 128 MiB.
      */
     public Builder memoryBytes(long bytes) {
       checkArgument(

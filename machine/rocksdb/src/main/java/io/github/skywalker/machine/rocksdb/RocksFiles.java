@@ -61,7 +61,7 @@ final class RocksFiles {
 
   private final Path directory;
   private final NativePath nativePath;
-  private final Budget budget;
+  final Budget budget;
   private final Options options;
   private final RocksDB db;
   private final Tombstones tombstones;

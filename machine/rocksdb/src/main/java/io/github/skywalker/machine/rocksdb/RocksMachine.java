@@ -41,6 +41,9 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
 
   private final TypedMachine<C, Q, R> typed;
   private final Optional<Takeover> takeover;
+  private final DeferredCommits commits;
+
+  /** Guarded by the lock of {@link #commits}. */
   private RocksDatabase database;
 
   /**
@@ -68,6 +71,7 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
       RocksDatabase database, Codecs<C, Q, R> codecs, Optional<Takeover> takeover) {
     this.takeover = takeover;
     this.database = requireNonNull(database, "database");
+    this.commits = new DeferredCommits(database);
     this.typed = new Transactions(codecs);
   }
 
@@ -152,7 +156,7 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
     return (byte[]) requireNonNull(executeAll(List.of(execution))[0]);
   }
 
-  /** Executes all commands of an instance, and stores their changes with its number. */
+  /** Executes all commands of an instance, whose changes are stored atomically. */
   @Override
   @SuppressWarnings("NullAway") // does not see the annotation of the elements in another module
   public final @Nullable Object[] executeAll(List<Execution> executions) throws Exception {
@@ -168,16 +172,20 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
         database,
         executedUpTo(),
         instance);
+    commits.lock.lock();
     try {
       for (int i = 0; i < outputs.length; i++) {
         limitPendingChanges(database);
         outputs[i] = typed.execute(executions.get(i));
       }
       takeover.ifPresent(steps -> steps.recordVersion(database, executions.get(0).version()));
-      database.commit(instance); // Also fails if a command has caught a failure of the disk.
+      database.requireUsable(); // A command may have caught a failure of the disk.
+      commits.onExecuted(instance, executions.get(0).isDiskFull());
     } catch (Exception | Error failure) {
       database.abandon(failure);
       throw failure;
+    } finally {
+      commits.lock.unlock();
     }
     return outputs;
   }
@@ -190,15 +198,21 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
 
   @Override
   public final byte[] query(byte[] question) throws Exception {
-    database.requireUsable();
-    byte[] answer = typed.query(question);
-    database.requireUsable(); // The query may have caught a failure of the disk.
-    return answer;
+    commits.lock.lock();
+    try {
+      database.requireUsable();
+      byte[] answer = typed.query(question);
+      database.requireUsable(); // The query may have caught a failure of the disk.
+      commits.onAnswered();
+      return answer;
+    } finally {
+      commits.lock.unlock();
+    }
   }
 
   @Override
   public final long executedUpTo() {
-    return database.committedInstance();
+    return commits.executedUpTo();
   }
 
   @Override
@@ -208,8 +222,14 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
 
   @Override
   public final void discardStoredState() throws IOException {
-    if (executedUpTo() > 0 || database.isIncomplete()) {
-      database = database.clear();
+    commits.lock.lock();
+    try {
+      if (executedUpTo() > 0 || database.isIncomplete()) {
+        database = database.clear();
+        commits.onCleared(database);
+      }
+    } finally {
+      commits.lock.unlock();
     }
   }
 
@@ -229,19 +249,22 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
         new Checkpoint() {
           @Override
           public Snapshot capture() throws IOException {
-            return checked(
+            return afterCommit(
                 () ->
                     isTakingOver() ? takeover.orElseThrow().capture(database) : database.capture());
           }
 
           @Override
           public void restore(long instance, Path directory) throws IOException {
+            commits.lock.lock();
             try {
               load(directory);
-              database.commit(instance); // Later instances may have had no command.
+              commits.onRestored(database, instance); // Later instances may have had no command.
               database.startFlush();
             } catch (UncheckedIOException failure) {
               throw requireNonNull(failure.getCause());
+            } finally {
+              commits.lock.unlock();
             }
           }
         });
@@ -263,22 +286,34 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
 
   @Override
   public final Optional<StateDigest> stateDigest() throws IOException {
-    if (checked(this::isTakingOver)) {
+    if (afterCommit(this::isTakingOver)) {
       return Optional.empty(); // It would differ from a digest of the earlier machine.
     }
-    return Optional.of(new RowDigest(checked(database::snapshot)));
+    return Optional.of(new RowDigest(afterCommit(database::snapshot)));
   }
 
-  private static <T> T checked(Supplier<T> call) throws IOException {
+  /** Runs a call that needs all executed instances in the last commit. */
+  private <T> T afterCommit(Supplier<T> call) throws IOException {
+    commits.lock.lock();
     try {
+      commits.startCommit();
       return call.get();
     } catch (UncheckedIOException failure) {
       throw requireNonNull(failure.getCause());
+    } finally {
+      commits.lock.unlock();
     }
   }
 
   @Override
   public final void close() {
-    database.close();
+    database.beginStop(); // A commit must not wait for disk space.
+    commits.lock.lock();
+    try {
+      commits.finish();
+      database.close();
+    } finally {
+      commits.lock.unlock();
+    }
   }
 }

@@ -41,9 +41,9 @@ final class SpaceControl {
   }
 
   final DeletedSpace deleted;
+  final VolumeLimits volume;
   private final RocksDB db;
   private final Path directory;
-  private final VolumeLimits volume;
   private volatile List<Table> linked = List.of();
   private volatile List<Table> captured = List.of();
   private volatile boolean isBehind;

@@ -26,6 +26,11 @@ record VolumeLimits(long bytes) {
     return 10 * tableBytes();
   }
 
+  /** Returns the size from which the changes of several instances are written. */
+  long batchBytes() {
+    return tableBytes() / 16;
+  }
+
   long baseLevelBytes() {
     return 4 * tableBytes();
   }

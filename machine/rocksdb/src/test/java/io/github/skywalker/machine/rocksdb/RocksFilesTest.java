@@ -11,6 +11,7 @@ import com.google.common.io.MoreFiles;
 import com.google.common.primitives.Longs;
 import io.github.skywalker.storage.disk.SmallMount;
 import io.github.skywalker.util.Await;
+import io.github.skywalker.util.LogLines;
 import io.github.skywalker.util.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -88,6 +90,23 @@ class RocksFilesTest {
     Changes changes = new Changes();
     changes.put(bytes("key"), noise(length));
     return changes;
+  }
+
+  @Test
+  void aPeriodicTaskContinuesAfterFailuresAndLogsTheFirst() {
+    AtomicInteger runs = new AtomicInteger();
+    try (LogLines log = new LogLines(Budget.class)) {
+      budget.repeat(
+          "count",
+          1,
+          () -> {
+            throw new IllegalStateException("run " + runs.incrementAndGet());
+          });
+
+      await("further runs", () -> runs.get() > 3);
+
+      assertEquals(1, log.count("ERROR", "cannot count"));
+    }
   }
 
   @Test

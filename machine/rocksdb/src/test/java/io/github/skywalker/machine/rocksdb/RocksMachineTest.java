@@ -4,6 +4,7 @@ import static io.github.skywalker.machine.rocksdb.Texts.bytes;
 import static io.github.skywalker.machine.rocksdb.Texts.text;
 import static io.github.skywalker.machine.rocksdb.Texts.texts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,6 +16,7 @@ import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.typed.Codec;
 import io.github.skywalker.api.typed.Codecs;
 import io.github.skywalker.api.typed.RefusedException;
+import io.github.skywalker.util.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -28,6 +30,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,9 +46,11 @@ class RocksMachineTest {
   private static final class Scripted extends RocksMachine<String, String, String> {
     private List<Consumer<KeyValueStore>> functions = List.of();
     private boolean isDiskFull;
+    private final RocksFiles files;
 
     Scripted(RocksDatabase database) {
       super(database, CODECS);
+      this.files = database.db();
     }
 
     @Override
@@ -246,17 +251,127 @@ class RocksMachineTest {
   @Test
   void aFaultDropsItsWholeInstance() throws Exception {
     machine.run(put("k", "1"));
+    awaitWritten(machine);
+    machine.run(put("k", "2"));
     Consumer<KeyValueStore> faulty =
         state -> {
           throw new ArithmeticException();
         };
 
-    assertThrows(ArithmeticException.class, () -> machine.runAll(List.of(put("k", "2"), faulty)));
+    assertThrows(
+        ArithmeticException.class, () -> machine.runAll(List.of(put("k", "half"), faulty)));
 
     assertThrows(UncheckedIOException.class, machine::state);
     restart();
+    assertEquals("[k=" + machine.executedUpTo() + "]", machine.state());
+  }
+
+  private static boolean isWritten(Scripted machine) throws IOException {
+    return machine.files.storedInstance() == machine.executedUpTo();
+  }
+
+  /** Does the work of the timer until RocksDB has all instances. */
+  private static void awaitWritten(Scripted machine) {
+    Await.slowly(60, "a commit")
+        .until(
+            () -> {
+              machine.files.budget.commits.commitOld();
+              return isWritten(machine);
+            });
+  }
+
+  private static void awaitFreeHeap(Scripted machine, long bytes) {
+    CommitBudget budget = machine.files.budget.commits;
+    Await.slowly(60, "free heap").until(() -> budget.tryReserve(bytes));
+    assertFalse(budget.tryReserve(1));
+    budget.release(bytes);
+  }
+
+  @Test
+  void machinesShareOneBoundAndReturnTheirHeapWhenIdle() throws Exception {
+    engine.close();
+    engine = RocksEngine.builder().memoryBytes(16 << 20).build();
+    machine = open("first");
+    List<Scripted> all = List.of(machine, open("second"), open("third"), open("fourth"));
+    assertTrue(machine.files.budget.commits.tryReserve((2 << 20) - 50_000));
+
+    for (Scripted each : all) {
+      each.run(put("k", "v".repeat(20_000)));
+    }
+
+    int waiting = 0;
+    for (Scripted each : all) {
+      waiting += isWritten(each) ? 0 : 1;
+    }
+    assertTrue(waiting <= 2, waiting + " machines keep their changes");
+    awaitFreeHeap(machine, 50_000);
+    for (Scripted each : all) {
+      assertTrue(isWritten(each));
+    }
+  }
+
+  @Test
+  void smallInstancesAreCommittedTogetherAndWhenTheEngineCloses() throws Exception {
+    int commits = 0;
+    for (int i = 1; i <= 100; i++) {
+      machine.run(put("k", "v" + i));
+      commits += isWritten(machine) ? 1 : 0;
+    }
+    assertTrue(commits < 50, commits + " commits");
+
+    engine.close();
+    open();
+
+    assertEquals(100, machine.executedUpTo());
+    assertEquals("[k=v100]", machine.state());
+  }
+
+  @Test
+  void theTimerCommitsNoPartOfAnInstance() throws Exception {
+    CommitBudget budget = machine.files.budget.commits;
+    machine.run(put("k", "1"));
+    Consumer<KeyValueStore> faulty =
+        state -> {
+          CompletableFuture.runAsync(budget::commitOld).thenRunAsync(budget::commitOld).join();
+          throw new ArithmeticException();
+        };
+
+    assertThrows(
+        ArithmeticException.class, () -> machine.runAll(List.of(put("k", "half"), faulty)));
+
+    budget.commitOld();
+    awaitFreeHeap(machine, 16 << 20);
+    restart();
+    assertEquals(machine.executedUpTo() == 0 ? "[]" : "[k=1]", machine.state());
+  }
+
+  @Test
+  void aRestoreDropsLaterInstancesWithoutACommit() throws Exception {
+    machine.run(put("k", "1"));
+    Path files = Files.createDirectory(directory.resolve("checkpoint"));
+    try (Checkpoint.Snapshot snapshot = machine.checkpoint().orElseThrow().capture()) {
+      snapshot.writeTo(files);
+    }
+    machine.run(put("later", "2"));
+
+    machine.checkpoint().orElseThrow().restore(1, files);
+
     assertEquals(1, machine.executedUpTo());
-    assertEquals("[k=1]", machine.state());
+    awaitFreeHeap(machine, 16 << 20);
+    machine.run(put("n", "2"));
+    restart();
+    assertEquals("[k=1, n=2]", machine.state());
+  }
+
+  @Test
+  void theRangesOfAQueueStepOverFewPendingDeletions() throws Exception {
+    for (int i = 0; i < 1000; i++) {
+      machine.run(
+          put("n" + i, "v")
+              .andThen(state -> state.delete(state.range(bytes(""), null, 1).get(0).key())));
+    }
+
+    assertTrue(machine.files.storedInstance() > 700);
   }
 
   @Test
@@ -334,6 +449,7 @@ class RocksMachineTest {
     machine.run(clearB.andThen(put("n", "1")));
     machine.run(deleteA);
 
+    assertTrue(isWritten(machine));
     assertEquals("[c=12345, n=1]", machine.state());
   }
 
