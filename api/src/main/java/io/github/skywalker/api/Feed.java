@@ -44,8 +44,9 @@ public interface Feed extends Flow.Publisher<FeedEvent> {
   Feed forConsumer(String name);
 
   /**
-   * Calls subscribers on this executor. Default: daemon threads, whose number grows while
-   * subscribers block.
+   * Calls subscribers on this executor. It is called by a thread that serves the network, so it
+   * must not block that thread. Default: daemon threads, whose number grows while subscribers
+   * block.
    */
   Feed deliverOn(Executor executor);
 

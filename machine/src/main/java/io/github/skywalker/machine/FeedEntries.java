@@ -1,5 +1,6 @@
 package io.github.skywalker.machine;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.proto.FeedStep;
 import java.nio.ByteBuffer;
@@ -36,7 +37,31 @@ public final class FeedEntries {
 
   /** Returns the entry that the machine executes. A reply has no payload. */
   static Entry unwrap(Entry entry, FeedStep step) {
-    byte[] command = step.getDeliver().getCommand().toByteArray();
+    return withPayload(entry, step.getDeliver().getCommand().toByteArray());
+  }
+
+  /** Like {@link #unwrap}, for an operator: a reply is described as text. */
+  static Entry describe(Entry entry) {
+    FeedStep step = stepOf(entry);
+    if (!step.hasAnswer()) {
+      return unwrap(entry, step);
+    }
+    FeedStep.Answer reply = step.getAnswer();
+    String text =
+        "the reply of "
+            + reply.getTarget()
+            + " to message "
+            + reply.getNumber()
+            + ", sent at instance "
+            + reply.getInstance()
+            + ": "
+            + reply.getResult().getOutcome()
+            + " ";
+    return withPayload(
+        entry, ByteString.copyFromUtf8(text).concat(reply.getResult().getOutput()).toByteArray());
+  }
+
+  private static Entry withPayload(Entry entry, byte[] command) {
     return new Entry(
         entry.node(),
         entry.boot(),

@@ -78,7 +78,7 @@ public record MachineFailure(
       Entry entry = entries.get(index);
       Entry plain = entry.machine() == Entry.SESSION ? SessionStep.of(entry).unwrap(entry) : entry;
       if (entry.machine() == Entry.FEED) {
-        plain = FeedEntries.unwrap(entry, FeedEntries.stepOf(entry));
+        plain = FeedEntries.describe(entry);
       }
       found.add(new Command(number, entry.node(), plain.payload()));
     }

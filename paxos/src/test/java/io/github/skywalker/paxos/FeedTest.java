@@ -14,6 +14,7 @@ import io.github.skywalker.api.Feed;
 import io.github.skywalker.api.FeedEvent;
 import io.github.skywalker.api.FeedException;
 import io.github.skywalker.api.FeedException.Reason;
+import io.github.skywalker.api.FeedListener;
 import io.github.skywalker.api.FeedPosition;
 import io.github.skywalker.api.FeedSubscription;
 import io.github.skywalker.api.Feeds;
@@ -33,6 +34,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -175,6 +177,9 @@ class FeedTest {
     assertEquals(Map.of("index", newest), feed.status().join().consumers());
     assertEquals(Reason.FELL_BEHIND, endOf(feed.after(read.position())));
     assertEquals(Reason.HISTORY_CHANGED, endOf(feed.after(new FeedPosition(newest.number(), 7))));
+    assertThrows(
+        CompletionException.class,
+        feed.commit("index", new FeedPosition(newest.number(), 7))::join);
     FeedPosition beyond = new FeedPosition(newest.number() + 1, 7);
     assertEquals(Reason.HISTORY_CHANGED, endOf(feed.after(beyond)));
     assertEquals(
@@ -206,6 +211,22 @@ class FeedTest {
         List.of("a", "plain"),
         client.feeds().groups().join().stream().map(Feeds.Listed::name).toList());
     assertEquals(Reason.REFUSED, endOf(client.feeds().group("plain")));
+    CompletableFuture<String> deleted = new CompletableFuture<>();
+    client
+        .feeds()
+        .type(EchoMachine.TYPE)
+        .after(Map.of("a", FeedPosition.START, "b", FeedPosition.START))
+        .listen(
+            new FeedListener() {
+              @Override
+              public void onEvent(FeedEvent event) {}
+
+              @Override
+              public void onDeleted(String group) {
+                deleted.complete(group);
+              }
+            });
+    assertEquals("b", deleted.get(30, SECONDS));
     client.close();
     assertEquals(Reason.CLOSED, endOf(all.subscription));
   }

@@ -162,6 +162,11 @@ final class FeedReader {
       }
     }
     if (isFirst) {
+      if (selection.start() instanceof Selection.After after) {
+        after.named().keySet().stream()
+            .filter(name -> !cursors.containsKey(GroupKey.of(name)))
+            .forEach(queue::addDeletion);
+      }
       starting.addAll(added);
       tellIfStarted();
     }
@@ -221,7 +226,7 @@ final class FeedReader {
 
     private EventPosition firstPosition(FeedAnswer answer) {
       if (selection.start() instanceof Selection.After after) {
-        return FeedCodec.write(after.positions().apply(name));
+        return FeedCodec.write(after.named().getOrDefault(name, after.other()));
       }
       if (selection.start() instanceof Selection.OfConsumer) {
         return answer.getConsumers(0).getPosition();

@@ -12,6 +12,7 @@ import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.proto.ConsumerPosition;
 import io.github.skywalker.proto.FeedAnswer;
 import io.github.skywalker.proto.FeedCall;
+import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
 
 /** The feed of one group, with its calls. Immutable. */
@@ -26,7 +27,7 @@ final class RoutedGroupFeed extends SelectedFeed implements GroupFeed {
   @Override
   public Feed after(FeedPosition position) {
     requireNonNull(position, "position");
-    return from(new Selection.After(name -> position));
+    return from(new Selection.After(Collections.emptySortedMap(), position));
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.github.skywalker.api.FeedPosition;
 import io.github.skywalker.api.FeedSubscription;
 import io.github.skywalker.network.requests.GroupKey;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
@@ -53,8 +54,7 @@ class SelectedFeed implements Feed {
 
   @Override
   public Feed after(Map<String, FeedPosition> positions) {
-    Map<String, FeedPosition> copy = Map.copyOf(positions);
-    return from(new Selection.After(group -> copy.getOrDefault(group, FeedPosition.START)));
+    return from(new Selection.After(new TreeMap<>(Map.copyOf(positions)), FeedPosition.START));
   }
 
   @Override

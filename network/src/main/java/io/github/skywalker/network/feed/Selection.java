@@ -3,7 +3,7 @@ package io.github.skywalker.network.feed;
 import com.google.protobuf.ByteString;
 import io.github.skywalker.api.FeedPosition;
 import io.github.skywalker.network.requests.GroupKey;
-import java.util.function.Function;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,8 +20,8 @@ record Selection(@Nullable GroupKey group, String type, ByteString prefix, Start
     NEWEST
   }
 
-  /** Gives the position for the name of a group. */
-  record After(Function<String, FeedPosition> positions) implements Start {}
+  /** Has positions by the names of groups, and one for all other groups. */
+  record After(SortedMap<String, FeedPosition> named, FeedPosition other) implements Start {}
 
   record OfConsumer(String name) implements Start {}
 }

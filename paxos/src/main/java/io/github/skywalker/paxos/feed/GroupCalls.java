@@ -16,6 +16,7 @@ import io.github.skywalker.proto.ConsumerPosition;
 import io.github.skywalker.proto.EventPosition;
 import io.github.skywalker.proto.FeedAnswer;
 import io.github.skywalker.proto.FeedCall;
+import io.github.skywalker.proto.FeedPoll;
 import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.proto.MessageResult;
 import java.util.ArrayList;
@@ -122,21 +123,30 @@ public final class GroupCalls {
     String name = checkName(next.getName());
     FeedPosition position =
         new FeedPosition(next.getPosition().getNumber(), next.getPosition().getChecksum());
+    EventCursor probe =
+        new EventCursor(FeedPoll.Watch.newBuilder().setAfter(next.getPosition()).build());
+    if (probe.read(feed.events(), event -> {}) == EventCursor.Stop.HISTORY_CHANGED) {
+      return CompletableFuture.failedFuture(foreign(position));
+    }
     return change(
         FeedStep.newBuilder().setCommit(next),
         () -> {
           EventPosition stored = feed.consumer(name);
           if (position.number() > (stored == null ? feed.events().newest() : stored).getNumber()) {
-            throw new NodeException(
-                Status.CONFLICT,
-                "the position "
-                    + position
-                    + " is beyond the end of the feed of group "
-                    + group.id()
-                    + ". It is from another group, or from before a restore or a recovery");
+            throw foreign(position);
           }
           return consumer(name);
         });
+  }
+
+  private NodeException foreign(FeedPosition position) {
+    return new NodeException(
+        Status.CONFLICT,
+        "the position "
+            + position
+            + " is not in the feed of group "
+            + group.id()
+            + ". It is from another group, or from before a restore or a recovery");
   }
 
   private FeedAnswer consumer(String name) {

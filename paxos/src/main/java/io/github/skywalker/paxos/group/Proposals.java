@@ -203,7 +203,9 @@ public final class Proposals {
     CompletableFuture<ProposeResult> last = null;
     for (FeedStep step : steps) {
       byte[] payload = FeedEntries.encode(machine, step);
-      ProposeResult refused = check.acceptStep(machine, payload.length);
+      // The bounds of the group have room for one proposal, and a message may be larger.
+      int counted = Math.min(payload.length, options.maxProposalBytes());
+      ProposeResult refused = check.acceptStep(machine, counted);
       if (refused != null) {
         return last != null ? last : CompletableFuture.completedFuture(refused);
       }
@@ -211,7 +213,7 @@ public final class Proposals {
       enqueue(
           Entry.FEED,
           payload,
-          payload.length,
+          counted,
           ProposeOptions.DEFAULT,
           new SessionCallback(last::complete),
           now);

@@ -464,4 +464,18 @@ class RocksMachineTest {
             .contains("refused"));
     machine.run(put("a", "1"));
   }
+
+  @Test
+  void aDiscardedStateDropsWrittenAndPendingChanges() throws Exception {
+    machine.run(put("written", "1"));
+    awaitWritten(machine);
+    machine.run(put("pending", "2"));
+
+    machine.discardStoredState();
+
+    machine.run(put("k", "1"));
+    restart();
+    assertEquals(1, machine.executedUpTo());
+    assertEquals("[k=1]", machine.state());
+  }
 }
