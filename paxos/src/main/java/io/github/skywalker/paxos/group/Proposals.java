@@ -155,7 +155,6 @@ public final class Proposals {
     int first = options.machines().get(0).machineId();
     int bytes = value == null ? 0 : value.remaining();
     if (accept(bytes, value == null ? how.withMachine(first) : how, callback, now)) {
-      hasSessions = true;
       SessionStep step =
           new SessionStep(
               session,
@@ -167,7 +166,7 @@ public final class Proposals {
           step.encode(value == null ? ByteBuffer.allocate(0) : value),
           bytes,
           how,
-          new SessionCallback(callback),
+          ofLibrary(callback),
           now);
     }
   }
@@ -199,7 +198,6 @@ public final class Proposals {
    */
   public CompletableFuture<ProposeResult> proposeSteps(int machine, List<FeedStep> steps) {
     long now = clock.nanos();
-    hasSessions = true;
     CompletableFuture<ProposeResult> last = null;
     for (FeedStep step : steps) {
       byte[] payload = FeedEntries.encode(machine, step);
@@ -210,13 +208,7 @@ public final class Proposals {
         return last != null ? last : CompletableFuture.completedFuture(refused);
       }
       last = new CompletableFuture<>();
-      enqueue(
-          Entry.FEED,
-          payload,
-          counted,
-          ProposeOptions.DEFAULT,
-          new SessionCallback(last::complete),
-          now);
+      enqueue(Entry.FEED, payload, counted, ProposeOptions.DEFAULT, ofLibrary(last::complete), now);
     }
     return requireNonNull(last);
   }
@@ -226,8 +218,7 @@ public final class Proposals {
    */
   public CompletableFuture<ProposeResult> libraryPropose(byte[] value) {
     CompletableFuture<ProposeResult> result = new CompletableFuture<>();
-    hasSessions = true;
-    propose(value, ProposeOptions.DEFAULT, new SessionCallback(result::complete));
+    propose(value, ProposeOptions.DEFAULT, ofLibrary(result::complete));
     return result;
   }
 
@@ -239,6 +230,12 @@ public final class Proposals {
     } else {
       callback.done(refused);
     }
+  }
+
+  /** Marks a callback that the thread with the result calls itself. */
+  private ProposeCallback ofLibrary(ProposeCallback callback) {
+    hasSessions = true;
+    return new SessionCallback(callback);
   }
 
   /** Returns whether a proposal is accepted. If not, calls its callback. */
