@@ -1,38 +1,40 @@
 package io.github.skywalker.examples.journey.server;
 
-import static java.util.Objects.requireNonNull;
-
-import io.github.skywalker.examples.journey.keyspace.KeyspaceListener;
 import io.github.skywalker.examples.journey.server.managed.Audience;
 import io.github.skywalker.examples.journey.server.statistics.Statistics;
 import io.github.skywalker.examples.journey.store.CommandReport;
-import io.github.skywalker.examples.journey.store.GroupEvents;
-import java.util.Collections;
-import java.util.EnumSet;
-import java.util.Set;
+import io.github.skywalker.examples.journey.store.EventTopic;
 
 /** The clients of a server in a managed cluster. Thread: any. */
 record EventClients(Services services) implements Audience, CommandReport.Receiver {
 
   @Override
-  public Set<GroupEvents.Kind> wanted() {
-    Set<GroupEvents.Kind> kinds = EnumSet.noneOf(GroupEvents.Kind.class);
-    if (requireNonNull(services.groups.managed()).expectsSubscriber()
-        || !services.subscriptions.isEmpty()) {
-      Collections.addAll(kinds, GroupEvents.Kind.MESSAGE, GroupEvents.Kind.SHARD_MESSAGE);
-    }
-    if (!services.blocked.isEmpty()) {
-      Collections.addAll(kinds, GroupEvents.Kind.READY, GroupEvents.Kind.FLUSHED);
-    }
-    if (services.clients.tracking().clientCount() > 0) {
-      Collections.addAll(kinds, GroupEvents.Kind.CHANGES, GroupEvents.Kind.FLUSHED);
-    }
-    return kinds;
+  public boolean wants(EventTopic topic) {
+    return switch (topic) {
+      case MESSAGES -> !services.subscriptions.isEmpty();
+      case READY_KEYS -> !services.blocked.isEmpty();
+      case CHANGED_KEYS -> services.clients.tracking().clientCount() > 0;
+    };
   }
 
   @Override
-  public KeyspaceListener listener() {
-    return services;
+  public void published(byte[] channel, byte[] message, boolean isSharded) {
+    services.subscriptions.publish(channel, message, isSharded);
+  }
+
+  @Override
+  public void keyReady(byte[] key) {
+    services.blocked.keyReady(key);
+  }
+
+  @Override
+  public void allKeysReady() {
+    services.blocked.allKeysReady();
+  }
+
+  @Override
+  public void invalidateAll() {
+    services.clients.tracking().invalidateAll();
   }
 
   @Override

@@ -157,6 +157,10 @@ public final class Database implements StateMachine, AutoCloseable {
     change(
         () -> {
           interpreter.beginInstance();
+          if (executions.get(0).version() >= ManagedReplica.FEED_VERSION
+              && !notes().containsKey(ReplicaStatus.FEED_NOTE)) {
+            keys.note(ReplicaStatus.FEED_NOTE, "");
+          }
           if (executions.get(0).isDiskFull()) {
             disk().freeDeletedSpace();
           }
@@ -395,10 +399,21 @@ public final class Database implements StateMachine, AutoCloseable {
       }
       disk().flush();
     } catch (IOException | RuntimeException failure) {
-      records = recordsOf(disk().clear());
-      use(openKeys());
+      clear();
       throw failure;
     }
+  }
+
+  @Override
+  public void discardStoredState() throws IOException {
+    if (executedUpTo > 0) {
+      change(this::clear);
+    }
+  }
+
+  private void clear() throws IOException {
+    records = recordsOf(disk().clear());
+    use(openKeys());
   }
 
   /** Replaces the state with the records of a source. Returns the number of its missing keys. */

@@ -1,40 +1,28 @@
 package io.github.skywalker.examples.journey.store;
 
 import com.google.common.primitives.Longs;
-import io.github.skywalker.examples.journey.keyspace.Bytes;
-import io.github.skywalker.examples.journey.keyspace.CommandClient;
-import io.github.skywalker.examples.journey.keyspace.KeyspaceListener;
-import io.github.skywalker.examples.journey.keyspace.Settings;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The recent events of one replica, in memory. Servers read them for their subscribers, their
- * blocked and tracking clients and their statistics, also servers without a replica. Messages, the
- * events of keys and statistics are kept apart, so that one sort does not displace another. Thread:
- * any.
+ * The recent events of one replica that are not in the feed, in memory. Servers get them with the
+ * {@link ReplicaStatus}. These are the statistics, which differ between replicas, and all events of
+ * a group below {@link ManagedReplica#FEED_VERSION}. Thread: any.
  */
-final class EventLog implements KeyspaceListener {
+final class EventLog {
 
   /** Longer than an election and the timeout of a question together. */
   private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   /** An answer ends with the instance that reaches this size. */
   static final int ANSWER_BYTES = 1 << 20;
-
-  /** More changes in one instance are reported as a change of all keys. */
-  private static final int CHANGES_BYTES = 4 << 20;
 
   /** The memory of a batch besides its events. */
   private static final int BATCH_BYTES = 120;
@@ -54,8 +42,6 @@ final class EventLog implements KeyspaceListener {
   private final class Track {
     final Deque<Batch> batches = new ArrayDeque<>();
     final AtomicLong total;
-    List<GroupEvents.Event> open = new ArrayList<>();
-    long openBytes;
     long bytes;
 
     /** The track is complete for all later positions. */
@@ -65,24 +51,16 @@ final class EventLog implements KeyspaceListener {
       this.total = total;
     }
 
-    void add(GroupEvents.Event event) {
-      openBytes += event.bytes();
-      if (openBytes <= RoutedProposal.REPLY_BYTES) {
-        open.add(event);
-      }
-    }
-
-    void close(long position, long now) {
-      if (openBytes > RoutedProposal.REPLY_BYTES) {
-        clear(position);
-      } else if (openBytes > 0) {
-        Batch batch = new Batch(position, now, BATCH_BYTES + openBytes, open);
+    void add(InstanceEvents.Sort sort) {
+      long now = System.nanoTime();
+      if (!sort.isComplete()) {
+        clear(upTo + 1);
+      } else if (sort.bytes() > 0) {
+        Batch batch = new Batch(upTo + 1, now, BATCH_BYTES + sort.bytes(), sort.events());
         batches.add(batch);
         bytes += batch.bytes();
         total.addAndGet(batch.bytes());
       }
-      open = openBytes > 0 ? new ArrayList<>() : open;
-      openBytes = 0;
       trim(now);
     }
 
@@ -124,29 +102,23 @@ final class EventLog implements KeyspaceListener {
   private final Track keys;
   private final Track statistics;
   private final List<Track> tracks;
-  private final Supplier<Settings> settings;
-
-  /** The reports of the running instance, by their servers. Only the apply loop writes to them. */
-  private final Map<Long, CommandReport> reports = new HashMap<>();
-
-  private KeyChanges changes = new KeyChanges();
-  private long expiredKeys;
   private long upTo;
+  private long lastMessage;
 
   /** A track keeps this much even if busier groups have filled the shared memory. */
   private long reservedBytes;
 
-  EventLog(Totals totals, Supplier<Settings> settings) {
+  EventLog(Totals totals) {
     messages = new Track(totals.messages());
     keys = new Track(totals.keys());
     statistics = new Track(totals.statistics());
     tracks = List.of(messages, keys, statistics);
-    this.settings = settings;
   }
 
   /** Forgets all events, because the database continues at a position, or closes. */
   synchronized void reset(long position) {
     tracks.forEach(track -> track.clear(position));
+    lastMessage = position;
     upTo = position;
   }
 
@@ -154,31 +126,24 @@ final class EventLog implements KeyspaceListener {
     return upTo;
   }
 
-  /** Ends the events of an instance that has reached a position. */
-  synchronized void end(long position) {
-    if (changes.size() > CHANGES_BYTES) {
-      flushed();
-    }
-    endChanges();
-    reports.forEach(
-        (server, report) ->
-            add(GroupEvents.Kind.REPORT, Longs.toByteArray(server), report.encode()));
-    reports.clear();
-    if (expiredKeys > 0) {
-      add(GroupEvents.Kind.EXPIRED, Bytes.EMPTY, Longs.toByteArray(expiredKeys));
-      expiredKeys = 0;
-    }
-
-    long now = System.nanoTime();
-    tracks.forEach(track -> track.close(upTo + 1, now));
-    upTo = position;
+  /** See {@link ReplicaStatus#lastMessage}. */
+  synchronized long lastMessage() {
+    return lastMessage;
   }
 
-  private void endChanges() {
-    if (changes.size() > 0) {
-      add(GroupEvents.Kind.CHANGES, Bytes.EMPTY, changes.encode());
-      changes = new KeyChanges();
+  /** Keeps the messages and the events of keys of an instance. Call it before {@link #end}. */
+  synchronized void keepForPolling(InstanceEvents.Sorted events) {
+    messages.add(events.messages());
+    keys.add(events.keys());
+  }
+
+  /** Keeps the statistics of an instance that has reached a position. */
+  synchronized void end(InstanceEvents.Sorted events, long position) {
+    statistics.add(events.statistics());
+    if (events.messages().bytes() > 0) {
+      lastMessage = position;
     }
+    upTo = position;
   }
 
   /** Frees old events of one of some replicas on this server. Call it periodically. */
@@ -187,58 +152,8 @@ final class EventLog implements KeyspaceListener {
     tracks.forEach(track -> track.trim(System.nanoTime()));
   }
 
-  private synchronized void add(GroupEvents.Kind kind, byte[] name, byte[] message) {
-    trackOf(kind).add(new GroupEvents.Event(upTo + 1, kind, name, message));
-  }
-
   private Track trackOf(GroupEvents.Kind kind) {
     return kind.isMessage() ? messages : kind.isStatistics() ? statistics : keys;
-  }
-
-  @Override
-  public synchronized @Nullable CommandClient caller(long marked) {
-    long id = marked & ~CommandReport.TRACKED;
-    if (id == Proposal.ANONYMOUS) {
-      return null;
-    }
-    return reports
-        .computeIfAbsent(CommandReport.serverOf(id), server -> new CommandReport(settings.get()))
-        .caller(id, id == marked ? names -> {} : names -> names.forEach(key -> read(key, id)));
-  }
-
-  private synchronized void read(byte[] key, long reader) {
-    if (changes.size() <= CHANGES_BYTES) {
-      changes.read(key, reader);
-    }
-  }
-
-  @Override
-  public synchronized void changed(byte[] key, @Nullable CommandClient writer) {
-    if (changes.size() <= CHANGES_BYTES) {
-      changes.changed(key, writer == null ? Proposal.ANONYMOUS : writer.id());
-    }
-  }
-
-  @Override
-  public synchronized void expired() {
-    expiredKeys++;
-  }
-
-  @Override
-  public int published(byte[] channel, byte[] message, boolean sharded, long timeMillis) {
-    add(sharded ? GroupEvents.Kind.SHARD_MESSAGE : GroupEvents.Kind.MESSAGE, channel, message);
-    return 0;
-  }
-
-  @Override
-  public void keyReady(byte[] key) {
-    add(GroupEvents.Kind.READY, key, Bytes.EMPTY);
-  }
-
-  @Override
-  public synchronized void flushed() {
-    changes = new KeyChanges(); // The earlier changes and reads no longer matter.
-    add(GroupEvents.Kind.FLUSHED, Bytes.EMPTY, Bytes.EMPTY);
   }
 
   /**

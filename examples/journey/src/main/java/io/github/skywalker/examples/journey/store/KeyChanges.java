@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The keys that consecutive commands have changed, and those that tracking clients have read
- * between the changes. They are packed into one array, because a replica keeps them for each write.
+ * between the changes. They are packed into one array, because a group emits them for each write.
  * Not thread-safe.
  */
 public final class KeyChanges {

@@ -7,6 +7,7 @@ import com.google.common.io.ByteArrayDataInput;
 import com.google.common.io.ByteStreams;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.examples.journey.keyspace.SlotChanges;
@@ -14,6 +15,7 @@ import io.github.skywalker.examples.journey.keyspace.SlotExport;
 import io.github.skywalker.examples.journey.keyspace.SlotState;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -23,9 +25,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine of a managed group on one server: a {@link Database} that also answers the
- * questions of other servers, and keeps its recent events for them. Thread: any.
+ * questions of other servers, and emits the events that their clients wait for. Thread: any.
  */
 public final class ManagedReplica implements QueryMachine {
+
+  /** The first version in which a group emits its events. Release 0.3.0 has version 0. */
+  public static final int FEED_VERSION = 1;
+
+  /** The time is longer than an election and the timeout of a question together. */
+  private static final FeedOptions FEED =
+      FeedOptions.DEFAULT.withSinceVersion(FEED_VERSION).withKeptTime(Duration.ofSeconds(20));
 
   /** The objects that all replicas of a server use together. */
   public static final class Shared {
@@ -83,14 +92,16 @@ public final class ManagedReplica implements QueryMachine {
   private final Database database;
   private final Shared shared;
   private final EventLog events;
+  private final InstanceEvents running;
 
   private ManagedReplica(int id, Database database, Shared shared) throws IOException {
     this.id = id;
     this.database = database;
     this.shared = shared;
-    this.events = new EventLog(shared.totals, database::settings);
+    this.events = new EventLog(shared.totals);
+    this.running = new InstanceEvents(database::settings);
     events.reset(position());
-    database.listen(events);
+    database.listen(running);
   }
 
   /** Opens the database of a group, as one of some replicas on this server. */
@@ -120,10 +131,6 @@ public final class ManagedReplica implements QueryMachine {
 
   private long position() throws IOException {
     return database.withKeys(keys -> new SlotChanges(keys).proposals());
-  }
-
-  public GroupEvents eventsSince(long position, Set<GroupEvents.Kind> kinds, long server) {
-    return events.since(position, kinds, server);
   }
 
   public void forgetEvents() {
@@ -173,12 +180,22 @@ public final class ManagedReplica implements QueryMachine {
     }
 
     SlotState before = slots();
+    running.begin(events.position() + 1);
     @Nullable Object[] outputs = database.executeAll(executions);
     if (hasReleased(before, slots())) {
-      events.flushed(); // Servers cannot order the events of the new group after the reads in this
-      // one.
+      // Servers cannot order the events of the new group after the reads in this one.
+      running.flushed();
     }
-    events.end(position());
+
+    InstanceEvents.Sorted caused = running.end();
+    long reached = position();
+    Execution last = executions.get(executions.size() - 1);
+    if (last.version() >= FEED_VERSION) {
+      EventBatch.emit(caused, reached, last.effects());
+    } else {
+      events.keepForPolling(caused);
+    }
+    events.end(caused, reached);
     shared.listener.accept(this);
     return outputs;
   }
@@ -201,6 +218,22 @@ public final class ManagedReplica implements QueryMachine {
       case RoutedReads.FORMAT -> RoutedReads.answer(in, database, events.position());
       default -> throw Interpreter.unknown("the format " + format);
     };
+  }
+
+  @Override
+  public int version() {
+    return FEED_VERSION;
+  }
+
+  @Override
+  public Optional<FeedOptions> feedOptions() {
+    return Optional.of(FEED);
+  }
+
+  @Override
+  public void discardStoredState() throws IOException {
+    database.discardStoredState();
+    events.reset(position());
   }
 
   @Override

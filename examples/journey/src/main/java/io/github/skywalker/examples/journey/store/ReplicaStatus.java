@@ -5,6 +5,7 @@ import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.io.ByteStreams;
 import io.github.skywalker.examples.journey.keyspace.GroupFacts;
 import io.github.skywalker.examples.journey.keyspace.SlotState;
+import java.io.ByteArrayInputStream;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -15,11 +16,21 @@ import org.jspecify.annotations.Nullable;
  *
  * @param instance the last instance that the replica has executed
  * @param slots null if the server knows this state, or the group has no plan yet
+ * @param position the position after that instance; the events can end earlier
+ * @param lastMessage no instance between this position and {@code position} has published a message
  */
 public record ReplicaStatus(
-    long instance, GroupFacts facts, @Nullable SlotState slots, GroupEvents events) {
+    long instance,
+    GroupFacts facts,
+    @Nullable SlotState slots,
+    GroupEvents events,
+    long position,
+    long lastMessage) {
 
   static final byte FORMAT = 'S';
+
+  /** The note of a group that has emitted events. Unlike a field, it survives a checkpoint. */
+  static final String FEED_NOTE = "feed";
 
   /**
    * Encodes the question.
@@ -55,17 +66,32 @@ public record ReplicaStatus(
     GroupFacts.of(database.summary()).writeTo(out);
     Encoding.writeState(out, slots != null && slots.version() > knownVersion ? slots : null);
     events.since(delivered, kinds, server).writeTo(out);
+    out.writeLong(events.position());
+    out.writeLong(events.lastMessage());
     return out.toByteArray();
   }
 
   public static ReplicaStatus decode(byte[] answer) {
-    ByteArrayDataInput in = ByteStreams.newDataInput(answer);
-    return new ReplicaStatus(
-        in.readLong(), GroupFacts.read(in), Encoding.readState(in), GroupEvents.read(in));
+    ByteArrayInputStream rest = new ByteArrayInputStream(answer);
+    ByteArrayDataInput in = ByteStreams.newDataInput(rest);
+    long instance = in.readLong();
+    GroupFacts facts = GroupFacts.read(in);
+    SlotState slots = Encoding.readState(in);
+    GroupEvents events = GroupEvents.read(in);
+    // The answer of release 0.3.0 ends here.
+    return rest.available() == 0
+        ? new ReplicaStatus(instance, facts, slots, events, events.upTo(), events.upTo())
+        : new ReplicaStatus(instance, facts, slots, events, in.readLong(), in.readLong());
+  }
+
+  /** Whether the group has begun to emit its events. */
+  public boolean hasFeed() {
+    return facts.notes().containsKey(FEED_NOTE);
   }
 
   /** Returns this status without the memory of its events. */
   public ReplicaStatus withoutEvents() {
-    return new ReplicaStatus(instance, facts, null, new GroupEvents(List.of(), 0, 0, 0));
+    return new ReplicaStatus(
+        instance, facts, null, new GroupEvents(List.of(), 0, 0, 0), position, lastMessage);
   }
 }

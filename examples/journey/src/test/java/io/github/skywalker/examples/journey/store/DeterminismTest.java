@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.journey.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -75,6 +76,49 @@ class DeterminismTest {
           steady.transferTo(restless, directory);
         }
       }
+    }
+  }
+
+  /** {@link SlotGroup} compares the events of each instance. */
+  @ParameterizedTest
+  @CsvSource({
+    "false, command-templates.txt",
+    "true, command-templates.txt",
+    "false, geo-and-hyperloglog-templates.txt"
+  })
+  void replicasOfAManagedGroupEmitTheSameEvents(boolean isLarge, String templates)
+      throws Exception {
+    CommandGenerator generator = new CommandGenerator(9, isLarge, templates);
+    try (SlotGroup group = new SlotGroup(directory)) {
+      group.step(SlotSteps.found(1, 1));
+      assertEquals(
+          "OK",
+          group.run(
+              SlotScope.EACH,
+              "config set notify-keyspace-events KEAmn maxmemory-policy allkeys-lru"));
+      for (int i = 1; i <= COMMANDS / 3; i++) {
+        group.time++;
+        Proposal commands =
+            new Proposal()
+                .from(7 | CommandReport.TRACKED)
+                .add(Replica.words(generator.next()), false);
+        if (i % 10 == 0) {
+          commands.add(Replica.words(RANDOM.get(i / 10 % RANDOM.size()).split(" ", 0)), false);
+        }
+        assertNotNull(group.route(SlotScope.ALL, group.state().fence(), commands));
+        group.read(RoutedReads.Kind.RESP2, SlotScope.NONE, "mget s1 l1 h1");
+        if (i % 400 == 0) {
+          group.transfer();
+        } else if (i % 170 == 0) {
+          group.restart(1);
+        }
+        if (i == COMMANDS / 4) {
+          group.run(
+              SlotScope.EACH,
+              "config set maxmemory " + group.replicas[0].database().usage().usedBytes() / 2);
+        }
+      }
+      assertTrue(group.replicas[0].database().usage().evictedKeys() > 0);
     }
   }
 

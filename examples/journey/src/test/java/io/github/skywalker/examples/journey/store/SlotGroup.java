@@ -4,17 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.github.skywalker.api.Checkpoint;
-import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.examples.journey.commands.Replies;
 import io.github.skywalker.examples.journey.keyspace.SlotState;
 import io.github.skywalker.examples.journey.keyspace.StoredParts;
 import io.github.skywalker.examples.journey.server.Resp;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -59,17 +56,11 @@ final class SlotGroup implements AutoCloseable {
 
   private byte[] execute(byte[] value) throws IOException {
     byte[][] outputs = new byte[replicas.length][];
+    EmittedEvents[] events = {new EmittedEvents(), new EmittedEvents()};
     for (int i = 0; i < outputs.length; i++) {
-      outputs[i] =
-          (byte[])
-              replicas[i].execute(
-                  new Execution(
-                      i,
-                      replicas[i].executedUpTo() + 1,
-                      1,
-                      ByteBuffer.wrap(value).asReadOnlyBuffer(),
-                      Instant.ofEpochMilli(time)));
+      outputs[i] = events[i].execute(replicas[i], value, time, ManagedReplica.FEED_VERSION);
     }
+    assertEquals(events[0].end(), events[1].end(), "the events of the replicas");
     assertArrayEquals(outputs[0], outputs[1], "the outputs of the replicas");
     return outputs[0];
   }

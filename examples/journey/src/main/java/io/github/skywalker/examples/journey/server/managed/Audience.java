@@ -1,22 +1,31 @@
 package io.github.skywalker.examples.journey.server.managed;
 
-import io.github.skywalker.examples.journey.keyspace.KeyspaceListener;
 import io.github.skywalker.examples.journey.store.CommandReport;
-import io.github.skywalker.examples.journey.store.GroupEvents;
+import io.github.skywalker.examples.journey.store.EventTopic;
 import io.github.skywalker.examples.journey.store.KeyChanges;
-import java.util.Set;
 
 /**
  * The clients of this server, as the receivers of the events of the groups. A client is named by
- * its id in proposals. Thread: any.
+ * its id in proposals. Thread: any. No method blocks.
  */
 public interface Audience extends KeyChanges.Receiver {
 
-  /** The events that a client needs at present. A client must count before it relies on them. */
-  Set<GroupEvents.Kind> wanted();
+  /**
+   * Whether a client needs a topic at present. A client must count before it relies on the events.
+   */
+  boolean wants(EventTopic topic);
 
-  /** Receives the events. It must not block. */
-  KeyspaceListener listener();
+  /** Passes a message to the subscribers. */
+  void published(byte[] channel, byte[] message, boolean isSharded);
+
+  /** Lets the clients that wait for a key try again. */
+  void keyReady(byte[] key);
+
+  /** Lets all blocked clients try again. */
+  void allKeysReady();
+
+  /** Tells all tracking clients to empty their caches. */
+  void invalidateAll();
 
   /** Called when no replica has messages any more that this server has not delivered. */
   void messagesLost();

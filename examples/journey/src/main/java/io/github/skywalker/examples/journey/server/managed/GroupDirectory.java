@@ -42,9 +42,6 @@ public final class GroupDirectory implements AutoCloseable {
   /** How long a group can be without a majority before its commands are refused. */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  /** Longer than {@link #catchUp} can take. */
-  private static final long SUBSCRIPTION_NANOS = TimeUnit.SECONDS.toNanos(30);
-
   private final Node node;
   private final HostedReplicas replicas;
   private final Resharder resharder;
@@ -60,7 +57,6 @@ public final class GroupDirectory implements AutoCloseable {
   private volatile @Nullable Audience audience;
   private volatile List<Layout.Host> hosts = List.of();
   private volatile Map<Integer, Layout.Group> placed = Map.of();
-  private volatile long caughtUpNanos = System.nanoTime() - SUBSCRIPTION_NANOS;
   private volatile SlotMap map = SlotMap.EMPTY;
   private long layoutNanos = System.nanoTime() - LAYOUT_NANOS;
 
@@ -78,13 +74,7 @@ public final class GroupDirectory implements AutoCloseable {
   /** Begins to follow the groups, and to move slots. */
   public void start(Audience clients) {
     audience = clients;
-    replicas.listen(
-        replica -> {
-          GroupWatch watch = watches.get(replica.id());
-          if (watch != null) {
-            watch.executed(replica);
-          }
-        });
+    replicas.listen(replica -> learn(replica.id(), replica.slots()));
     var unused = monitor.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
     resharder.start();
   }
@@ -99,9 +89,7 @@ public final class GroupDirectory implements AutoCloseable {
       watches.forEach(
           (id, watch) -> {
             Layout.Group group = requireNonNull(placed.get(id));
-            boolean isLocal =
-                group.replicas().stream().anyMatch(each -> each.nodeId() == node.self().nodeId());
-            watch.tick(now, isLocal, group.name().equals(SlotPlan.FIRST_NAME) ? 1 : watches.size());
+            watch.tick(now, group.name().equals(SlotPlan.FIRST_NAME) ? 1 : watches.size());
           });
     } catch (RuntimeException | Error failure) {
       if (!monitor.isShutdown()) {
@@ -230,7 +218,7 @@ public final class GroupDirectory implements AutoCloseable {
     }
   }
 
-  /** Takes the state that a group has returned with a refusal. */
+  /** Takes the state that a group has reached on this server, or returned with a refusal. */
   public void learn(int id, @Nullable SlotState state) {
     GroupWatch watch = watches.get(id);
     if (watch != null) {
@@ -273,11 +261,6 @@ public final class GroupDirectory implements AutoCloseable {
     return IntStream.range(0, map.groups()).mapToObj(group -> facts(group).usage()).toList();
   }
 
-  /** Whether a client may be about to subscribe, so that messages must not be skipped. */
-  public boolean expectsSubscriber() {
-    return System.nanoTime() - caughtUpNanos < SUBSCRIPTION_NANOS;
-  }
-
   /** Completes when this server knows the plan, or has waited some seconds for it. */
   public CompletableFuture<Void> started() {
     return started;
@@ -289,16 +272,13 @@ public final class GroupDirectory implements AutoCloseable {
    * @return the last instance of each group that has answered, by its id; never fails
    */
   public CompletableFuture<Map<Integer, Long>> catchUp() {
-    caughtUpNanos = System.nanoTime();
+
     Map<Integer, Long> instances = new ConcurrentHashMap<>();
     List<CompletableFuture<?>> answers = new ArrayList<>();
     watches.forEach(
         (id, watch) -> {
           if (refusal(id) == null) {
-            answers.add(
-                watch
-                    .ask(ReadConsistency.LINEARIZABLE)
-                    .thenAccept(status -> instances.put(id, status.instance())));
+            answers.add(watch.catchUp().thenAccept(status -> instances.put(id, status.instance())));
           }
         });
     return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
@@ -320,6 +300,7 @@ public final class GroupDirectory implements AutoCloseable {
   @Override
   public void close() {
     monitor.shutdownNow();
+    watches.values().forEach(GroupWatch::close);
     started.complete(null);
     resharder.close();
   }

@@ -1,15 +1,21 @@
 package io.github.skywalker.examples.journey.server.managed;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.primitives.Longs;
+import io.github.skywalker.api.FeedPosition;
+import io.github.skywalker.api.GroupFeed;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.examples.journey.keyspace.SlotState;
 import io.github.skywalker.examples.journey.store.CommandReport;
+import io.github.skywalker.examples.journey.store.EventTopic;
 import io.github.skywalker.examples.journey.store.GroupEvents;
-import io.github.skywalker.examples.journey.store.ManagedReplica;
 import io.github.skywalker.examples.journey.store.Proposal;
 import io.github.skywalker.examples.journey.store.ReplicaStatus;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -18,20 +24,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows one group for this server: its status, and its events in their order. Both come from the
- * replica on this server after each execution, and from periodic questions to any replica. The
- * position of the last delivered event joins the two sources, so no event is repeated or skipped
- * when a replica arrives or leaves. Thread: any.
+ * Follows one group for this server. The events that clients wait for come from its feed. The
+ * slots, settings and statistics come with its status, which this class asks for periodically.
+ * Thread: any.
  */
 final class GroupWatch {
 
   private static final Logger log = LoggerFactory.getLogger(GroupWatch.class);
-
-  /** The pause between two questions while clients wait for a group on other servers. */
-  private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-
-  /** A quiet group is asked less often, down to this pause. */
-  private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
 
   private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -41,17 +40,21 @@ final class GroupWatch {
   /** While clients track keys, a question with a majority is asked this often. */
   private static final long CONFIRM_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  private final Node node;
+  private record Answer(ReplicaStatus status, FeedPosition endOfFeed) {}
+
+  private final GroupFeed feed;
   private final int id;
   private final Audience audience;
   private final Runnable onSlotChange;
-  private final TrackedReads reads;
+  private final EventDelivery delivery;
+  private final Map<EventTopic, TopicFollower> followers = new EnumMap<>(EventTopic.class);
+  private final UpgradePolling polling;
   private volatile @Nullable ReplicaStatus status;
   private volatile @Nullable SlotState state;
   private volatile boolean isUrgent;
   private volatile boolean isAsking;
   private volatile boolean isConfirming;
-  private volatile long lastEventNanos = System.nanoTime();
+
   private long askedNanos = System.nanoTime() - TimeUnit.MINUTES.toNanos(1);
 
   /** Tracking clients have been told about all changes before this time. */
@@ -59,15 +62,19 @@ final class GroupWatch {
 
   private long confirmingNanos = System.nanoTime();
 
-  /** The position up to which the events are delivered. Guarded by {@code this}. */
+  /** The position up to which the events of the status are delivered. Guarded by {@code this}. */
   private long delivered;
 
   GroupWatch(Node node, int id, Audience audience, Runnable onSlotChange) {
-    this.node = node;
+    this.feed = node.feeds().group(id);
     this.id = id;
     this.audience = audience;
     this.onSlotChange = onSlotChange;
-    this.reads = new TrackedReads(audience);
+    this.delivery = new EventDelivery(audience);
+    this.polling = new UpgradePolling(node, id, delivery);
+    for (EventTopic topic : EventTopic.values()) {
+      followers.put(topic, new TopicFollower(feed, topic, delivery));
+    }
   }
 
   @Nullable ReplicaStatus status() {
@@ -88,21 +95,24 @@ final class GroupWatch {
   }
 
   /**
-   * Asks the group if that is due. Thread: the monitor of the cluster.
+   * Adapts the subscriptions, and asks the group if that is due. Thread: the monitor of the
+   * cluster.
    *
-   * @param isLocal whether this server is a member
    * @param groups the number of groups that share the idle questions
    */
-  void tick(long now, boolean isLocal, int groups) {
+  void tick(long now, int groups) {
     long pause = IDLE_NANOS * (1 + groups / FEW_GROUPS);
-    Set<GroupEvents.Kind> kinds = audience.wanted();
-    if (!kinds.contains(GroupEvents.Kind.CHANGES)) {
+    if (!audience.wants(EventTopic.CHANGED_KEYS)) {
       confirmedNanos = now;
     } else if (!isConfirming && now - confirmingNanos >= CONFIRM_NANOS) {
       confirm(now);
     }
-    if (!isLocal && !kinds.isEmpty()) {
-      pause = now - lastEventNanos < IDLE_NANOS ? BUSY_NANOS : QUIET_NANOS;
+    synchronized (this) {
+      if (polling.hasEnded()) {
+        followers.values().forEach(follower -> follower.adapt(now));
+      } else if (polling.tick(now, askedNanos)) {
+        hurry();
+      }
     }
     if (!isAsking && (isUrgent || now - askedNanos >= pause)) {
       isAsking = true;
@@ -125,128 +135,125 @@ final class GroupWatch {
     isConfirming = true;
     confirmingNanos = now;
     var unused =
-        ask(ReadConsistency.LINEARIZABLE)
+        catchUp()
             .whenComplete(
                 (answer, failure) -> {
                   if (failure != null) {
                     log.debug("Group {} has not confirmed its events", id, failure);
-                  } else if (!answer.events().isPartial()) {
+                  } else if (polling.hasEnded() || !answer.events().isPartial()) {
                     confirmedNanos = now;
                   }
                   isConfirming = false;
                 });
   }
 
-  /** Asks the group now. The result completes after the events of the answer are delivered. */
+  /** Asks a majority. The result completes after the earlier messages and changes are delivered. */
+  CompletableFuture<ReplicaStatus> catchUp() {
+    return query(ReadConsistency.LINEARIZABLE).thenCompose(this::reach);
+  }
+
+  private CompletableFuture<ReplicaStatus> reach(Answer answer) {
+    TopicFollower messages = requireNonNull(followers.get(EventTopic.MESSAGES));
+    TopicFollower changes = requireNonNull(followers.get(EventTopic.CHANGED_KEYS));
+    return CompletableFuture.allOf(
+            messages.reach(answer.endOfFeed(), answer.status().lastMessage()),
+            changes.reach(answer.endOfFeed(), answer.status().position()))
+        .thenApply(reached -> answer.status());
+  }
+
+  /** Asks the group for its status now. */
   CompletableFuture<ReplicaStatus> ask(ReadConsistency consistency) {
-    Set<GroupEvents.Kind> kinds = audience.wanted();
+    return query(consistency).thenApply(Answer::status);
+  }
+
+  private CompletableFuture<Answer> query(ReadConsistency consistency) {
     SlotState known = state;
-    byte[] question =
-        ReplicaStatus.question(
-            known == null ? -1 : known.version(), delivered(), kinds, audience.server());
-    return node.query(id, question, consistency)
-        .thenApply(
-            bytes -> {
-              ReplicaStatus answer = ReplicaStatus.decode(bytes);
-              received(answer, kinds);
-              return answer;
+    Set<GroupEvents.Kind> kinds;
+    byte[] question;
+    synchronized (this) {
+      kinds = polling.kinds();
+      question =
+          ReplicaStatus.question(
+              known == null ? -1 : known.version(), delivered, kinds, audience.server());
+    }
+    return polling
+        .query(feed, question, consistency)
+        .thenCompose(
+            encoded -> {
+              Answer answer = new Answer(ReplicaStatus.decode(encoded.value()), encoded.position());
+              boolean isTaken = take(answer, kinds);
+              learn(answer.status().slots());
+              return isTaken ? CompletableFuture.completedFuture(answer) : query(consistency);
             });
   }
 
-  private synchronized long delivered() {
-    return delivered;
+  /** Returns false if a client has begun to wait for events that the question has omitted. */
+  private synchronized boolean take(Answer answer, Set<GroupEvents.Kind> asked) {
+    if (!asked.containsAll(polling.kinds())) {
+      return false;
+    }
+    ReplicaStatus known = status;
+    if (known == null || known.instance() <= answer.status().instance()) {
+      status = answer.status().withoutEvents();
+    }
+
+    GroupEvents events = answer.status().events();
+    if (!polling.hasEnded()) {
+      polling.received(events, delivered, answer.endOfFeed());
+    }
+    events.events().stream().filter(event -> event.position() > delivered).forEach(this::count);
+    delivered = Math.max(delivered, events.upTo());
+    if (events.isPartial()) {
+      hurry();
+    }
+    if (polling.hasEnded()) {
+      followers
+          .values()
+          .forEach(follower -> follower.reported(answer.endOfFeed(), answer.status().position()));
+    }
+    return true;
   }
 
-  private void received(ReplicaStatus answer, Set<GroupEvents.Kind> kinds) {
-    synchronized (this) {
-      ReplicaStatus known = status;
-      status =
-          known == null || known.instance() <= answer.instance() ? answer.withoutEvents() : known;
-      // A client that has begun to wait meanwhile may need events that the answer omits.
-      if (kinds.containsAll(audience.wanted())) {
-        deliver(answer.events());
-      }
-      if (delivered < answer.events().upTo()
-          || answer.events().isPartial()
-          || isAwaited(answer.events())) {
-        hurry(); // More events may be waiting.
-      }
-    }
-    learn(answer.slots());
-  }
-
-  /** Called when the replica on this server has executed an instance. */
-  void executed(ManagedReplica replica) {
-    synchronized (this) {
-      GroupEvents events = replica.eventsSince(delivered, audience.wanted(), audience.server());
-      // A new replica lacks earlier events, which the next question gets from a member.
-      if (Math.max(events.messagesAfter(), events.keysAfter()) <= delivered) {
-        deliver(events);
-      } else {
-        hurry();
-      }
-    }
-    learn(replica.slots());
-  }
-
-  private void deliver(GroupEvents batch) {
-    if (batch.upTo() <= delivered) {
-      return;
-    }
-    if (batch.messagesAfter() > delivered) {
-      audience.messagesLost();
-    }
-    if (batch.keysAfter() > delivered) {
-      reads.flushed(batch.keysAfter());
-    }
-    for (GroupEvents.Event event : batch.events()) {
-      if (event.position() > delivered) {
-        deliver(event);
-      }
-    }
-    if (isAwaited(batch)) {
-      lastEventNanos = System.nanoTime();
-    }
-    delivered = batch.upTo();
-    reads.reach(delivered);
-  }
-
-  private static boolean isAwaited(GroupEvents batch) {
-    return !batch.events().stream().allMatch(event -> event.kind().isStatistics());
-  }
-
-  private void deliver(GroupEvents.Event event) {
-    switch (event.kind()) {
-      case MESSAGE -> audience.listener().published(event.name(), event.message(), false, 0);
-      case SHARD_MESSAGE -> audience.listener().published(event.name(), event.message(), true, 0);
-      case READY -> audience.listener().keyReady(event.name());
-      case FLUSHED -> reads.flushed(event.position());
-      case CHANGES -> reads.changed(event);
-      case REPORT ->
-          CommandReport.decode(event.message(), Proposal.ANONYMOUS, audience.statistics());
-      case EXPIRED -> audience.expired(Longs.fromByteArray(event.message()));
+  private void count(GroupEvents.Event event) {
+    if (event.kind() == GroupEvents.Kind.REPORT) {
+      CommandReport.decode(event.message(), Proposal.ANONYMOUS, audience.statistics());
+    } else if (event.kind() == GroupEvents.Kind.EXPIRED) {
+      audience.expired(Longs.fromByteArray(event.message()));
     }
   }
 
   /** Tracks the keys that a client has read at a position. */
-  synchronized void track(List<byte[]> keys, long reader, long position) {
-    keys.forEach(key -> reads.add(key, reader, position, delivered));
+  void track(List<byte[]> keys, long reader, long position) {
+    delivery.track(keys, reader, position);
   }
 
   /** Called when the group is deleted. Its last events may never arrive. */
-  synchronized void end() {
-    reads.flushed(Long.MAX_VALUE);
+  void end() {
+    close();
+    delivery.lost(EventTopic.CHANGED_KEYS, Long.MAX_VALUE);
+    delivery.lost(EventTopic.READY_KEYS, Long.MAX_VALUE);
+  }
+
+  /** Ends the subscriptions. */
+  void close() {
+    followers.values().forEach(TopicFollower::close);
   }
 
   /** Takes a state of the group, unless a newer one is known. */
   void learn(@Nullable SlotState reported) {
+    if (!isNewer(reported)) {
+      return; // Without the lock, because the apply loop calls this after each instance.
+    }
     synchronized (this) {
-      SlotState known = state;
-      if (reported == null || (known != null && known.version() >= reported.version())) {
-        return;
+      if (isNewer(reported)) {
+        state = reported;
       }
-      state = reported;
     }
     onSlotChange.run();
+  }
+
+  private boolean isNewer(@Nullable SlotState reported) {
+    SlotState known = state;
+    return reported != null && (known == null || known.version() < reported.version());
   }
 }

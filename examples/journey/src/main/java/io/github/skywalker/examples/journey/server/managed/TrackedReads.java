@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Puts the reads of tracking clients in order with the events of one group. The reply to a read and
  * the events come by different routes. A read that is ahead of the delivered events waits for them,
  * so that an earlier change does not end its tracking. A read that is behind them is invalidated if
- * they have changed its key. Guarded by its {@link GroupWatch}.
+ * they have changed its key. Guarded by its {@link EventDelivery}.
  */
 final class TrackedReads {
 
@@ -41,6 +41,9 @@ final class TrackedReads {
 
   private long flushedAt;
 
+  /** The position up to which the events are delivered. */
+  private long delivered;
+
   TrackedReads(Audience audience) {
     this.audience = audience;
   }
@@ -49,8 +52,8 @@ final class TrackedReads {
     return Hashing.murmur3_32_fixed().hashBytes(key).asInt() & (BUCKETS - 1);
   }
 
-  /** Takes a read at a position, while the events up to another one are delivered. */
-  void add(byte[] key, long reader, long position, long delivered) {
+  /** Takes a read at a position. */
+  void add(byte[] key, long reader, long position) {
     Read read = new Read(position, reader, new Bytes(key));
     if (flushedAt > position || (changedAt != null && changedAt[bucket(key)] > position)) {
       audience.invalidate(key, reader);
@@ -66,6 +69,7 @@ final class TrackedReads {
 
   /** Begins to track the reads up to a position, because the events up to it are delivered. */
   void reach(long position) {
+    delivered = Math.max(delivered, position);
     while (!waiting.isEmpty() && waiting.element().position() <= position) {
       Read read = waiting.remove();
       waitingBytes -= read.bytes();
@@ -98,6 +102,6 @@ final class TrackedReads {
   void flushed(long position) {
     reach(position - 1);
     flushedAt = Math.max(flushedAt, position);
-    audience.listener().flushed();
+    audience.invalidateAll();
   }
 }

@@ -3,7 +3,7 @@
  *
  * <p>The library places the groups on the servers. Each group records in its own log which slots it
  * owns, and refuses commands for all others. {@code GroupWatch} asks each group for that state and
- * for its events, and {@code SlotMap} combines the states to a routing table, which may be old.
+ * follows its feed. {@code SlotMap} combines the states to a routing table, which may be old.
  *
  * <p>The master of group 0 runs {@code Resharder}, which creates and deletes groups and gives each
  * the plan. The master of a group with surplus slots runs {@code SlotMover}. Both keep their

@@ -1,16 +1,16 @@
 package io.github.skywalker.examples.journey.server.managed;
 
+import static io.github.skywalker.examples.journey.store.ManagedReplica.FEED_VERSION;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Checkpoint;
-import io.github.skywalker.api.Execution;
-import io.github.skywalker.api.Node;
+import io.github.skywalker.api.FeedException;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
-import io.github.skywalker.examples.journey.keyspace.KeyspaceListener;
 import io.github.skywalker.examples.journey.store.CommandReport;
 import io.github.skywalker.examples.journey.store.DatabaseDirectory;
-import io.github.skywalker.examples.journey.store.GroupEvents;
+import io.github.skywalker.examples.journey.store.EventTopic;
 import io.github.skywalker.examples.journey.store.ManagedReplica;
 import io.github.skywalker.examples.journey.store.Proposal;
 import io.github.skywalker.examples.journey.store.RoutedProposal;
@@ -18,11 +18,9 @@ import io.github.skywalker.examples.journey.store.RoutedReads;
 import io.github.skywalker.examples.journey.store.SlotScope;
 import io.github.skywalker.examples.journey.store.SlotSteps;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -32,8 +30,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the order of tracked reads and events, with a replica that the test drives. */
+/**
+ * Tests the delivery of events and the order of tracked reads, with a replica that the test drives.
+ */
 class GroupWatchTest {
 
   private static final long CLIENT = (5L << CommandReport.CLIENT_BITS) + 1;
@@ -42,21 +45,42 @@ class GroupWatchTest {
   private final List<String> told = new ArrayList<>();
   private final List<String> counted = new ArrayList<>();
   private ManagedReplica replica;
+  private FakeGroup group;
   private GroupWatch watch;
+  private Set<EventTopic> wanted = Set.of(EventTopic.CHANGED_KEYS);
+  private long now;
 
-  private final class Clients implements Audience, KeyspaceListener, CommandReport.Receiver {
+  private final class Clients implements Audience, CommandReport.Receiver {
     @Override
-    public Set<GroupEvents.Kind> wanted() {
-      return Set.of(GroupEvents.Kind.CHANGES, GroupEvents.Kind.FLUSHED);
+    public boolean wants(EventTopic topic) {
+      return wanted.contains(topic);
     }
 
     @Override
-    public KeyspaceListener listener() {
-      return this;
+    public void published(byte[] channel, byte[] message, boolean isSharded) {
+      told.add((isSharded ? "shard " : "") + Bytes.text(channel) + " " + Bytes.text(message));
     }
 
     @Override
-    public void messagesLost() {}
+    public void keyReady(byte[] key) {
+      told.add("ready " + Bytes.text(key));
+    }
+
+    @Override
+    public void allKeysReady() {
+      tell(EventTopic.READY_KEYS, "all ready");
+    }
+
+    @Override
+    public void messagesLost() {
+      tell(EventTopic.MESSAGES, "lost");
+    }
+
+    private void tell(EventTopic topic, String text) {
+      if (wants(topic)) {
+        told.add(text);
+      }
+    }
 
     @Override
     public int receivers(byte[] channel, boolean isSharded) {
@@ -97,8 +121,8 @@ class GroupWatchTest {
     }
 
     @Override
-    public void flushed() {
-      told.add("all");
+    public void invalidateAll() {
+      tell(EventTopic.CHANGED_KEYS, "all");
     }
 
     @Override
@@ -117,26 +141,18 @@ class GroupWatchTest {
   void open(@TempDir Path directory) throws IOException {
     replica =
         ManagedReplica.open(new DatabaseDirectory(directory, 1), 0, 1, new ManagedReplica.Shared());
-    Node node =
-        (Node)
-            Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {Node.class},
-                (proxy, query, arguments) ->
-                    CompletableFuture.completedFuture(replica.query((byte[]) arguments[1])));
-    watch = new GroupWatch(node, 0, new Clients(), () -> {});
-    execute(SlotSteps.found(1, 1));
+  }
+
+  private void start(int version) throws IOException {
+    group = new FakeGroup(replica, version);
+    watch = new GroupWatch(group.node(), 0, new Clients(), () -> {});
+    now = System.nanoTime();
+    group.execute(SlotSteps.found(1, 1));
   }
 
   @AfterEach
   void close() throws IOException {
     replica.database().close();
-  }
-
-  private void execute(byte[] value) throws IOException {
-    replica.execute(
-        new Execution(
-            0, replica.executedUpTo() + 1, 1, ByteBuffer.wrap(value), Instant.ofEpochSecond(1000)));
   }
 
   private static byte[][] words(String line) {
@@ -147,7 +163,7 @@ class GroupWatchTest {
   private void run(long client, String... lines) throws IOException {
     Proposal commands = new Proposal().from(client);
     Stream.of(lines).forEach(line -> commands.add(words(line), false));
-    execute(
+    group.execute(
         RoutedProposal.encode(
             List.of(
                 new RoutedProposal.Part(
@@ -163,12 +179,26 @@ class GroupWatchTest {
     return () -> watch.track(List.of(Bytes.of(key)), CLIENT, position);
   }
 
-  private void deliver() {
-    watch.ask(ReadConsistency.LOCAL).join();
+  private void reload(Path checkpoint) throws Exception {
+    long instance = replica.executedUpTo();
+    try (Checkpoint.Snapshot snapshot = replica.checkpoint().orElseThrow().capture()) {
+      snapshot.writeTo(checkpoint);
+    }
+    replica.discardStoredState();
+    assertEquals(0, replica.executedUpTo());
+    replica.checkpoint().orElseThrow().restore(instance, checkpoint);
   }
 
-  @Test
-  void aReadAheadOfTheEventsIsTrackedBetweenTheChangesAroundIt() throws IOException {
+  private void deliver() throws Exception {
+    watch.ask(ReadConsistency.LOCAL).join();
+    watch.tick(now, 1);
+    group.push();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, FEED_VERSION})
+  void aReadAheadOfTheEventsIsTrackedBetweenTheChangesAroundIt(int version) throws Exception {
+    start(version);
     run(OTHER_SERVER, "SET a 1");
     read("a").run();
     run(OTHER_SERVER, "SET a 2");
@@ -178,8 +208,10 @@ class GroupWatchTest {
     assertEquals(List.of("changed a", "read a", "changed a", "read a"), told);
   }
 
-  @Test
-  void aReadBehindTheEventsIsInvalidatedIfItsKeyHasChangedSince() throws IOException {
+  @ParameterizedTest
+  @ValueSource(ints = {0, FEED_VERSION})
+  void aReadBehindTheEventsIsInvalidatedIfItsKeyHasChangedSince(int version) throws Exception {
+    start(version);
     run(OTHER_SERVER, "SET b 1");
     List<Runnable> answers = List.of(read("a"), read("b"));
     run(OTHER_SERVER, "SET a 1");
@@ -189,12 +221,14 @@ class GroupWatchTest {
     assertEquals(List.of("changed b", "changed a", "invalidate a", "read b"), told);
   }
 
-  @Test
-  void onlyMarkedReadsInTheLogAreTrackedAndOnlyOwnCommandsAreCounted() throws IOException {
+  @ParameterizedTest
+  @ValueSource(ints = {0, FEED_VERSION})
+  void onlyMarkedReadsInTheLogAreTrackedAndOnlyOwnCommandsAreCounted(int version) throws Exception {
+    start(version);
     run(CLIENT | CommandReport.TRACKED, "SET a 1", "GET a", "SET a 2");
     run(CLIENT, "EXISTS b");
     run(OTHER_SERVER, "STRLEN b");
-    watch.executed(replica);
+    deliver();
     deliver();
 
     assertEquals(List.of("changed a", "read a", "changed a"), told);
@@ -202,22 +236,22 @@ class GroupWatchTest {
   }
 
   @Test
-  void aGapInTheEventsInvalidatesAllKeys(@TempDir Path checkpoint) throws Exception {
+  void aGapInThePolledEventsInvalidatesAllKeys(@TempDir Path checkpoint) throws Exception {
+    start(0);
     read("a").run();
     Runnable late = read("b");
     run(OTHER_SERVER, "MSET a 1 b 1");
-    try (Checkpoint.Snapshot snapshot = replica.checkpoint().orElseThrow().capture()) {
-      snapshot.writeTo(checkpoint);
-    }
-    replica.checkpoint().orElseThrow().restore(replica.executedUpTo(), checkpoint);
+    reload(checkpoint);
     deliver();
     late.run();
 
     assertEquals(List.of("read a", "all", "invalidate b"), told);
   }
 
-  @Test
-  void tooManyChangesInOneInstanceInvalidateAllKeys() throws IOException {
+  @ParameterizedTest
+  @ValueSource(ints = {0, FEED_VERSION})
+  void tooManyChangesInOneInstanceInvalidateAllKeys(int version) throws Exception {
+    start(version);
     run(
         OTHER_SERVER,
         IntStream.range(0, 80)
@@ -228,12 +262,160 @@ class GroupWatchTest {
     assertEquals(List.of("all"), told);
   }
 
-  @Test
-  void theEndOfTheGroupInvalidatesAllKeys() throws IOException {
+  @ParameterizedTest
+  @ValueSource(ints = {0, FEED_VERSION})
+  void theEndOfTheGroupInvalidatesAllKeys(int version) throws Exception {
+    start(version);
     Runnable late = read("a");
     watch.end();
     late.run();
 
     assertEquals(List.of("all", "invalidate a"), told);
+  }
+
+  private void follow(EventTopic... topics) throws Exception {
+    wanted = Set.of(topics);
+    start(FEED_VERSION);
+    deliver();
+  }
+
+  @Test
+  void aReadAfterAnInstanceWithoutChangesIsTracked() throws Exception {
+    follow(EventTopic.CHANGED_KEYS);
+    run(OTHER_SERVER, "PUBLISH news 1");
+    read("a").run();
+    group.push();
+
+    assertEquals(List.of("read a"), told);
+  }
+
+  @Test
+  void eachClientLearnsOfAFlushOnce() throws Exception {
+    follow(EventTopic.values());
+    run(OTHER_SERVER, "FLUSHALL", "RPUSH jobs 1", "SPUBLISH news 1");
+    group.push();
+
+    assertEquals(List.of("shard news 1", "all ready", "ready jobs", "all", "changed jobs"), told);
+  }
+
+  @Test
+  void aSubscriptionCoversTheTimeOfItsClients() throws Exception {
+    follow();
+    run(OTHER_SERVER, "PUBLISH news old");
+    deliver();
+    assertEquals(0, group.subscriptions());
+
+    wanted = Set.of(EventTopic.MESSAGES);
+    run(OTHER_SERVER, "PUBLISH news new");
+    deliver();
+    assertEquals(List.of("news new"), told);
+    assertEquals(1, group.subscriptions());
+
+    wanted = Set.of();
+    watch.tick(now + TopicFollower.LINGER_NANOS + 1, 1);
+    assertEquals(0, group.subscriptions());
+  }
+
+  @Test
+  void catchingUpWaitsForTheEarlierMessages() throws Exception {
+    follow(EventTopic.MESSAGES);
+    run(OTHER_SERVER, "PUBLISH news 1");
+    CompletableFuture<List<String>> seen = watch.catchUp().thenApply(status -> List.copyOf(told));
+    group.push();
+
+    assertEquals(List.of("news 1"), seen.getNow(null));
+
+    run(OTHER_SERVER, "SET a 1");
+    assertTrue(watch.catchUp().isDone(), "other topics are not awaited");
+  }
+
+  @Test
+  void aRestartedServerSendsNoOldMessages(@TempDir Path checkpoint) throws Exception {
+    follow();
+    run(OTHER_SERVER, "PUBLISH news old");
+    reload(checkpoint);
+    watch = new GroupWatch(group.node(), 0, new Clients(), () -> {});
+    watch.catchUp().join();
+    wanted = Set.of(EventTopic.MESSAGES);
+    run(OTHER_SERVER, "PUBLISH news new");
+    deliver();
+
+    assertEquals(List.of("news new"), told);
+  }
+
+  @Test
+  void aLongMessageArrivesWholeAndTooManyAreReportedAsLost() throws Exception {
+    follow(EventTopic.MESSAGES);
+    String message = "news " + "0123456".repeat(400_000);
+    run(OTHER_SERVER, "PUBLISH " + message);
+    run(OTHER_SERVER, Collections.nCopies(6, "PUBLISH " + message).toArray(String[]::new));
+    run(OTHER_SERVER, "PUBLISH news 1");
+    group.push();
+
+    assertEquals(List.of(message, "lost", "news 1"), told);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"FELL_BEHIND", "HISTORY_CHANGED"})
+  void allClientsLearnOfAGapInTheFeed(FeedException.Reason reason) throws Exception {
+    follow(EventTopic.values());
+    Runnable late = read("a");
+    run(OTHER_SERVER, "PUBLISH news 1", "SET a 1");
+    group.endSubscriptions(reason);
+    deliver();
+    late.run();
+    read("a").run();
+    run(OTHER_SERVER, "PUBLISH news 2");
+    group.push();
+
+    assertEquals(List.of("lost", "all ready", "all", "invalidate a", "read a", "news 2"), told);
+  }
+
+  @Test
+  void aRefusedSubscriptionIsRepeatedWithoutALoss() throws Exception {
+    follow(EventTopic.MESSAGES);
+    run(OTHER_SERVER, "PUBLISH news 1");
+    group.push();
+    group.endSubscriptions(FeedException.Reason.REFUSED);
+    run(OTHER_SERVER, "PUBLISH news 2");
+    deliver();
+
+    assertEquals(List.of("news 1", "news 2"), told);
+  }
+
+  @Test
+  void theFeedContinuesAfterTheLastPolledEvent() throws Exception {
+    wanted = Set.of(EventTopic.MESSAGES);
+    start(0);
+    List<String> messages = List.of("news " + "x".repeat(1 << 20), "news 2", "news 3");
+    run(OTHER_SERVER, "PUBLISH " + messages.get(0)); // Fills an answer.
+    run(OTHER_SERVER, "PUBLISH " + messages.get(1));
+    group.version = FEED_VERSION;
+    run(OTHER_SERVER, "PUBLISH " + messages.get(2));
+    deliver();
+    deliver();
+
+    assertEquals(messages, told);
+  }
+
+  @Test
+  void thePollingEndsAfterAnUpgradeEvenWithoutWrites() throws Exception {
+    wanted = Set.of(EventTopic.MESSAGES, EventTopic.READY_KEYS);
+    start(0);
+    assertEquals(50, questionsInASecond());
+
+    group.version = FEED_VERSION;
+    questionsInASecond();
+    assertEquals(4, questionsInASecond());
+    assertEquals(2, group.subscriptions());
+  }
+
+  private int questionsInASecond() {
+    group.questions = 0;
+    for (int i = 0; i < 100; i++) {
+      now += 10_000_000;
+      watch.tick(now, 1);
+    }
+    return group.questions;
   }
 }

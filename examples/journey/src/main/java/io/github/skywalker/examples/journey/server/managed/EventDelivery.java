@@ -1,0 +1,63 @@
+package io.github.skywalker.examples.journey.server.managed;
+
+import io.github.skywalker.examples.journey.store.EventBatch;
+import io.github.skywalker.examples.journey.store.EventTopic;
+import io.github.skywalker.examples.journey.store.GroupEvents;
+import java.util.List;
+
+/** Passes the events of one group to the clients of this server. Thread: any. */
+final class EventDelivery {
+
+  private final Audience audience;
+
+  /** Guarded by {@code this}. */
+  private final TrackedReads reads;
+
+  EventDelivery(Audience audience) {
+    this.audience = audience;
+    this.reads = new TrackedReads(audience);
+  }
+
+  boolean isWanted(EventTopic topic) {
+    return audience.wants(topic);
+  }
+
+  /** Delivers the next events of a topic. */
+  synchronized void deliver(EventTopic topic, EventBatch batch) {
+    if (!batch.isComplete()) {
+      lost(topic, batch.upTo());
+    }
+    for (GroupEvents.Event event : batch.events()) {
+      switch (event.kind()) {
+        case MESSAGE -> audience.published(event.name(), event.message(), false);
+        case SHARD_MESSAGE -> audience.published(event.name(), event.message(), true);
+        case READY -> audience.keyReady(event.name());
+        case CHANGES -> reads.changed(event);
+        case FLUSHED -> lost(topic, event.position());
+        case REPORT, EXPIRED -> throw new IllegalArgumentException(event.kind() + " has no topic");
+      }
+    }
+    reach(topic, batch.upTo());
+  }
+
+  /** Notes that no further event of a topic comes up to a position. */
+  synchronized void reach(EventTopic topic, long position) {
+    if (topic == EventTopic.CHANGED_KEYS) {
+      reads.reach(position);
+    }
+  }
+
+  /** Tells the clients that unknown events of a topic have occurred up to a position. */
+  synchronized void lost(EventTopic topic, long position) {
+    switch (topic) {
+      case MESSAGES -> audience.messagesLost();
+      case READY_KEYS -> audience.allKeysReady();
+      case CHANGED_KEYS -> reads.flushed(position);
+    }
+  }
+
+  /** Tracks the keys that a client has read at a position. */
+  synchronized void track(List<byte[]> keys, long reader, long position) {
+    keys.forEach(key -> reads.add(key, reader, position));
+  }
+}

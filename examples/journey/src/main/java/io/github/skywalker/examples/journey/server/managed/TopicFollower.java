@@ -1,0 +1,200 @@
+package io.github.skywalker.examples.journey.server.managed;
+
+import com.google.common.base.Throwables;
+import io.github.skywalker.api.FeedEvent;
+import io.github.skywalker.api.FeedException;
+import io.github.skywalker.api.FeedListener;
+import io.github.skywalker.api.FeedPosition;
+import io.github.skywalker.api.FeedSubscription;
+import io.github.skywalker.api.GroupFeed;
+import io.github.skywalker.examples.journey.store.EventBatch;
+import io.github.skywalker.examples.journey.store.EventTopic;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Subscribes to one topic in the feed of a group while clients of this server need it. At other
+ * times its position follows the status of the group. So a subscription begins before the first
+ * command of the client that has caused it. Thread: any.
+ */
+final class TopicFollower {
+
+  /** A subscription outlasts its clients by this time, because a worker soon blocks again. */
+  static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private static final long REACH_SECONDS = 5;
+
+  private enum Phase {
+    IDLE,
+    FOLLOWING,
+    /** The subscription has ended without a loss. It is repeated after the next status. */
+    INTERRUPTED,
+    /** Events are missing. The next status gives the position to continue from. */
+    BEHIND,
+    CLOSED
+  }
+
+  private record Goal(FeedPosition end, long lastBatch, CompletableFuture<Void> reached) {}
+
+  /** The listener of one subscription. It ignores the calls that come after the end. */
+  private final class Listener implements FeedListener {
+    @Override
+    public void onEvent(FeedEvent event) {
+      synchronized (TopicFollower.this) {
+        if (equals(listener)) {
+          EventBatch batch = pieces.add(event.key(), event.value());
+          if (batch != null) {
+            delivery.deliver(topic, batch);
+            delivered = batch.upTo();
+          }
+          moveTo(event.position());
+        }
+      }
+    }
+
+    @Override
+    public void onProgress(String group, FeedPosition reached) {
+      synchronized (TopicFollower.this) {
+        if (equals(listener)) {
+          moveTo(reached);
+        }
+      }
+    }
+
+    /** Takes a failure, which the library has logged. */
+    void failed(Throwable failure) {
+      synchronized (TopicFollower.this) {
+        if (equals(listener)) {
+          unsubscribe(losesEvents(failure) ? Phase.BEHIND : Phase.INTERRUPTED);
+        }
+      }
+    }
+  }
+
+  private final GroupFeed feed;
+  private final EventTopic topic;
+  private final EventDelivery delivery;
+
+  /* Guarded by this object. */
+
+  private final List<Goal> awaited = new ArrayList<>();
+  private Phase phase = Phase.IDLE;
+  private FeedPosition position = FeedPosition.START;
+
+  /** All batches up to this {@link EventBatch#upTo} are delivered or skipped. */
+  private long delivered;
+
+  private EventBatch.Reader pieces = new EventBatch.Reader();
+  private @Nullable Listener listener;
+  private @Nullable FeedSubscription subscription;
+  private long wantedNanos;
+
+  TopicFollower(GroupFeed feed, EventTopic topic, EventDelivery delivery) {
+    this.feed = feed;
+    this.topic = topic;
+    this.delivery = delivery;
+  }
+
+  private static boolean losesEvents(Throwable failure) {
+    return !(Throwables.getRootCause(failure) instanceof FeedException end)
+        || end.reason() == FeedException.Reason.FELL_BEHIND
+        || end.reason() == FeedException.Reason.HISTORY_CHANGED;
+  }
+
+  /** Begins or ends the subscription, according to the present clients. */
+  synchronized void adapt(long now) {
+    if (delivery.isWanted(topic) || !awaited.isEmpty()) {
+      wantedNanos = now;
+      if (phase == Phase.IDLE) {
+        subscribe();
+      }
+    } else if (phase == Phase.FOLLOWING && now - wantedNanos > LINGER_NANOS) {
+      unsubscribe(Phase.IDLE);
+    }
+  }
+
+  private void subscribe() {
+    Listener added = new Listener();
+    phase = Phase.FOLLOWING;
+    listener = added;
+    subscription = feed.after(position).withPrefix(topic.prefix()).listen(added);
+    var unused =
+        subscription
+            .ended()
+            .exceptionally(
+                failure -> {
+                  added.failed(failure);
+                  return null;
+                });
+  }
+
+  private void unsubscribe(Phase next) {
+    phase = next;
+    listener = null;
+    if (subscription != null) {
+      subscription.close();
+      subscription = null;
+    }
+  }
+
+  /**
+   * Takes the end of the feed from a status, which may be old.
+   *
+   * @param upTo the same moment as a position of {@link EventBatch}
+   */
+  synchronized void reported(FeedPosition end, long upTo) {
+    if (phase == Phase.FOLLOWING || phase == Phase.CLOSED || end.number() < position.number()) {
+      return;
+    }
+    if (phase == Phase.BEHIND) {
+      delivery.lost(topic, upTo);
+    }
+    if (phase == Phase.BEHIND || !delivery.isWanted(topic)) {
+      pieces = new EventBatch.Reader();
+      delivery.reach(topic, upTo);
+      delivered = upTo;
+      moveTo(end);
+    }
+    phase = Phase.IDLE;
+  }
+
+  private void moveTo(FeedPosition reached) {
+    position = reached;
+    for (Goal goal : List.copyOf(awaited)) {
+      check(goal);
+    }
+    awaited.removeIf(goal -> goal.reached().isDone());
+  }
+
+  private void check(Goal goal) {
+    if (goal.end().number() <= position.number()) {
+      delivered = Math.max(delivered, goal.lastBatch());
+    }
+    if (goal.lastBatch() <= delivered || phase == Phase.CLOSED) {
+      goal.reached().complete(null);
+    }
+  }
+
+  /**
+   * Completes when the events up to a position are delivered or skipped. Fails after some seconds.
+   * Dependent actions can run with the lock of this object.
+   *
+   * @param lastBatch the topic has no batch between this {@link EventBatch#upTo} and the position.
+   *     A subscription passes the events of other topics only once a second.
+   */
+  synchronized CompletableFuture<Void> reach(FeedPosition end, long lastBatch) {
+    Goal added = new Goal(end, lastBatch, new CompletableFuture<>());
+    check(added);
+    awaited.add(added);
+    awaited.removeIf(goal -> goal.reached().isDone());
+    return added.reached().orTimeout(REACH_SECONDS, TimeUnit.SECONDS);
+  }
+
+  synchronized void close() {
+    unsubscribe(Phase.CLOSED);
+    List.copyOf(awaited).forEach(this::check);
+  }
+}
