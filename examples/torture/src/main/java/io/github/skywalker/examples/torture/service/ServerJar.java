@@ -84,6 +84,11 @@ public final class ServerJar {
     return command;
   }
 
+  /** Returns the class path and the main class of the command {@code skywalker} in this jar. */
+  public List<String> tool() {
+    return List.of(program.get(0), program.get(1), "io.github.skywalker.paxos.tool.Main");
+  }
+
   /** See {@link Service#isReady}. All servers open their admin page last. */
   public static boolean isReady(String line) {
     return line.matches("node \\d+ has an admin page on .*");

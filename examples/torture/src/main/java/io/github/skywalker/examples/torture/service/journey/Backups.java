@@ -1,26 +1,19 @@
 package io.github.skywalker.examples.torture.service.journey;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import io.github.skywalker.examples.torture.cluster.Addresses;
 import io.github.skywalker.examples.torture.cluster.Background;
-import io.github.skywalker.examples.torture.cluster.Cluster;
-import io.github.skywalker.examples.torture.cluster.Exit;
 import io.github.skywalker.examples.torture.cluster.FileTrees;
 import io.github.skywalker.examples.torture.cluster.Results;
 import io.github.skywalker.examples.torture.cluster.RunSettings;
+import io.github.skywalker.examples.torture.service.ProgramRuns;
 import io.github.skywalker.examples.torture.service.Retry;
 import io.github.skywalker.examples.torture.service.ServerJar;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,14 +24,13 @@ final class Backups implements Background.Activity {
 
   private static final int MEBIBYTES_PER_SECOND = 64;
   private static final int PAUSE_MILLIS = 2000;
-  private static final int LIMIT_MINUTES = 10;
   private static final String CLUSTER = "restored";
 
   /** A complete backup, and the numbers that were acknowledged at its start. */
   private record Backup(Path directory, Map<Counter, Long> acknowledged) {}
 
   private final RunSettings settings;
-  private final ServerJar jar;
+  private final ProgramRuns commands;
   private final Clients clients;
   private final DataSet data;
   private final Results results;
@@ -49,7 +41,8 @@ final class Backups implements Background.Activity {
 
   Backups(RunSettings settings, ServerJar jar, Clients clients, DataSet data, Results results) {
     this.settings = settings;
-    this.jar = jar;
+    this.commands =
+        new ProgramRuns("journey", jar.command(), ServerJar::isRefusal, settings, results);
     this.clients = clients;
     this.data = data;
     this.results = results;
@@ -67,7 +60,7 @@ final class Backups implements Background.Activity {
         new Backup(settings.directory().resolve("backup-" + ++started), data.acknowledged());
     Backup obsolete = next;
     try {
-      runToEnd(
+      commands.runToEnd(
           "backup",
           "--to=" + next.directory(),
           "--rate=" + MEBIBYTES_PER_SECOND,
@@ -96,9 +89,9 @@ final class Backups implements Background.Activity {
     String node = "--members=1=" + address.getHostString() + ":" + addresses.port();
     String files = "--data=" + settings.directory().resolve(CLUSTER);
     String name = "--cluster=" + CLUSTER;
-    runToEnd("restore", "--from=" + backup.directory(), name, "--id=1", node, files);
+    commands.runToEnd("restore", "--from=" + backup.directory(), name, "--id=1", node, files);
     Process server =
-        start(
+        commands.start(
             "server",
             name,
             "--id=1",
@@ -115,53 +108,9 @@ final class Backups implements Background.Activity {
     } finally {
       if (!server.isAlive()) {
         results.wrong(
-            "the restored server has exited unexpectedly, with " + exit(server, "server"));
+            "the restored server has exited unexpectedly, with " + commands.exit(server, "server"));
       }
       server.destroyForcibly().waitFor();
-    }
-  }
-
-  private Process start(String... arguments) throws IOException {
-    List<String> command = new ArrayList<>(Cluster.java(settings));
-    Path temporary = Files.createDirectories(settings.directory().resolve("journey.tmp"));
-    command.add("-Djava.io.tmpdir=" + temporary);
-    command.addAll(jar.command(arguments));
-    return new ProcessBuilder(command)
-        .redirectErrorStream(true)
-        .redirectOutput(log(arguments[0]).toFile())
-        .start();
-  }
-
-  private Path log(String command) {
-    return settings.directory().resolve("journey-" + command + ".log");
-  }
-
-  private Exit exit(Process ended, String command) throws IOException {
-    return Exit.of(ended.exitValue(), Files.readAllLines(log(command), ISO_8859_1));
-  }
-
-  /**
-   * Runs a command of journey. It may fail with a message; a crash is reported as an error.
-   *
-   * @throws IOException if it has failed
-   */
-  private void runToEnd(String... arguments) throws IOException, InterruptedException {
-    String name = "journey " + arguments[0];
-    Process process = start(arguments);
-    try {
-      if (!process.waitFor(LIMIT_MINUTES, TimeUnit.MINUTES)) {
-        results.wrong(name + " has not ended within " + LIMIT_MINUTES + " minutes");
-        throw new IOException(name + " does not end");
-      }
-    } finally {
-      process.destroyForcibly().onExit().join();
-    }
-    if (process.exitValue() != 0) {
-      Exit exit = exit(process, arguments[0]);
-      if (exit.judge(true, ServerJar::isRefusal) == Exit.Verdict.UNEXPECTED) {
-        results.wrong(name + " has exited unexpectedly, with " + exit);
-      }
-      throw new IOException(name + " has exited with " + exit);
     }
   }
 

@@ -36,6 +36,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The servers of {@code ledger server}. Each group is a tenant with a replica on every node. The
@@ -257,7 +258,20 @@ public final class LedgerService implements ServerService {
   @Override
   public Background background(Cluster cluster, Results results) {
     List<Teller> tellers = new ArrayList<>();
+    List<Transfers> transfers =
+        IntStream.range(0, settings.groups())
+            .mapToObj(
+                group ->
+                    new Transfers(
+                        name(group),
+                        name((group + 1) % settings.groups()),
+                        settings.seed() + group))
+            .toList();
+    LedgerBackups backups =
+        new LedgerBackups(settings, addresses, jar, tokenFile, transfers, results);
     return new Background() {
+      private @Nullable EventCheck subscriber;
+
       @Override
       public void prepare() throws IOException, InterruptedException {
         createTenants();
@@ -266,12 +280,21 @@ public final class LedgerService implements ServerService {
           teller.openAccounts();
           tellers.add(teller);
         }
+        for (Transfers pair : transfers) {
+          Retry.untilDone("fund the transfers", () -> pair.openAccounts(clients.get(0)));
+        }
+        List<String> names =
+            IntStream.range(0, settings.groups()).mapToObj(LedgerService::name).toList();
+        subscriber = new EventCheck(clients.get(0).feeds(), names);
         Retry.untilDone("take checkpoints", () -> operate(1, "checkpoint"));
       }
 
       @Override
       public List<Activity> activities() {
-        return tellers.stream().<Activity>map(teller -> teller::serve).toList();
+        List<Activity> all = new ArrayList<>(List.of(backups));
+        tellers.forEach(teller -> all.add(teller::serve));
+        transfers.forEach(pair -> all.add(() -> pair.send(clients.get(0))));
+        return all;
       }
 
       @Override
@@ -284,6 +307,20 @@ public final class LedgerService implements ServerService {
                 + " replies and "
                 + tellers.size() * Teller.ACCOUNTS
                 + " final balances checked");
+        for (Transfers pair : transfers) {
+          // At least 1: the sum would also be right if all transfers were refunded.
+          pair.audit("the cluster", clients.get(0), Math.max(1, pair.received()));
+        }
+        results.note(
+            transfers.stream().mapToInt(Transfers::accepted).sum() + " transfers between tenants");
+        try (EventCheck events = Objects.requireNonNull(subscriber)) {
+          for (int group = 0; group < settings.groups(); group++) {
+            events.audit(name(group), tellers.get(group).changes());
+          }
+          results.note(events.events() + " events without a gap or a repetition");
+        }
+        backups.check();
+        results.note(backups.toString());
       }
     };
   }

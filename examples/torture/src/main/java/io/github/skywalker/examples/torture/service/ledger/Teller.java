@@ -3,6 +3,7 @@ package io.github.skywalker.examples.torture.service.ledger;
 import io.github.skywalker.examples.torture.cluster.BrokenCluster;
 import io.github.skywalker.examples.torture.service.Retry;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,7 @@ final class Teller {
   /** Exceeds the limit of version 0. */
   static final int ACCOUNTS = 12_000;
 
-  private static final String PREFIX = "account-";
+  static final String PREFIX = "account-";
   private static final int OPENED_AT_ONCE = 1000;
   private static final int MAX_AMOUNT = 1000;
   private static final int MAX_PAUSE_MILLIS = 40;
@@ -30,6 +31,8 @@ final class Teller {
 
   /** The new balances of a command whose outcome is unknown, in the order of its reply. */
   private final Map<String, Long> unsettled = new LinkedHashMap<>();
+
+  private final List<String> changes = new ArrayList<>();
 
   private String lastCredited = PREFIX + 0;
   private int replies;
@@ -71,9 +74,19 @@ final class Teller {
 
   private void expect(String command, String expected) throws IOException {
     requireEqual(command, expected, tenant.execute(command));
-    books.putAll(unsettled);
+    book();
     unsettled.clear();
     replies++;
+  }
+
+  private void book() {
+    books.putAll(unsettled);
+    lines(unsettled).lines().forEach(changes::add);
+  }
+
+  /** Returns each new balance since the accounts were opened, in order. */
+  List<String> changes() {
+    return changes;
   }
 
   /** Requires that the unanswered command has taken effect completely and once, or not at all. */
@@ -90,7 +103,7 @@ final class Teller {
     }
     if (!lines(before).contentEquals(found)) {
       requireEqual("an unanswered command", lines(unsettled), found.toString());
-      books.putAll(unsettled);
+      book();
     }
     unsettled.clear();
   }

@@ -6,6 +6,7 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.client.RemoteGroup;
 import io.github.skywalker.examples.torture.cluster.BrokenCluster;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -39,11 +40,19 @@ record Tenant(RemoteGroup group) {
     throw new IOException(group.name() + ": " + result.status() + ": " + result.detail());
   }
 
+  /** Sends commands without waiting in between, and returns their replies. */
+  List<String> executeAll(List<String> commands) throws IOException {
+    List<String> replies = new ArrayList<>();
+    for (CompletableFuture<ProposeResult> result : commands.stream().map(this::send).toList()) {
+      replies.add(reply(result.join()));
+    }
+    return replies;
+  }
+
   /** Opens those of the accounts that do not exist. */
   void open(List<String> accounts) throws IOException {
-    var results = accounts.stream().map(account -> send("open " + account)).toList();
-    for (CompletableFuture<ProposeResult> result : results) {
-      var unused = isAccepted(reply(result.join()), "exists already");
+    for (String reply : executeAll(accounts.stream().map(account -> "open " + account).toList())) {
+      var unused = isAccepted(reply, "exists already");
     }
   }
 
