@@ -13,8 +13,14 @@ import java.util.regex.Pattern;
  *     number in a group that was restored, recovered or created again.
  */
 public record FeedPosition(long number, long checksum) {
-  /** The position before the first event of each group. */
+  /** The position before the first command of each group. */
   public static final FeedPosition START = new FeedPosition(0, 0);
+
+  /**
+   * The position before the first event, also in a group that had commands below {@link
+   * FeedOptions#sinceVersion}.
+   */
+  public static final FeedPosition BEFORE_EVENTS = new FeedPosition(0, 1);
 
   private static final Pattern TEXT = Pattern.compile("(\\d{1,18})-(\\p{XDigit}{16})");
 

@@ -9,6 +9,7 @@ import io.github.skywalker.machine.StateMachines.ExecutionFailedException;
 import io.github.skywalker.machine.feed.FeedState;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +52,7 @@ public final class MachineFeed {
   /** Whether the machine may hold a state that an earlier process has stored. Rule O2. */
   private boolean hasStoredState;
 
-  private boolean isActive;
+  private volatile boolean isActive;
   private Effects effects = Effects.NONE;
 
   MachineFeed(FeedState state, List<StateMachine> machines) {
@@ -76,6 +77,7 @@ public final class MachineFeed {
 
   /**
    * Whether the machine and the feed are at the same instance, and the next value can have events.
+   * Thread: any.
    */
   public boolean isActive() {
     return isActive;
@@ -93,13 +95,21 @@ public final class MachineFeed {
     return called == id ? effects : ABSENT;
   }
 
-  /** Ends a value that all machines have executed. */
-  void end(long instance, long millis, ExecutedVersions versions) throws ExecutionFailedException {
+  /**
+   * Ends a value that all machines have executed.
+   *
+   * @param used the machines that have ever executed a command
+   */
+  void end(long instance, long millis, ExecutedVersions versions, Set<Integer> used)
+      throws ExecutionFailedException {
     if (machine != null) {
       try {
         state.end(instance, millis, options);
       } catch (IOException failed) {
         throw new ExecutionFailedException("its events cannot be written: " + failed, failed);
+      }
+      if (!isActive && versions.of(id) >= options.sinceVersion() && used.contains(id)) {
+        state.events().beginLate();
       }
       reached(versions);
     }

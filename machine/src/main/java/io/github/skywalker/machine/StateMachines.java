@@ -186,7 +186,7 @@ final class StateMachines {
             : executeAndRaise(instance, now, entries, verdicts);
     if (!stopped.getAsBoolean()) {
       findWakeUp(instance, time);
-      feed.end(instance, time, versions);
+      feed.end(instance, time, versions, used);
     }
     return outputs;
   }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Execution;
@@ -15,6 +16,7 @@ import io.github.skywalker.api.FeedEvent;
 import io.github.skywalker.api.FeedException;
 import io.github.skywalker.api.FeedException.Reason;
 import io.github.skywalker.api.FeedListener;
+import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.FeedPosition;
 import io.github.skywalker.api.FeedSubscription;
 import io.github.skywalker.api.Feeds;
@@ -33,12 +35,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -49,6 +53,8 @@ class FeedTest {
   @TempDir Path directory;
   private ManagedCluster cluster;
   private Client client;
+  private Supplier<EchoMachine> machines = EchoMachine::new;
+  private boolean raisesVersions = true;
 
   private static final class Received {
     final BlockingQueue<FeedEvent> events = new LinkedBlockingQueue<>();
@@ -82,7 +88,8 @@ class FeedTest {
                     EchoMachine.TYPE,
                     group ->
                         group
-                            .machine(new EchoMachine())
+                            .machine(machines.get())
+                            .autoRaiseVersions(raisesVersions)
                             .keptInstances(0)
                             .maxElectionDelay(Duration.ofMillis(100)));
     cluster.startFirst(nodes);
@@ -309,5 +316,49 @@ class FeedTest {
         }
       }
     }
+  }
+
+  private static final class LaterFeed extends EchoMachine {
+    @Override
+    public int version() {
+      return 1;
+    }
+
+    @Override
+    public Optional<FeedOptions> feedOptions() {
+      return Optional.of(OPTIONS.withSinceVersion(1));
+    }
+  }
+
+  @Test
+  void theFirstCommandOfANewGroupWaitsForTheVersionOfTheFeed() throws Exception {
+    machines = LaterFeed::new;
+    start(1, true);
+    Received all = new Received(client.feeds().type(EchoMachine.TYPE));
+    for (String name : List.of("a", "b", "c")) {
+      create(name, 1);
+      all.expect(propose(name, List.of("first", "second")));
+      new Received(client.feeds().group(name).after(FeedPosition.BEFORE_EVENTS))
+          .expect(List.of("first"));
+    }
+  }
+
+  @Test
+  void commandsBeforeTheVersionOfTheFeedAreNoSilentGap() throws Exception {
+    machines = LaterFeed::new;
+    raisesVersions = false;
+    start(1, true);
+    Received all = new Received(client.feeds().type(EchoMachine.TYPE));
+    int group = create("a", 1);
+    propose("a", List.of("without an event"));
+    assertTrue(cluster.node(0).control().raiseVersions(group).join().isOk());
+    assertEquals(Reason.FELL_BEHIND, endOf(all.subscription));
+
+    cluster.node(0).control().local().checkpoint(group).join();
+    cluster.stop(0);
+    cluster.start(0);
+    GroupFeed feed = client.feeds().group("a");
+    assertEquals(Reason.FELL_BEHIND, endOf(feed.after(FeedPosition.START)));
+    new Received(feed.fromOldest()).expect(propose("a", List.of("with an event")));
   }
 }

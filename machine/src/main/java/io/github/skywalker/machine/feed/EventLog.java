@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
 import io.github.skywalker.api.FeedOptions;
+import io.github.skywalker.api.FeedPosition;
 import io.github.skywalker.proto.EventBlock;
 import io.github.skywalker.proto.EventPosition;
 import io.github.skywalker.proto.FeedImage;
@@ -82,6 +83,16 @@ public final class EventLog {
 
   /* Writing. */
 
+  /**
+   * Gives an empty feed another first position than {@code START}, because earlier commands have no
+   * events. Rule O1. Thread: apply loop.
+   */
+  public synchronized void beginLate() {
+    setTail(
+        EventPosition.newBuilder().setChecksum(FeedPosition.BEFORE_EVENTS.checksum()).build(),
+        List.of());
+  }
+
   synchronized void append(
       long instance, long millis, ByteString key, ByteString value, FeedOptions options) {
     EventPosition before = newest();
@@ -90,7 +101,7 @@ public final class EventLog {
     content.update(value.toByteArray());
     long checksum =
         mix(
-            mix(mix(before.getChecksum(), instance), millis),
+            mix(mix(before.getNumber() == 0 ? 0 : before.getChecksum(), instance), millis),
             (long) key.size() << Integer.SIZE | content.getValue());
     StoredEvent event =
         StoredEvent.newBuilder()
@@ -284,7 +295,7 @@ public final class EventLog {
   /** Captures the events, together with the other parts of the state. */
   synchronized FeedSnapshot capture(FeedImage.Builder image) {
     segments.forEach(segment -> image.addSegments(segment.image()));
-    if (newest().getNumber() > 0) {
+    if (!newest().equals(EventPosition.getDefaultInstance())) {
       image.setTail(tailBlock());
     }
     return new FeedSnapshot(files, image.build(), segments);

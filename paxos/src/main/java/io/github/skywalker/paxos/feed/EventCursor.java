@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.feed;
 
 import com.google.protobuf.ByteString;
+import io.github.skywalker.api.FeedPosition;
 import io.github.skywalker.machine.feed.EventLog;
 import io.github.skywalker.proto.EventBlock;
 import io.github.skywalker.proto.EventPosition;
@@ -26,7 +27,7 @@ final class EventCursor {
     COLD,
     /** This replica has not reached the position. */
     AHEAD,
-    /** The next event is deleted. */
+    /** The next event is deleted, or the group had commands before its feed. */
     FELL_BEHIND,
     /** The position has another checksum in this replica. */
     HISTORY_CHANGED
@@ -72,8 +73,9 @@ final class EventCursor {
           passed == 0
               ? block.getAfter().getChecksum()
               : block.getEvents((int) passed - 1).getChecksum();
-      if (checksum != expected) {
-        return Stop.HISTORY_CHANGED;
+      boolean fitsAnyFeed = number == 0 && checksum == FeedPosition.BEFORE_EVENTS.checksum();
+      if (checksum != expected && !fitsAnyFeed) {
+        return number == 0 && checksum == 0 ? Stop.FELL_BEHIND : Stop.HISTORY_CHANGED;
       }
       if (passed == block.getEventsCount()) {
         return Stop.END;

@@ -301,7 +301,11 @@ final class WatchLine {
                     Result.Kind.FELL_BEHIND,
                     "the event "
                         + (cursor.number() + 1)
-                        + " is no longer kept. Read the state again, and follow from its position");
+                        + " is no longer kept"
+                        + (cursor.number() == 0
+                            ? ", or the group had commands before its feed"
+                            : "")
+                        + ". Read the state again, and follow from its position");
         case HISTORY_CHANGED -> verdict = historyChanged();
         case AHEAD -> catchUp(group);
         case COLD -> cold.add(this);

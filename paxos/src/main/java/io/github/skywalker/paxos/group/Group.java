@@ -145,7 +145,7 @@ public final class Group {
             readOnly::leads,
             () -> applier().unappliedBytes(),
             newMachines,
-            versions::refusal,
+            versions,
             services.peers().clocks()::isUsed,
             services.peers().roundTrips()::toMajority,
             clock.nanos());

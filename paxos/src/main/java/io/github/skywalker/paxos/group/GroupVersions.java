@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread: any.
  */
-public final class GroupVersions {
+public final class GroupVersions implements ProposalCheck.VersionCheck {
 
   /**
    * The nodes of the group at one moment.
@@ -58,6 +58,10 @@ public final class GroupVersions {
   private final int self;
   private final GroupOptions options;
   private final MachineVersions supported;
+
+  /** The first version of the feed, by the id of its machine. */
+  private final Map<Integer, Integer> feedVersions = new TreeMap<>();
+
   private final Supplier<GroupView> group;
   private final PeerVersions peers;
   private final BooleanSupplier isJustOpened;
@@ -76,6 +80,11 @@ public final class GroupVersions {
     this.self = self;
     this.options = options;
     this.supported = SupportedVersions.of(options.machines());
+    for (StateMachine machine : options.machines()) {
+      machine
+          .feedOptions()
+          .ifPresent(feed -> feedVersions.put(machine.machineId(), feed.sinceVersion()));
+    }
     this.group = group;
     this.peers = peers;
     this.isJustOpened = isJustOpened;
@@ -252,8 +261,18 @@ public final class GroupVersions {
             + refusal;
   }
 
+  /** Returns why the first proposal to a group must wait, so that it can emit; otherwise null. */
+  @Override
+  public @Nullable String feedRefusal(int machine) {
+    int since = feedVersions.getOrDefault(machine, 0);
+    return since > 0 && expected(group.get()).get(machine) >= since
+        ? refusal(machine, since)
+        : null;
+  }
+
   /** Returns why a proposal that requires a version is refused; null if it is admitted. */
-  @Nullable String refusal(int machine, int required) {
+  @Override
+  public @Nullable String refusal(int machine, int required) {
     GroupView view = group.get();
     int reached = view.versions().get(machine);
     if (reached >= required) {

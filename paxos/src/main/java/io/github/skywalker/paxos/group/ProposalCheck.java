@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>The value is too large: TOO_LARGE.
  *   <li>The options do not name a machine of the group: an exception.
  *   <li>The machine is new, and a member does not have it: UNAVAILABLE.
- *   <li>The group has not reached the version that the proposal requires: UNAVAILABLE.
+ *   <li>The group has not reached the version that the proposal requires, or is new and about to
+ *       reach that of its feed: UNAVAILABLE.
  *   <li>The machine or the request id needs the time of the group, which has none yet: UNAVAILABLE.
  *   <li>The proposal relies on another mastership than the present one: CONFLICT.
  *   <li>This node is not master, and the group forwards no proposals: NOT_MASTER.
@@ -53,6 +54,11 @@ public final class ProposalCheck {
   /** See {@link GroupVersions#refusal}. */
   interface VersionCheck {
     @Nullable String refusal(int machine, int required);
+
+    /** See {@link GroupVersions#feedRefusal}. */
+    default @Nullable String feedRefusal(int machine) {
+      return null;
+    }
   }
 
   private final int node;
@@ -164,6 +170,9 @@ public final class ProposalCheck {
     }
     String notReached =
         how.requiredVersion() == 0 ? null : versions.refusal(machine, how.requiredVersion());
+    if (notReached == null && newMachines.areAllUnused()) {
+      notReached = versions.feedRefusal(machine);
+    }
     if (notReached != null) {
       return ProposeResult.of(Status.UNAVAILABLE, notReached);
     }

@@ -125,6 +125,7 @@ final class FeedRequests implements WatchedGroups {
         group != null
             && view.serves(row.getId())
             && view.reachesMajority(group)
+            && group.applier().machineFeed().isActive()
             && group.applier().blockedNanos() < BLOCKED_NANOS;
     int better = serves ? view.leader(row) : view.otherServer(row, 0, (int) watch.getId());
     CatalogNode node = better == view.self() ? null : state.node(better);

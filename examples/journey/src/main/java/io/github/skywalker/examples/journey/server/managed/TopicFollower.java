@@ -120,7 +120,9 @@ final class TopicFollower {
     Listener added = new Listener();
     phase = Phase.FOLLOWING;
     listener = added;
-    subscription = feed.after(position).withPrefix(topic.prefix()).listen(added);
+    // UpgradePolling delivers the events of the commands before the feed.
+    FeedPosition first = position.number() == 0 ? FeedPosition.BEFORE_EVENTS : position;
+    subscription = feed.after(first).withPrefix(topic.prefix()).listen(added);
     var unused =
         subscription
             .ended()
