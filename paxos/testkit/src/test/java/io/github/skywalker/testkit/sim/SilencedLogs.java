@@ -16,7 +16,10 @@ import org.slf4j.LoggerFactory;
 public final class SilencedLogs implements BeforeAllCallback, AfterAllCallback {
 
   private static final List<String> PACKAGES =
-      List.of("io.github.skywalker.paxos", "io.github.skywalker.storage");
+      List.of(
+          "io.github.skywalker.paxos",
+          "io.github.skywalker.storage",
+          "io.github.skywalker.network.feed");
 
   @Override
   public void beforeAll(ExtensionContext context) {

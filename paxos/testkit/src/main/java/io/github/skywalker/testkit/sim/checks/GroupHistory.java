@@ -71,6 +71,11 @@ public final class GroupHistory {
     return executed.stream().filter(each -> each.instance <= instance).count();
   }
 
+  /** Forgets the executions after an instance, which a restore has lost. */
+  public void rewind(long instance) {
+    executed.removeIf(each -> each.instance > instance);
+  }
+
   /** Checks an execution on a replica that has executed a number of proposals before. */
   void executed(Host host, int before, long instance, long number) {
     Proposal proposal =

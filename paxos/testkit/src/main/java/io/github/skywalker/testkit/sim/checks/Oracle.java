@@ -94,6 +94,11 @@ public final class Oracle {
     lastObserved = Collections.max(byId.keySet());
   }
 
+  /** Observes no group any longer, because a restore has replaced the cluster. */
+  public void ignoreAllGroups() {
+    lastObserved = -1;
+  }
+
   /** Observes the catalog no longer, because its log begins again. */
   public void ignoreCatalog() {
     isCatalogReplaced = true;

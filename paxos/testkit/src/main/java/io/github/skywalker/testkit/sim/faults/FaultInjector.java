@@ -138,7 +138,8 @@ public final class FaultInjector {
     return leaders.isEmpty() ? hosts.get(random.nextInt(hosts.size())) : leaders.get(last);
   }
 
-  private void pause(SplittableRandom random, Host host, boolean withClock) {
+  /** Pauses a running process for a random time; see {@link Host#pause}. */
+  public void pause(SplittableRandom random, Host host, boolean withClock) {
     if (!host.isUp() || host.isPaused()) {
       return;
     }

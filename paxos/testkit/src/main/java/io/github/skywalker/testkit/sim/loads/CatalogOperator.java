@@ -2,6 +2,7 @@ package io.github.skywalker.testkit.sim.loads;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.testkit.sim.checks.Bookings;
 import io.github.skywalker.testkit.sim.checks.GroupOracle;
 import io.github.skywalker.testkit.sim.checks.Oracle;
 import io.github.skywalker.testkit.sim.faults.Crashes;
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
  * The operator of a managed cluster. It creates, resizes and deletes groups, drains nodes, pauses
  * moves, and empties disks, with calls on any nodes.
  */
-public final class CatalogOperator {
+public final class CatalogOperator implements Bookings.Names {
 
   private static final int MAX_REPLICAS = 5;
 
@@ -76,6 +77,20 @@ public final class CatalogOperator {
     return groups;
   }
 
+  @Override
+  public int idOf(String name) {
+    return groups.stream()
+        .filter(group -> group.name.equals(name))
+        .mapToInt(group -> group.id)
+        .findFirst()
+        .orElse(0);
+  }
+
+  @Override
+  public boolean isDeleted(String name) {
+    return groups.stream().anyMatch(group -> group.isDeleted && group.name.equals(name));
+  }
+
   /** Returns a group whose id is known, which may be deleted; null if there is none. */
   Created anyGroup(SplittableRandom random) {
     List<Created> known = groups.stream().filter(group -> group.id != 0).toList();
@@ -86,7 +101,8 @@ public final class CatalogOperator {
     boolean returns = swarm.seed.scenario() == Scenario.RETURNS;
     long run = swarm.runNanos;
     recur("create", run / 40, this::create);
-    recur("delete", returns ? run : run / 3, this::delete);
+    recur(
+        "delete", swarm.seed.scenario() == Scenario.FEEDS || returns ? run : run / 3, this::delete);
     recur("resize", run / 4, this::resize);
     recur("drain", returns ? run / 14 : run / 4, this::drain);
     recur("pause moves", run / 2, this::pause);

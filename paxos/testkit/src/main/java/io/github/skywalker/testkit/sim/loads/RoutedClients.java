@@ -61,7 +61,7 @@ public final class RoutedClients {
   }
 
   /** Returns the history of the first machine of a group. */
-  GroupHistory history(int group) {
+  public GroupHistory history(int group) {
     return history(group, script.swarm.machineId(0));
   }
 

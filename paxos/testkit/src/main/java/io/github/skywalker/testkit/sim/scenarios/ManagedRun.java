@@ -19,6 +19,7 @@ import io.github.skywalker.testkit.sim.world.Fabric;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.IdleGroups;
 import io.github.skywalker.testkit.sim.world.ManagedHosts;
+import io.github.skywalker.testkit.sim.world.Scenario;
 import io.github.skywalker.testkit.sim.world.Script;
 import io.github.skywalker.testkit.sim.world.SimProcess;
 import io.github.skywalker.testkit.sim.world.Swarm;
@@ -53,6 +54,9 @@ final class ManagedRun {
   /** The machines of a user; null in the tests of the protocol. */
   private final HostedMachines hosted;
 
+  /** Null in all other scenarios. */
+  private final FeedsRun feeds;
+
   /** Whether the next host that opens a group becomes {@link #broken}. */
   private boolean breaksNextTarget;
 
@@ -74,6 +78,10 @@ final class ManagedRun {
     this.clients = new RoutedClients(script, agenda, hosted);
     this.operator = new CatalogOperator(script, agenda, oracle, faults.crashes(), managed);
     this.convergence = new Convergence(script, oracle, managed, operator, clients);
+    this.feeds =
+        swarm.seed.scenario() == Scenario.FEEDS
+            ? new FeedsRun(script, agenda, oracle, faults, managed, operator, clients)
+            : null;
   }
 
   /** Returns the options of a process, whose groups get some limits. */
@@ -100,7 +108,9 @@ final class ManagedRun {
         (id, durableUpTo) ->
             new CountingMachine(
                 id, process.host(), clients.history(group.id(), id), durableUpTo, fabric.judge());
-    if (hosted == null) {
+    if (feeds != null) {
+      group.machine(feeds.machine(process.host(), group.id()));
+    } else if (hosted == null) {
       group.machine(counters.create(swarm.machineId(0), 0));
     } else {
       fabric.trace().event(process.host().id(), "opens group %d", group.id());
@@ -140,6 +150,9 @@ final class ManagedRun {
       }
     }
     operator.begin();
+    if (feeds != null) {
+      feeds.begin();
+    }
     clients.begin(operator);
     faults.begin();
     script.pass(swarm.runNanos);
@@ -147,8 +160,12 @@ final class ManagedRun {
     faults.end();
     if (endFaults() && convergence.await(0)) {
       fabric.figures().count("managed clusters converged");
-      awaitSilence();
-      playLastTask();
+      if (feeds != null) {
+        feeds.end(this::awaitSilence);
+      } else {
+        awaitSilence();
+        playLastTask();
+      }
     }
   }
 

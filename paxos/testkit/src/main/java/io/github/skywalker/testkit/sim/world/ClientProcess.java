@@ -1,9 +1,12 @@
 package io.github.skywalker.testkit.sim.world;
 
 import io.github.skywalker.api.Address;
+import io.github.skywalker.api.Feeds;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.network.feed.FeedCalls;
+import io.github.skywalker.network.feed.RoutedFeeds;
 import io.github.skywalker.network.requests.ClientDestinations;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.RequestRouter;
@@ -11,6 +14,7 @@ import io.github.skywalker.util.RunLoop;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.Timer;
 import java.util.concurrent.CompletableFuture;
 
 /** A process that runs the code of a client, with simulated connections and the true time. */
@@ -24,26 +28,43 @@ public final class ClientProcess {
   private final Fabric fabric;
   private final SimClientTransport transport;
   private final ClientDestinations destinations;
+  private final Feeds feeds;
 
-  /** Starts a client that knows the address of one host. */
+  /** Starts a client that knows the address of one host, and waits until it is connected. */
   public ClientProcess(Script script, Host first, RequestRouter.Limits limits) {
+    this(script, List.of(first), limits);
+    script.call("a connected client", () -> destinations.connectWithin(TIMEOUT.toNanos()));
+  }
+
+  /** Starts a client that knows the addresses of some hosts, which may be down. */
+  public ClientProcess(Script script, List<Host> known, RequestRouter.Limits limits) {
     this.fabric = script.fabric;
     Loop loop = new Loop();
     this.transport = new SimClientTransport(fabric, loop);
-    Address address = new Address(first.member().host(), first.member().port());
+    List<Address> addresses =
+        known.stream().map(host -> Address.parse(ManagedHosts.address(host))).toList();
     this.destinations =
         new ClientDestinations(
             loop,
             fabric.scheduler()::now,
             transport,
             loop,
-            new ClientDestinations.Options(List.of(address), "", limits, script.random.nextLong()));
+            new ClientDestinations.Options(addresses, "", limits, script.random.nextLong()));
+    this.feeds =
+        new RoutedFeeds(
+            loop,
+            fabric.scheduler()::now,
+            FeedCalls.through(destinations.router(), TIMEOUT),
+            destinations.watches());
     destinations.start();
-    script.call("a connected client", () -> destinations.connectWithin(TIMEOUT.toNanos()));
   }
 
   public ClientDestinations destinations() {
     return destinations;
+  }
+
+  public Feeds feeds() {
+    return feeds;
   }
 
   public SimClientTransport transport() {

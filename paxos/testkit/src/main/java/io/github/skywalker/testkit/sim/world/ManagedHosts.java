@@ -99,6 +99,7 @@ public final class ManagedHosts {
             .maxDownPercent(maxDownPercent)
             .maxMovesPerNode(maxMovesPerNode)
             .moveTimeout(Duration.ofNanos(MOVE_LEASES * script.swarm.leaseNanos))
+            .clientsMaySubscribe(true)
             .groupType(TYPE, type)
             .groupType("unknown", type);
     nextOptions.getOrDefault(host, same -> {}).accept(options);
@@ -120,6 +121,11 @@ public final class ManagedHosts {
   public void setStranger(Host host, boolean isAlone) {
     stranger = host;
     isStrangerAlone = isAlone;
+  }
+
+  /** Expects a new id of the cluster on all hosts. */
+  public void replaceCluster(String id) {
+    clusterId = id;
   }
 
   /** Expects a new id of the cluster on all hosts, except on one that is lost. */

@@ -92,7 +92,10 @@ public enum Scenario {
   FILES,
 
   /** Managed groups grow, disks fill up, and an operator moves replicas; see {@code SizesRun}. */
-  SIZES;
+  SIZES,
+
+  /** Like {@link #MANAGED}, with transfers between groups and subscribers; see {@code FeedsRun}. */
+  FEEDS;
 
   /** Finds a scenario by its name in lower case. */
   public static Scenario named(String name) {
@@ -110,7 +113,7 @@ public enum Scenario {
 
   /** Whether the cluster places its groups itself. */
   public boolean isManaged() {
-    return this == MANAGED || this == RETURNS || this == ROLLOUTS;
+    return this == MANAGED || this == RETURNS || this == ROLLOUTS || this == FEEDS;
   }
 
   /** Whether machines throw and have versions. */
@@ -297,6 +300,13 @@ public enum Scenario {
                   Fault.SHORT_WRITES,
                   Fault.MISREADS,
                   Fault.CUT_LOGS);
+      case FEEDS ->
+          MANAGED
+              .bias()
+              .part("cluster", 0, 0.3)
+              .part("groups", 0.13, 0.49)
+              .part("distance", 0.17, 0.7)
+              .part("load", 0, 0.3);
       case RETURNS ->
           managed()
               .often(Fault.KILLS, Fault.POWER_CUTS, Fault.RESTARTS, Fault.LATE_REPETITION)
@@ -512,6 +522,16 @@ public enum Scenario {
       case LINKS -> List.of("kilobytes caught up over slow links");
       case MANAGED ->
           List.of("membership changes", "replicas dropped", "routed proposal: OK", "query: OK");
+      case FEEDS ->
+          List.of(
+              "transfer: CONFIRMED",
+              "transfer: REFUNDED",
+              "transfer: NO_GROUP",
+              "events delivered",
+              "commit: OK",
+              "checkpoints loaded",
+              "membership changes",
+              "transfers on their way at a restore");
       case RETURNS -> List.of("returns within a boot", "checkpoints loaded");
       case RELEASES, ROLLOUTS ->
           List.of("machines that threw", "skip: OK", "versions raised", "membership changes");

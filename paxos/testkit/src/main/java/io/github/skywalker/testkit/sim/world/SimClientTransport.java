@@ -106,6 +106,9 @@ public final class SimClientTransport implements ClientTransport {
                     .setMaxValueBytes(MAX_VALUE_BYTES)
                     .setNamesNodes(true)
                     .build();
+            if (fabric.conditions().isCut(host, ClientProcess.HOST)) {
+              fabric.scheduler().after(Scheduler.SECONDS, () -> closeSoon("it has not answered"));
+            }
             tell(() -> listener.opened(answer));
           });
     }

@@ -1,0 +1,359 @@
+package io.github.skywalker.testkit.sim.loads;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.github.skywalker.api.Feed;
+import io.github.skywalker.api.FeedOptions;
+import io.github.skywalker.api.FeedPosition;
+import io.github.skywalker.api.FeedSubscription;
+import io.github.skywalker.api.Feeds;
+import io.github.skywalker.api.GroupFeed;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.network.requests.RequestRouter;
+import io.github.skywalker.testkit.sim.checks.Booking;
+import io.github.skywalker.testkit.sim.checks.Bookings;
+import io.github.skywalker.testkit.sim.checks.CheckedListener;
+import io.github.skywalker.testkit.sim.world.Agenda;
+import io.github.skywalker.testkit.sim.world.ClientProcess;
+import io.github.skywalker.testkit.sim.world.Host;
+import io.github.skywalker.testkit.sim.world.ManagedHosts;
+import io.github.skywalker.testkit.sim.world.Script;
+import io.github.skywalker.testkit.sim.world.SimProcess;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Follows the feeds of managed groups on any nodes and on a client, from all kinds of starts. */
+@NullMarked
+public final class Subscribers {
+
+  private static final int MAX_SUBSCRIPTIONS = 8;
+  private static final String CONSUMER = "consumer";
+  private static final List<String> PREFIXES = List.of("", "", "C", "REFUNDED");
+
+  /** A node or a client. */
+  private record Home(
+      String name, Feeds feeds, BooleanSupplier isOpen, Consumer<Runnable> caller) {}
+
+  /**
+   * A subscription.
+   *
+   * @param group the name of its group; null if it follows the type
+   */
+  private record Running(
+      Home home, @Nullable String group, CheckedListener listener, FeedSubscription subscription) {}
+
+  private final Script script;
+  private final Agenda agenda;
+  private final CatalogOperator operator;
+  private final Bookings bookings;
+  private final FeedOptions options;
+  private final Home client;
+  private final List<Running> running = new ArrayList<>();
+
+  /** A recent position that any subscriber has got in each group. */
+  private final Map<String, FeedPosition> seen = new TreeMap<>();
+
+  /* The highest numbers in the commits of the consumer, by group. */
+  private final Map<String, Long> requested = new HashMap<>();
+  private final Map<String, Long> committed = new HashMap<>();
+
+  /**
+   * The groups in which the consumer has certainly committed a position whose next event was kept.
+   */
+  private final Set<String> holding = new HashSet<>();
+
+  public Subscribers(
+      Script script,
+      Agenda agenda,
+      CatalogOperator operator,
+      Bookings bookings,
+      FeedOptions options) {
+    this.script = script;
+    this.agenda = agenda;
+    this.operator = operator;
+    this.bookings = bookings;
+    this.options = options;
+    ClientProcess process =
+        new ClientProcess(script, script.hosts, new RequestRouter.Limits(1_000, 1 << 20));
+    this.client = new Home("the client", process.feeds(), () -> true, Runnable::run);
+  }
+
+  public void begin() {
+    agenda.recur("subscribe", script.swarm.leaseNanos, this::subscribe);
+    agenda.recur("cut the client", 2 * script.swarm.leaseNanos, this::cutClient);
+  }
+
+  private Host anyHost(SplittableRandom random) {
+    return script.hosts.get(random.nextInt(script.hosts.size()));
+  }
+
+  /** Loses the messages in one direction between the client and a node for a while. */
+  private void cutClient(SplittableRandom random) {
+    int host = anyHost(random).id();
+    int from = random.nextBoolean() ? host : ClientProcess.HOST;
+    int to = from == host ? ClientProcess.HOST : host;
+    script.fabric.conditions().cut(from, to);
+    script
+        .fabric
+        .scheduler()
+        .after(
+            random.nextLong(2 * script.swarm.leaseNanos),
+            () -> script.fabric.conditions().heal(from, to));
+  }
+
+  private static Home homeOn(Host host) {
+    SimProcess process = host.process();
+    return new Home(
+        "host " + host.id(),
+        process.api().feeds(),
+        process::isOpen,
+        task -> process.after(0, () -> process.run("a subscriber", task)));
+  }
+
+  private void subscribe(SplittableRandom random) {
+    CatalogOperator.Created created = operator.anyGroup(random);
+    if (created == null) {
+      return;
+    }
+    dropEnded();
+    if (running.size() >= MAX_SUBSCRIPTIONS) {
+      close(running.remove(random.nextInt(running.size())));
+    }
+    Host host = anyHost(random);
+    Home home = host.isOpen() && random.nextInt(3) != 0 ? homeOn(host) : client;
+    String group = random.nextInt(3) == 0 ? null : created.name;
+    agenda.note("%s, %s", home.name, group);
+    Feed feed = group == null ? home.feeds.type(ManagedHosts.TYPE) : home.feeds.group(group);
+    // A consumer holds events back, so that no subscriber falls behind. Only some runs have one.
+    switch (random.nextInt(options.heldBytes() == 0 ? 4 : 6)) {
+      case 0 -> listen(random, home, group, "from now", feed, fromNow());
+      case 1 ->
+          listen(random, home, group, "from the oldest", feed.fromOldest(), this::mayBeOldest);
+      case 2 -> listenAfter(random, home, group, feed, new TreeMap<>(seen));
+      case 3 -> readThenFollow(random, home, created.name);
+      default ->
+          listen(
+              random, home, group, "as consumer", feed.forConsumer(CONSUMER), new OfConsumer(home));
+    }
+  }
+
+  private CheckedListener.Terms fromNow() {
+    Map<String, Integer> emitted = new HashMap<>();
+    operator.groups().forEach(each -> emitted.put(each.name, bookings.of(each.name).size()));
+    return (group, number) -> number >= emitted.getOrDefault(group, 0);
+  }
+
+  private boolean mayBeOldest(String group, long number) {
+    return number == 0
+        || CheckedListener.exceed(bookings.of(group), number - 1, options.keptBytes());
+  }
+
+  private void listenAfter(
+      SplittableRandom random,
+      Home home,
+      @Nullable String group,
+      Feed feed,
+      Map<String, FeedPosition> positions) {
+    listen(
+        random,
+        home,
+        group,
+        "after " + positions,
+        feed.after(positions),
+        (name, number) -> number == positions.getOrDefault(name, FeedPosition.START).number());
+  }
+
+  private void readThenFollow(SplittableRandom random, Home home, String group) {
+    GroupFeed feed = home.feeds.group(group);
+    ReadConsistency consistency =
+        random.nextBoolean() ? ReadConsistency.LOCAL : ReadConsistency.LINEARIZABLE;
+    var unused =
+        feed.query(new byte[1], consistency)
+            .whenComplete(
+                (answer, failure) -> {
+                  script
+                      .fabric
+                      .figures()
+                      .count("query with a position: " + (failure == null ? "OK" : "failed"));
+                  if (failure == null && !agenda.hasStopped()) {
+                    int contained = ByteBuffer.wrap(answer.value()).getInt();
+                    home.caller.accept(
+                        () ->
+                            listen(
+                                random,
+                                home,
+                                group,
+                                "after an answer with " + contained + " bookings",
+                                feed.after(answer.position()),
+                                (name, number) -> number == contained));
+                  }
+                });
+  }
+
+  /** Commits the positions of a subscription, one call at a time. */
+  private final class OfConsumer implements CheckedListener.Terms {
+    private final Home home;
+    private final Map<String, Long> committedBefore = Map.copyOf(committed);
+    private boolean isCommitting;
+
+    OfConsumer(Home home) {
+      this.home = home;
+    }
+
+    @Override
+    public boolean mayBegin(String group, long number) {
+      Long least = committedBefore.get(group);
+      boolean wasRequested = number <= requested.getOrDefault(group, 0L);
+      return least == null
+          ? wasRequested || mayBeOldest(group, number)
+          : wasRequested && number >= least;
+    }
+
+    /** Another subscription of the consumer may have committed a later position. */
+    @Override
+    public boolean holds(String group, long number) {
+      return holding.contains(group) && number >= requested.getOrDefault(group, 0L);
+    }
+
+    @Override
+    public void reached(String group, FeedPosition position) {
+      if (isCommitting) {
+        return;
+      }
+      isCommitting = true;
+      requested.merge(group, position.number(), Math::max);
+      var unused =
+          home.feeds
+              .group(group)
+              .commit(CONSUMER, position)
+              .whenComplete(
+                  (none, failure) -> {
+                    isCommitting = false;
+                    script
+                        .fabric
+                        .figures()
+                        .count(failure == null ? "commit: OK" : "commit: failed");
+                    if (failure == null) {
+                      committed.merge(group, position.number(), Math::max);
+                      if (!CheckedListener.exceed(
+                          bookings.of(group), position.number(), options.keptBytes())) {
+                        holding.add(group);
+                      }
+                    }
+                  });
+    }
+  }
+
+  private void listen(
+      SplittableRandom random,
+      Home home,
+      @Nullable String group,
+      String start,
+      Feed feed,
+      CheckedListener.Terms terms) {
+    String prefix = PREFIXES.get(random.nextInt(PREFIXES.size()));
+    String description =
+        "the subscriber on "
+            + home.name
+            + " ("
+            + (group == null ? "all groups" : group)
+            + ", "
+            + start
+            + ", prefix \""
+            + prefix
+            + "\")";
+    CheckedListener listener =
+        new CheckedListener(description, bookings, script.fabric.figures(), prefix, terms);
+    long slowness = random.nextInt(3) == 0 ? 4 * script.swarm.leaseNanos : script.swarm.hopNanos;
+    Executor executor =
+        task ->
+            script
+                .fabric
+                .scheduler()
+                .after(
+                    agenda.hasStopped() ? 0 : random.nextLong(slowness),
+                    () -> home.caller.accept(task));
+    FeedSubscription subscription =
+        feed.withPrefix(prefix.getBytes(UTF_8)).deliverOn(executor).listen(listener);
+    running.add(new Running(home, group, listener, subscription));
+    var unused =
+        subscription
+            .ended()
+            .whenComplete(
+                (none, failure) -> {
+                  if (failure != null && home.isOpen.getAsBoolean()) {
+                    Throwable cause =
+                        failure instanceof CompletionException
+                            ? Objects.requireNonNull(failure.getCause())
+                            : failure;
+                    home.caller.accept(() -> listener.failed(cause, options.keptBytes()));
+                  }
+                });
+  }
+
+  private void dropEnded() {
+    running.forEach(each -> seen.putAll(each.listener.positions()));
+    running.removeIf(
+        each -> !each.home.isOpen.getAsBoolean() || each.subscription.ended().isDone());
+  }
+
+  /** Follows all groups on a node, from their oldest events. */
+  public void followAll(Host host) {
+    Home home = homeOn(host);
+    listen(
+        script.random.split(),
+        home,
+        null,
+        "from the oldest",
+        home.feeds.type(ManagedHosts.TYPE).fromOldest(),
+        this::mayBeOldest);
+  }
+
+  /** Describes an event that a running subscription lacks; null if there is none. */
+  public @Nullable String missing() {
+    dropEnded();
+    for (Running each : running) {
+      for (CatalogOperator.Created group : operator.groups()) {
+        if (group.isDeleted && group.name.equals(each.group)) {
+          return "the end of " + each.listener;
+        }
+        Booking due = each.listener.due(group.name);
+        if (due != null
+            && !group.isDeleted
+            && (each.group == null || group.name.equals(each.group))) {
+          return due + " for " + each.listener + ", which is at " + each.listener.positions();
+        }
+      }
+    }
+    return null;
+  }
+
+  private static void close(Running one) {
+    one.home.caller.accept(one.subscription::close);
+  }
+
+  /** Closes all subscriptions, and waits for their ends. */
+  public void closeAll() {
+    running.forEach(Subscribers::close);
+    script.await(
+        "the end of all subscriptions",
+        () -> {
+          dropEnded();
+          return running.isEmpty();
+        });
+  }
+}

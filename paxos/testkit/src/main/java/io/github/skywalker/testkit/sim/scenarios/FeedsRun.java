@@ -1,0 +1,325 @@
+package io.github.skywalker.testkit.sim.scenarios;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.FeedException;
+import io.github.skywalker.api.FeedOptions;
+import io.github.skywalker.api.FeedPosition;
+import io.github.skywalker.api.FeedStatus;
+import io.github.skywalker.api.StateMachine;
+import io.github.skywalker.paxos.backup.BackupManifest;
+import io.github.skywalker.testkit.sim.checks.Booking;
+import io.github.skywalker.testkit.sim.checks.Bookings;
+import io.github.skywalker.testkit.sim.checks.CheckedListener;
+import io.github.skywalker.testkit.sim.checks.ChosenLog;
+import io.github.skywalker.testkit.sim.checks.Evenness;
+import io.github.skywalker.testkit.sim.checks.GroupOracle;
+import io.github.skywalker.testkit.sim.checks.Oracle;
+import io.github.skywalker.testkit.sim.checks.TransferMachine;
+import io.github.skywalker.testkit.sim.faults.FaultInjector;
+import io.github.skywalker.testkit.sim.loads.CatalogOperator;
+import io.github.skywalker.testkit.sim.loads.RoutedClients;
+import io.github.skywalker.testkit.sim.loads.Subscribers;
+import io.github.skywalker.testkit.sim.world.Agenda;
+import io.github.skywalker.testkit.sim.world.Host;
+import io.github.skywalker.testkit.sim.world.Judge;
+import io.github.skywalker.testkit.sim.world.ManagedHosts;
+import io.github.skywalker.testkit.sim.world.Script;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Adds transfers between groups and subscribers to a {@link ManagedRun}. The last task is a
+ * restore, or the outage and the recovery of a group, with transfers on their way.
+ */
+@NullMarked
+final class FeedsRun {
+
+  private static final int BURST = 3;
+
+  private final Script script;
+  private final Agenda agenda;
+  private final Oracle oracle;
+  private final FaultInjector faults;
+  private final ManagedHosts managed;
+  private final CatalogOperator operator;
+  private final RoutedClients clients;
+  private final FeedOptions options;
+  private final Bookings bookings;
+  private final Subscribers subscribers;
+
+  /** The ids of the groups that serve during the last task, by name. */
+  private final Map<String, Integer> serving = new TreeMap<>();
+
+  /** Whether the next message that is executed attracts a fault. */
+  private boolean isFaultDue;
+
+  FeedsRun(
+      Script script,
+      Agenda agenda,
+      Oracle oracle,
+      FaultInjector faults,
+      ManagedHosts managed,
+      CatalogOperator operator,
+      RoutedClients clients) {
+    this.script = script;
+    this.agenda = agenda;
+    this.oracle = oracle;
+    this.faults = faults;
+    this.managed = managed;
+    this.operator = operator;
+    this.clients = clients;
+    SplittableRandom random = agenda.draws().of("feed options");
+    // The time of day jumps, so only sizes limit the feeds.
+    this.options =
+        FeedOptions.DEFAULT
+            .withKeptTime(Duration.ofDays(36_500))
+            .withKeptBytes(1L << random.nextInt(10, 16))
+            .withHeldBytes(random.nextBoolean() ? 0 : 1 << 30);
+    this.bookings = new Bookings(script.fabric, operator, this::received);
+    this.subscribers = new Subscribers(script, agenda, operator, bookings, options);
+  }
+
+  StateMachine machine(Host host, int group) {
+    return new TransferMachine(host, clients.history(group), bookings, options);
+  }
+
+  void begin() {
+    subscribers.begin();
+    agenda.recur("audit", 2 * script.swarm.leaseNanos, random -> bookings.audit());
+    agenda.recur("aim at a message", 4 * script.swarm.leaseNanos, random -> isFaultDue = true);
+  }
+
+  private void received(Booking receipt) {
+    if (isFaultDue) {
+      isFaultDue = false;
+      script
+          .fabric
+          .scheduler()
+          .after(0, () -> agenda.play("delay a reply", random -> delayReply(random, receipt)));
+    }
+  }
+
+  /**
+   * Pauses the master of a sender before it has the reply, so that the next master repeats the
+   * delivery. Meanwhile, the target may be deleted. Random faults rarely hit this moment.
+   */
+  private void delayReply(SplittableRandom random, Booking receipt) {
+    if (agenda.hasStopped()) {
+      return;
+    }
+    for (Host master : oracle.group(receipt.transfer().sender()).leaders()) {
+      faults.pause(random, master, false);
+    }
+    Host caller = script.hosts.get(random.nextInt(script.hosts.size()));
+    if (caller.isOpen() && random.nextInt(6) == 0) {
+      operator.groups().stream()
+          .filter(group -> group.id == receipt.group() && !group.isDeleted)
+          .forEach(group -> operator.delete(caller, group, group.id));
+    }
+  }
+
+  /** Plays the rest of the run, after the cluster has converged. */
+  void end(Runnable awaitSilence) {
+    operator.groups().stream()
+        .filter(group -> !group.isDeleted)
+        .forEach(group -> serving.put(group.name, group.id));
+    awaitArrivals();
+    subscribers.closeAll();
+    awaitSilence.run();
+    if (script.hasFailed() || serving.isEmpty()) {
+      return;
+    }
+    String name = List.copyOf(serving.keySet()).get(script.random.nextInt(serving.size()));
+    if (script.random.nextBoolean()) {
+      restore(name);
+    } else {
+      recover(name);
+    }
+  }
+
+  private Host anyHost() {
+    List<Host> open = script.hosts.stream().filter(Host::isOpen).toList();
+    return open.get(script.random.nextInt(open.size()));
+  }
+
+  private Catalog catalog() {
+    return Script.node(anyHost()).control().catalog();
+  }
+
+  /** Begins transfers in all groups that serve, and returns while some are on their way. */
+  private void transfer() {
+    for (int i = 0; i < BURST; i++) {
+      serving.values().forEach(group -> clients.propose(anyHost(), group, 0, result -> {}));
+      script.pass(
+          script.random.nextLong(6 * (script.swarm.meanDelayNanos + script.swarm.diskNanos)));
+    }
+  }
+
+  /** Waits for the replies to some transfers, except those of deleted groups. */
+  private void awaitReplies(Predicate<Booking> isAwaited) {
+    script.await(
+        () ->
+            bookings.audit().stream()
+                .filter(
+                    sent ->
+                        serving.keySet().stream()
+                            .anyMatch(name -> operator.idOf(name) == sent.group()))
+                .filter(isAwaited)
+                .findFirst()
+                .map(sent -> "the reply to " + sent)
+                .orElse(null));
+  }
+
+  private void awaitArrivals() {
+    script.await(clients::unanswered);
+    awaitReplies(sent -> true);
+    script.await(subscribers::missing);
+  }
+
+  /**
+   * Stops one of the two members of a group, which must not delay the other groups. The remaining
+   * member has all chosen values, so messages and subscriptions continue after a recovery.
+   */
+  private void recover(String name) {
+    script.fabric.figures().count("last task: recovery with transfers");
+    int former = operator.idOf(name);
+    GroupOracle group = oracle.group(former);
+    script.call("the resize", () -> catalog().setReplicas(name, 2));
+    script.await(
+        "two members",
+        () ->
+            script.hosts.stream()
+                .map(ManagedHosts::layout)
+                .allMatch(
+                    layout ->
+                        Evenness.flaw(layout) == null
+                            && layout.group(name).orElseThrow().replicas().size() == 2));
+    script.call("the pause", () -> catalog().pauseMoves());
+    Set<Integer> members = group.chosen().members(group.chosen().version());
+    List<Host> holders =
+        script.hosts.stream().filter(host -> members.contains(host.nodeId())).toList();
+    clients.write(anyHost(), former, 1);
+    script.hosts.forEach(subscribers::followAll);
+    transfer();
+
+    group.end();
+    oracle.ignoreLaterGroups();
+    clients.continueHistory(former);
+    Host lost = holders.get(script.random.nextInt(holders.size()));
+    lost.kill();
+    Map<String, Integer> all = new TreeMap<>(serving);
+    serving.values().removeIf(id -> needs(oracle.group(id).chosen(), lost));
+    transfer();
+    awaitReplies(sent -> serving.containsKey(sent.partner()));
+    script.fabric.figures().add("transfers on their way at a recovery", bookings.audit().size());
+
+    script
+        .call(
+            "the recovery",
+            () ->
+                catalog()
+                    .findGroup(name)
+                    .thenCompose(
+                        id ->
+                            id > former
+                                ? CompletableFuture.completedFuture(id)
+                                : catalog().recoverGroup(former)))
+        .ifPresent(id -> all.put(name, id));
+    lost.start();
+    serving.putAll(all);
+    script.call("the end of the pause", () -> catalog().resumeMoves());
+    transfer();
+    awaitArrivals();
+  }
+
+  /** Whether a group has no majority without a host. */
+  private static boolean needs(ChosenLog log, Host host) {
+    Set<Integer> members = log.members(log.version());
+    return members.size() <= 2 && members.contains(host.nodeId());
+  }
+
+  /** Replaces the cluster by one from a backup that was taken during transfers. */
+  private void restore(String name) {
+    script.fabric.figures().count("last task: restore with transfers");
+    FeedPosition lost;
+    try (SimulatedBackup backup = new SimulatedBackup(script, this::transfer)) {
+      BackupManifest saved = backup.write();
+      clients.write(anyHost(), operator.idOf(name), 1);
+      lost = newest(name);
+      awaitArrivals();
+      backup.restore(managed);
+      for (BackupManifest.Group group : saved.groups()) {
+        bookings.rewind(group.id(), group.instance());
+        clients.history(group.id()).rewind(group.instance());
+      }
+    } catch (IOException failed) {
+      script.fabric.judge().fail("liveness", "the backup or its restore fails: %s", failed);
+      return;
+    }
+    script.fabric.figures().add("transfers on their way at a restore", bookings.audit().size());
+    oracle.ignoreAllGroups();
+    script.hosts.forEach(Host::start);
+    script.awaitReady(script.hosts);
+    subscribers.followAll(anyHost());
+    awaitArrivals();
+    expectEnd(name, lost);
+    while (!script.hasFailed() && bookings.of(name).size() <= lost.number()) {
+      transfer();
+      awaitArrivals();
+    }
+    expectEnd(name, lost);
+  }
+
+  private FeedPosition newest(String name) {
+    return script
+        .call("the status of a feed", () -> Script.node(anyHost()).feeds().group(name).status())
+        .map(FeedStatus::newest)
+        .orElse(FeedPosition.START);
+  }
+
+  /** Subscribes after a position that the restore has lost. */
+  private void expectEnd(String name, FeedPosition lost) {
+    Judge judge = script.fabric.judge();
+    CompletableFuture<Void> ended =
+        Script.node(anyHost())
+            .feeds()
+            .group(name)
+            .after(lost)
+            .deliverOn(task -> script.fabric.scheduler().after(0, task))
+            .listen(
+                event ->
+                    judge.fail(
+                        CheckedListener.NO_GAP,
+                        "%s of %s follows the lost position %s",
+                        event.position(),
+                        name,
+                        lost))
+            .ended();
+    script.await("the end of a subscription after the lost position " + lost, ended::isDone);
+    FeedException.Reason reason = null;
+    try {
+      ended.getNow(null);
+    } catch (CompletionException failed) {
+      reason = failed.getCause() instanceof FeedException end ? end.reason() : null;
+    }
+    boolean isBehind =
+        CheckedListener.exceed(bookings.of(name), lost.number(), options.keptBytes());
+    if (reason != FeedException.Reason.HISTORY_CHANGED
+        && !(isBehind && reason == FeedException.Reason.FELL_BEHIND)) {
+      judge.fail(
+          CheckedListener.NO_GAP,
+          "a subscription after the lost position %s ends as %s",
+          lost,
+          ended);
+    }
+  }
+}

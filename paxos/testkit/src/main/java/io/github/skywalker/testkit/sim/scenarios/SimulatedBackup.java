@@ -1,0 +1,190 @@
+package io.github.skywalker.testkit.sim.scenarios;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.github.skywalker.api.Address;
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.paxos.backup.BackupManifest;
+import io.github.skywalker.paxos.backup.BackupSource;
+import io.github.skywalker.paxos.backup.ClusterBackup;
+import io.github.skywalker.paxos.backup.ManagedRestore;
+import io.github.skywalker.paxos.managed.CatalogImages;
+import io.github.skywalker.testkit.sim.world.CheckpointFiles;
+import io.github.skywalker.testkit.sim.world.Host;
+import io.github.skywalker.testkit.sim.world.ManagedHosts;
+import io.github.skywalker.testkit.sim.world.ScratchDirectory;
+import io.github.skywalker.testkit.sim.world.Script;
+import io.github.skywalker.util.Checksum;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Backs a simulated managed cluster up to real files, and restores it onto empty simulated disks.
+ * Both steps run the production code. The cluster continues while the backup waits for a node.
+ */
+@NullMarked
+final class SimulatedBackup implements BackupSource, AutoCloseable {
+
+  /** Replaces the random digits of the backup and of the new cluster, so that a seed repeats. */
+  private static final String DIGITS = "0123456789abcdef";
+
+  /** All files of the simulator are smaller. */
+  private static final int MAX_FILE_BYTES = 256 << 10;
+
+  private record SavedFile(int group, long instance, int number) {}
+
+  private final Script script;
+  private final Node node;
+  private final Runnable beforeCheckpoint;
+  private final ScratchDirectory scratch = new ScratchDirectory();
+  private final Path directory = scratch.fresh();
+
+  /**
+   * The node that has taken the last checkpoint of each group. It is called directly, because the
+   * calls of a backup between nodes use a real thread.
+   */
+  private final Map<Integer, Node> holders = new HashMap<>();
+
+  /*
+   * The backup repeats some calls after real times. The repetitions must not reach the simulation.
+   */
+  private final Map<SavedFile, byte[]> files = new HashMap<>();
+  private boolean isHolding;
+
+  SimulatedBackup(Script script, Runnable beforeCheckpoint) {
+    this.script = script;
+    this.node = Script.node(script.hosts.get(0));
+    this.beforeCheckpoint = beforeCheckpoint;
+  }
+
+  BackupManifest write() throws IOException {
+    BackupManifest manifest =
+        ClusterBackup.of(this).bytesPerSecond(Long.MAX_VALUE).writeTo(directory);
+    Path file = directory.resolve(BackupManifest.FILE);
+    String text = Files.readString(file).replace(manifest.id(), DIGITS + DIGITS);
+    String content = text.substring(0, text.lastIndexOf("checksum="));
+    Files.writeString(
+        file,
+        content
+            + "checksum="
+            + HexFormat.of().toHexDigits(Checksum.of(content.getBytes(UTF_8)))
+            + "\n");
+    return manifest;
+  }
+
+  /** Stops all hosts, and gives them the data directories of a new cluster. */
+  void restore(ManagedHosts managed) throws IOException {
+    List<String> nodes =
+        script.hosts.stream()
+            .map(host -> ManagedHosts.address(host) + "=" + managed.zone(host))
+            .sorted()
+            .toList();
+    String hash =
+        CatalogImages.clusterId(
+            (DIGITS + BackupManifest.read(directory).id() + nodes).getBytes(UTF_8));
+    ManagedRestore restore =
+        ManagedRestore.of(
+            directory,
+            nodes.stream().map(ManagedRestore.Host::parse).toList(),
+            DIGITS + hash.substring(DIGITS.length()));
+    for (Host host : script.hosts) {
+      managed.emptyDisk(host);
+      new CheckpointFiles(host.disk(), scratch)
+          .save(
+              Path.of("/data").toAbsolutePath(),
+              local -> restore.createNode(Address.parse(ManagedHosts.address(host)), local));
+    }
+    managed.replaceCluster(restore.clusterId());
+  }
+
+  @Override
+  public boolean isManaged() {
+    return true;
+  }
+
+  @Override
+  public String clusterName() {
+    return node.clusterName();
+  }
+
+  @Override
+  public SortedSet<Integer> groups() {
+    return node.groups();
+  }
+
+  @Override
+  public long checkpoint(int group) throws IOException {
+    beforeCheckpoint.run();
+    List<Node> replicas =
+        script.hosts.stream()
+            .map(Script::node)
+            .filter(each -> each.groups().contains(group))
+            .toList();
+    Node holder = replicas.get(script.random.nextInt(replicas.size()));
+    holders.put(group, holder);
+    return script
+        .call("a checkpoint", () -> ClusterBackup.checkpoint(holder, group))
+        .orElseThrow(InterruptedIOException::new);
+  }
+
+  @Override
+  public byte[] read(int group, long instance, int file, long offset, int length)
+      throws IOException {
+    SavedFile wanted = new SavedFile(group, instance, file);
+    byte[] content = files.get(wanted);
+    if (content == null) {
+      content = fetch(wanted);
+      files.put(wanted, content);
+    }
+    return Arrays.copyOfRange(
+        content, (int) offset, (int) Math.min(content.length, offset + length));
+  }
+
+  private byte[] fetch(SavedFile file) throws IOException {
+    CompletableFuture<byte[]> piece =
+        Objects.requireNonNull(holders.get(file.group))
+            .control()
+            .readCheckpoint(file.group, file.instance, file.number, 0, MAX_FILE_BYTES);
+    script.pass(4 * script.swarm.hopNanos); // Mostly enough; await takes much longer steps.
+    script.await("a piece of a checkpoint", piece::isDone);
+    if (script.hasFailed()) {
+      throw new InterruptedIOException();
+    }
+    try {
+      return piece.join();
+    } catch (CompletionException failed) {
+      throw new IOException(failed);
+    }
+  }
+
+  @Override
+  public void holdMessages(long holder, Duration time) {
+    boolean holds = !time.isZero();
+    if (holds != isHolding) {
+      isHolding = holds;
+      script.fabric.figures().add("holds of messages", holds ? 1 : 0);
+      script.call(
+          "the hold of messages",
+          () -> node.control().catalog().holdMessages(1, holds ? Catalog.MAX_HOLD_TIME : time));
+    }
+  }
+
+  @Override
+  public void close() {
+    scratch.close();
+  }
+}
