@@ -34,9 +34,10 @@ public interface Effects {
    *
    * @param group the name of the target. Any text is allowed up to {@link
    *     Catalog#MAX_NAME_CHARACTERS}.
-   * @return false if nothing is sent: the backlog of unanswered messages is full, the name is too
-   *     long or no valid Unicode, the command exceeds {@link #MAX_MESSAGE_BYTES}, or the group is
-   *     below {@link FeedOptions#sinceVersion}. The result is the same on all replicas.
+   * @return false if nothing is sent: the backlog of unanswered messages is full, in this group or
+   *     on the node of a member ({@link NodeOptions#maxBacklogBytes}), the name is too long or no
+   *     valid Unicode, the command exceeds {@link #MAX_MESSAGE_BYTES}, or the group is below {@link
+   *     FeedOptions#sinceVersion}. The result is the same on all replicas.
    */
   boolean send(String group, byte[] command);
 

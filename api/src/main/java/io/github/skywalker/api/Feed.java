@@ -37,7 +37,9 @@ public interface Feed extends Flow.Publisher<FeedEvent> {
 
   /**
    * Begins after the position that a named consumer has {@linkplain GroupFeed#commit committed}. A
-   * new consumer is stored in each group, and begins with the oldest event that is kept.
+   * new consumer is stored in each group at {@link FeedPosition#START}. If a group has deleted
+   * events by then, the subscription ends with {@link FeedException.Reason#FELL_BEHIND}. To begin
+   * later, commit that position first.
    *
    * @throws IllegalArgumentException if the name is invalid; see {@link Catalog#checkName}
    */

@@ -373,6 +373,17 @@ public final class NodeOptions {
   }
 
   /**
+   * The size, in bytes, of the unanswered {@linkplain Effects#send messages} of all replicas on
+   * this node, from which their groups refuse further ones. The messages to one target are refused
+   * from a quarter of this size. Commands that were proposed before can exceed the limit.
+   *
+   * <p>Default: an eighth of the heap, between 16 and 256 MiB.
+   */
+  public long maxBacklogBytes() {
+    return values.maxBacklogBytes;
+  }
+
+  /**
    * The number of read barriers, in all groups together, that may wait on this node. Further ones
    * fail with {@link Status#OVERLOADED}. Each group also has its own limit: {@link
    * GroupOptions#maxPendingReads}.
@@ -541,6 +552,7 @@ public final class NodeOptions {
     private long maxIncomingBytes = HeapShare.of(16, 64L << 20);
     private int maxPendingProposals = 1 << 17;
     private long maxPendingBytes = HeapShare.of(8, 256L << 20);
+    private long maxBacklogBytes = HeapShare.of(8, 256L << 20);
     private int maxPendingReads = 1 << 17;
     private int maxConnections = 256;
     private int maxContendingGroups = 256;
@@ -742,6 +754,12 @@ public final class NodeOptions {
      */
     public Builder maxPendingBytes(long bytes) {
       this.maxPendingBytes = Checks.atLeast("NodeOptions.maxPendingBytes", bytes, 1);
+      return this;
+    }
+
+    /** Sets {@link NodeOptions#maxBacklogBytes}: at least 1 KiB. */
+    public Builder maxBacklogBytes(long bytes) {
+      this.maxBacklogBytes = Checks.atLeast("NodeOptions.maxBacklogBytes", bytes, 1 << 10);
       return this;
     }
 

@@ -45,6 +45,7 @@ public final class MachineFeed {
       };
 
   final FeedState state;
+  private final MachineCalls calls;
   private final @Nullable StateMachine machine;
   private final int id;
   private final FeedOptions options;
@@ -55,8 +56,9 @@ public final class MachineFeed {
   private volatile boolean isActive;
   private Effects effects = Effects.NONE;
 
-  MachineFeed(FeedState state, List<StateMachine> machines) {
+  MachineFeed(FeedState state, List<StateMachine> machines, MachineCalls calls) {
     this.state = state;
+    this.calls = calls;
     this.machine =
         machines.stream().filter(each -> each.feedOptions().isPresent()).findFirst().orElse(null);
     this.id = machine == null ? Entry.TOMBSTONE : machine.machineId();
@@ -84,10 +86,10 @@ public final class MachineFeed {
   }
 
   /** Begins a value. */
-  void begin(ExecutedVersions versions) throws ExecutionFailedException {
+  void begin(ExecutedVersions versions, Marks marks) throws ExecutionFailedException {
     if (machine != null) {
       reached(versions);
-      effects = isActive ? state.begin() : Effects.NONE;
+      effects = isActive ? state.begin(marks.fullTargets()) : Effects.NONE;
     }
   }
 
@@ -127,11 +129,14 @@ public final class MachineFeed {
 
   private void reached(ExecutedVersions versions) throws ExecutionFailedException {
     if (hasStoredState) {
+      calls.begin(id);
       try {
         requireNonNull(machine).discardStoredState();
       } catch (IOException | RuntimeException failed) {
         throw new ExecutionFailedException(
             "machine " + id + " cannot discard its stored state: " + failed, failed);
+      } finally {
+        calls.end();
       }
       hasStoredState = false;
     }

@@ -80,7 +80,7 @@ final class StateMachines {
   /** The era of the last value or checkpoint; see {@link Timestamp}. */
   private int era;
 
-  /** The mark of the present value; see {@link Value#isDiskFull}. */
+  /** The mark of the present value; see {@link Marks#isDiskFull}. */
   private boolean isDiskFull;
 
   private volatile long heldUpTo;
@@ -108,9 +108,9 @@ final class StateMachines {
       BooleanSupplier stopped) {
     this.requests = new RequestTable(results);
     this.sessions = new SessionTable(results);
-    this.feed = new MachineFeed(feedState, machines);
     this.group = group;
     this.calls = new MachineCalls(group, clock);
+    this.feed = new MachineFeed(feedState, machines, calls);
     this.stopped = stopped;
     boolean interruptedBefore = Thread.currentThread().isInterrupted();
     for (StateMachine machine : machines) {
@@ -165,14 +165,15 @@ final class StateMachines {
       long instance, long timestamp, Value value, List<Verdict> verdicts, Skips skips)
       throws ExecutionFailedException {
     List<Entry> entries = value.entries();
-    isDiskFull = value.isDiskFull();
+    Marks marks = value.marks();
+    isDiskFull = marks.isDiskFull();
     long time = Timestamp.millis(timestamp);
     if (Timestamp.era(timestamp) != era) {
       era = Timestamp.era(timestamp);
       requests.timeWasReset(time);
     }
     Instant now = Instant.ofEpochMilli(time);
-    feed.begin(versions);
+    feed.begin(versions, marks);
     if (time >= wakeUpAt && time != 0) {
       wakeUp(instance, now);
     }

@@ -86,12 +86,12 @@ public final class Value {
    *     2.
    */
   public static Value batch(List<Entry> entries, long time) {
-    return batch(entries, time, false);
+    return batch(entries, time, Marks.NONE);
   }
 
-  /** Like {@link #batch(List, long)}, for a value that may be {@linkplain #isDiskFull marked}. */
-  public static Value batch(List<Entry> entries, long time, boolean isDiskFull) {
-    return ValueCodec.batch(entries, time, isDiskFull);
+  /** Like {@link #batch(List, long)}, for a value that may have marks. */
+  public static Value batch(List<Entry> entries, long time, Marks marks) {
+    return ValueCodec.batch(entries, time, marks);
   }
 
   public static Value change(Change change) {
@@ -134,9 +134,9 @@ public final class Value {
     return time;
   }
 
-  /** Returns whether the proposer knew no majority with space for a larger state. Rule C15. */
-  public boolean isDiskFull() {
-    return ValueCodec.isDiskFull(bytes);
+  /** Returns the marks of a batch; none for the other kinds. */
+  public Marks marks() {
+    return ValueCodec.marksOf(bytes);
   }
 
   /** Returns the entries of a batch; empty for the other kinds. */

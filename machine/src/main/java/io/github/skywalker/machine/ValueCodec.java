@@ -3,24 +3,27 @@ package io.github.skywalker.machine;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.RequestId;
+import io.github.skywalker.machine.feed.FullTargets;
 import io.github.skywalker.util.Invariant;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Encodes and decodes values. A value is a format version, a {@linkplain Value.Kind#code() kind},
  * and then
  *
  * <ul>
- *   <li>for a batch: in format 2 the time, and then runs of entries with the same origin, the same
- *       boot count and consecutive sequence numbers. A run is node, boot count, first sequence
- *       number and number of entries, and then for each entry: flags, machine id, fence (only with
- *       the flag {@link #FENCED}), request id (only with the flag {@link #REQUEST}), length,
- *       payload.
+ *   <li>for a batch: in format 3 the marks, from format 2 on the time, and then runs of entries
+ *       with the same origin, the same boot count and consecutive sequence numbers. A run is node,
+ *       boot count, first sequence number and number of entries, and then for each entry: flags,
+ *       machine id, fence (only with the flag {@link #FENCED}), request id (only with the flag
+ *       {@link #REQUEST}), length, payload.
  *   <li>for a membership change: expected version, node, boot count, request number, number of
  *       steps, and then for each step: its type and parameters.
  *   <li>for a master entry: node, lease in nanoseconds, ballot.
@@ -36,8 +39,14 @@ final class ValueCodec {
   /** The format of batches with a time or a request id. */
   private static final byte FORMAT_WITH_TIME = 2;
 
-  /** Marks a batch as {@link Value#isDiskFull}. The layout is that of format 2. */
-  private static final byte FORMAT_DISK_FULL = 3;
+  /**
+   * The format of batches with {@link Marks}: their flags, the number of full targets, and four
+   * bytes for each. The rest is as in format 2.
+   */
+  private static final byte FORMAT_WITH_MARKS = 3;
+
+  private static final int DISK_FULL = 1;
+  private static final int ALL_TARGETS_FULL = 2;
 
   private static final int FENCED = 1;
 
@@ -52,17 +61,46 @@ final class ValueCodec {
     return new Value(Value.Kind.NOOP, new byte[] {FORMAT, Value.Kind.NOOP.code()}, 0, null);
   }
 
-  static boolean isDiskFull(byte[] value) {
-    return value[0] == FORMAT_DISK_FULL;
+  /** Reads the marks of a valid value. */
+  static Marks marksOf(byte[] value) {
+    return value[0] == FORMAT_WITH_MARKS
+        ? getMarks(ByteBuffer.wrap(value).position(2))
+        : Marks.NONE;
   }
 
-  static Value batch(List<Entry> entries, long time, boolean isDiskFull) {
+  private static Marks getMarks(ByteBuffer in) {
+    int flags = getInt(in);
+    if ((flags & ~(DISK_FULL | ALL_TARGETS_FULL)) != 0) {
+      throw new IllegalArgumentException("the unknown marks " + flags);
+    }
+    Set<Integer> targets = new HashSet<>();
+    for (int left = getInt(in); left > 0; left--) {
+      targets.add(in.getInt());
+    }
+    return new Marks(
+        (flags & DISK_FULL) != 0, new FullTargets((flags & ALL_TARGETS_FULL) != 0, targets));
+  }
+
+  private static void putMarks(ByteBuffer out, Marks marks) {
+    FullTargets full = marks.fullTargets();
+    put(out, (marks.isDiskFull() ? DISK_FULL : 0) | (full.isAll() ? ALL_TARGETS_FULL : 0));
+    put(out, full.checksums().size());
+    full.checksums().forEach(out::putInt);
+  }
+
+  private static int sizeOfMarks(Marks marks) {
+    int targets = marks.fullTargets().checksums().size();
+    return 1 + size(targets) + targets * Integer.BYTES;
+  }
+
+  static Value batch(List<Entry> entries, long time, Marks marks) {
     if (entries.isEmpty() && time == 0) {
       throw new IllegalArgumentException("A batch without a time needs at least one entry");
     }
+    boolean isMarked = !marks.isEmpty();
     boolean isExtended =
-        isDiskFull || time != 0 || entries.stream().anyMatch(each -> each.request() != null);
-    int size = isExtended ? 2 + size(time) : 2;
+        isMarked || time != 0 || entries.stream().anyMatch(each -> each.request() != null);
+    int size = 2 + (isMarked ? sizeOfMarks(marks) : 0) + (isExtended ? size(time) : 0);
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);
       if (startsRun(entries, i)) {
@@ -75,7 +113,10 @@ final class ValueCodec {
     byte[] bytes = new byte[size];
     ByteBuffer out = ByteBuffer.wrap(bytes);
     byte format = isExtended ? FORMAT_WITH_TIME : FORMAT;
-    out.put(isDiskFull ? FORMAT_DISK_FULL : format).put(Value.Kind.BATCH.code());
+    out.put(isMarked ? FORMAT_WITH_MARKS : format).put(Value.Kind.BATCH.code());
+    if (isMarked) {
+      putMarks(out, marks);
+    }
     if (isExtended) {
       put(out, time);
     }
@@ -184,12 +225,12 @@ final class ValueCodec {
     ByteBuffer in = ByteBuffer.wrap(bytes);
     try {
       byte format = in.get();
-      if (format < FORMAT || format > FORMAT_DISK_FULL) {
+      if (format < FORMAT || format > FORMAT_WITH_MARKS) {
         throw new MalformedValueException(
             "value has format "
                 + format
                 + ", but this version reads only formats up to "
-                + FORMAT_DISK_FULL);
+                + FORMAT_WITH_MARKS);
       }
       Value value = decode(kind(in.get()), format != FORMAT, bytes, in);
       if (in.hasRemaining()) {
@@ -221,6 +262,9 @@ final class ValueCodec {
     }
     return switch (kind) {
       case BATCH -> {
+        if (bytes[0] == FORMAT_WITH_MARKS && getMarks(in).isEmpty()) {
+          throw new MalformedValueException("value of format 3 has no marks");
+        }
         long time = hasTime ? get(in) : 0;
         List<Entry> entries =
             time != 0 && !in.hasRemaining()

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.MembershipChange;
+import io.github.skywalker.machine.feed.FullTargets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -193,15 +194,28 @@ class ValueCodecTest {
   }
 
   @Test
-  void theMarkOfAFullDiskIsKeptWithAndWithoutATime() throws MalformedValueException {
+  void theMarksAreKeptWithAndWithoutATime() throws MalformedValueException {
     List<Entry> entries = List.of(Entry.tombstone(1, 1, 1));
     for (long time : new long[] {0, 77}) {
-      for (boolean isFull : new boolean[] {false, true}) {
-        Value read = Value.decode(Value.batch(entries, time, isFull).bytes()).withoutContent();
-        assertEquals(isFull, read.isDiskFull());
+      for (Marks marks :
+          List.of(
+              Marks.NONE,
+              new Marks(true, FullTargets.NONE),
+              new Marks(false, FullTargets.ALL),
+              new Marks(true, FullTargets.of(List.of("a", "b"))))) {
+        Value read = Value.decode(Value.batch(entries, time, marks).bytes()).withoutContent();
+        assertEquals(marks, read.marks());
         assertEquals(time, read.time());
         assertEquals(1, read.entries().size());
       }
+    }
+  }
+
+  @Test
+  void missingUnknownAndIncompleteMarksAreRefused() throws MalformedValueException {
+    assertEquals(7, Value.decode(new byte[] {3, 1, 1, 0, 7}).time());
+    for (byte[] bytes : new byte[][] {{3, 1, 0, 0, 7}, {3, 1, 5, 0, 7}, {3, 1, 1, 1, 7}}) {
+      assertThrows(MalformedValueException.class, () -> Value.decode(bytes));
     }
   }
 }

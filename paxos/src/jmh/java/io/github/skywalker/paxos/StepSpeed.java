@@ -8,8 +8,8 @@ import io.github.skywalker.paxos.core.ElectionLimit;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.Ready;
 import io.github.skywalker.paxos.core.Replica;
-import io.github.skywalker.paxos.peers.FullDisks;
 import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.paxos.peers.Shortages;
 import io.github.skywalker.paxos.peers.WallClocks;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -85,7 +85,7 @@ public class StepSpeed {
               Membership.founding(members),
               new Grants(id, 1, Long.MIN_VALUE),
               WallClocks.unused(),
-              FullDisks.unused(),
+              Shortages.unused(),
               new ElectionLimit(1)));
     }
     Event.Proposal proposal =

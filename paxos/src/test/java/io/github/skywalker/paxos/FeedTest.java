@@ -29,9 +29,12 @@ import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.client.Client;
 import io.github.skywalker.paxos.backup.ClusterBackup;
+import io.github.skywalker.util.Await;
 import io.github.skywalker.util.FreePorts;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -42,8 +45,11 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +61,7 @@ class FeedTest {
   private Client client;
   private Supplier<EchoMachine> machines = EchoMachine::new;
   private boolean raisesVersions = true;
+  private UnaryOperator<NodeOptions.Builder> nodeOptions = node -> node;
 
   private static final class Received {
     final BlockingQueue<FeedEvent> events = new LinkedBlockingQueue<>();
@@ -80,9 +87,11 @@ class FeedTest {
 
   private void start(int nodes, boolean allowsClients) throws IOException {
     cluster = new ManagedCluster(directory, nodes);
+    cluster.nodeOptions = nodeOptions;
     cluster.managedOptions =
         managed ->
             managed
+                .groupType(EffectsMachine.TYPE, group -> group.machine(new EffectsMachine()))
                 .clientsMaySubscribe(allowsClients)
                 .groupType(
                     EchoMachine.TYPE,
@@ -194,6 +203,82 @@ class FeedTest {
         ControlResult.ofFailure(
                 assertThrows(CompletionException.class, feed.commit("index", beyond)::join))
             .status());
+  }
+
+  @Test
+  void aConsumerLearnsOfDeletedEventsInAGroupThatWasCreatedWhileItWasDown() throws Exception {
+    start(1, true);
+    Feed consumer = client.feeds().type(EchoMachine.TYPE).forConsumer("index");
+    new Received(consumer).subscription.close();
+    create("a", 1);
+    propose("a", numbered("#" + "x".repeat(50_000), 1, 3));
+    propose("a", List.of("deletes the oldest events"));
+    assertEquals(Reason.FELL_BEHIND, endOf(consumer));
+
+    GroupFeed feed = client.feeds().group("a");
+    FeedPosition oldest = feed.status().join().oldest();
+    feed.commit("index", oldest).join();
+    assertEquals(oldest.number() + 1, new Received(consumer).next().position().number());
+  }
+
+  private boolean sends(String sender, String target, int bytes) {
+    byte[] command = bytes(target + "<" + "x".repeat(bytes));
+    return Boolean.parseBoolean(text(client.group(sender).propose(command).join().output()));
+  }
+
+  private boolean warns(int place, String text) {
+    return cluster.node(place).health().warnings().stream()
+        .anyMatch(warning -> warning.reason().contains(text));
+  }
+
+  @Test
+  void theBacklogsOfOneMemberStopAllSendersToADeadTargetAndNoOtherMessages() throws Exception {
+    AtomicInteger started = new AtomicInteger();
+    nodeOptions = node -> started.incrementAndGet() == 3 ? node.maxBacklogBytes(1 << 20) : node;
+    start(3, true);
+    List<String> senders = numbered("s#", 1, 3);
+    senders.forEach(name -> create(name, 3));
+    create("healthy", 1);
+    cluster.catalog(0).createGroup("dead", EffectsMachine.TYPE, 1).join();
+    Received healthy = new Received(client.feeds().group("healthy"));
+    for (int i = 0; i < 5; i++) { // The last one exceeds a quarter of the limit.
+      assertTrue(sends(senders.get(i % 2), "dead", 60_000));
+    }
+    for (String sender : senders) {
+      Await.seconds(30).until(() -> !sends(sender, "dead", 1_000));
+      int waiting =
+          client.feeds().group(sender).status().join().unanswered().getOrDefault("dead", 0);
+      assertTrue(waiting < 3_000, "only the limit of the group has refused the message");
+      assertTrue(sends(sender, "healthy", 60_000));
+      assertTrue(text(healthy.next().key()).endsWith(sender));
+    }
+    assertTrue(warns(2, "messages to [dead]"));
+
+    cluster.catalog(0).deleteGroup("dead").join();
+    Await.seconds(30).until(() -> sends("s3", "dead", 1_000));
+  }
+
+  @Test
+  void healthShowsAHoldOfMessages() throws Exception {
+    start(1, true);
+    cluster.catalog(0).holdMessages(1, Duration.ofMinutes(5)).join();
+    Await.seconds(10).until(() -> warns(0, "messages between groups are paused"));
+    cluster.catalog(0).holdMessages(1, Duration.ZERO).join();
+    Await.seconds(10).until(() -> !warns(0, "messages between groups are paused"));
+  }
+
+  @Test
+  void healthShowsDamagedEventsOfASingleReplica() throws Exception {
+    start(1, true);
+    int group = create("a", 1);
+    propose("a", List.of("x".repeat(20_000), "the first event is written"));
+    try (Stream<Path> files = Files.walk(cluster.dataDirectory(0))) {
+      Path events = files.filter(file -> file.endsWith("feed/1")).findAny().orElseThrow();
+      Files.write(events, bytes("damage"), StandardOpenOption.WRITE);
+    }
+    assertThrows(
+        CompletionException.class, cluster.node(0).control().local().checkpoint(group)::join);
+    Await.seconds(10).until(() -> warns(0, "No other member can repair it"));
   }
 
   @Test

@@ -15,8 +15,8 @@ import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.Message;
 import io.github.skywalker.paxos.core.Ready;
 import io.github.skywalker.paxos.core.Replica;
-import io.github.skywalker.paxos.peers.FullDisks;
 import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.paxos.peers.Shortages;
 import io.github.skywalker.paxos.peers.WallClocks;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.storage.LogRecord;
@@ -133,7 +133,7 @@ class MutatedMessagesTest {
             MessageSamples.FOUNDING,
             new Grants(SELF, 1, Long.MIN_VALUE),
             WallClocks.unused(),
-            FullDisks.unused(),
+            Shortages.unused(),
             new ElectionLimit(1));
     if (role == 0) {
       return replica;

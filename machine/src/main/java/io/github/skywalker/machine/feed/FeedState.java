@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,19 +28,27 @@ public final class FeedState {
   private static final int MAX_SHOWN_TARGETS = 100;
 
   private final EventLog events;
-  private final SentTable sent = new SentTable();
+  private final SentTable sent;
   private final ReceivedTable received = new ReceivedTable();
-  private final PendingEffects effects = new PendingEffects(sent);
+  private final PendingEffects effects;
   private final SortedMap<String, EventPosition> consumers = new ConcurrentSkipListMap<>();
   private volatile Runnable onEvents = () -> {};
   private volatile Runnable onMessages = () -> {};
+
+  /** Creates an empty state whose messages count in no {@link BacklogBudget}. */
+  public FeedState(@Nullable FeedFiles files) {
+    this(files, size -> {});
+  }
 
   /**
    * Creates an empty state.
    *
    * @param files null to keep all events in memory
+   * @param onSent gets the size of each message that enters the backlog
    */
-  public FeedState(@Nullable FeedFiles files) {
+  public FeedState(@Nullable FeedFiles files, LongConsumer onSent) {
+    this.sent = new SentTable(onSent);
+    this.effects = new PendingEffects(sent);
     this.events = new EventLog(files);
   }
 
@@ -68,9 +77,9 @@ public final class FeedState {
     onMessages = task;
   }
 
-  /** Begins a value, and returns the receiver of its events and messages. */
-  public Effects begin() {
-    effects.begin();
+  /** Begins a value with its marks, and returns the receiver of its events and messages. */
+  public Effects begin(FullTargets full) {
+    effects.begin(full);
     return effects;
   }
 
@@ -98,10 +107,10 @@ public final class FeedState {
     return consumers.get(name);
   }
 
-  /** Adds a consumer before the oldest event, if it is new and there is room. */
+  /** Adds a consumer before the first event, if it is new and there is room. Rule O10. */
   public void register(ConsumerPosition consumer) {
     if (!consumers.containsKey(consumer.getName())) {
-      commit(consumer.toBuilder().setPosition(events.oldest()).build());
+      commit(consumer.toBuilder().setPosition(EventPosition.getDefaultInstance()).build());
     }
   }
 
@@ -145,10 +154,7 @@ public final class FeedState {
    * values.
    */
   public MessageImage messages() {
-    return MessageImage.newBuilder()
-        .addAllSent(sent.image())
-        .addAllReceived(received.image())
-        .build();
+    return sent.image().addAllReceived(received.image()).build();
   }
 
   /** Captures the state. The snapshot takes the directory of the whole checkpoint. */
@@ -180,7 +186,7 @@ public final class FeedState {
     effects.clear();
     consumers.clear();
     image.getConsumersList().forEach(each -> consumers.put(each.getName(), each.getPosition()));
-    sent.restore(image.getMessages().getSentList());
+    sent.restore(image.getMessages());
     received.restore(image.getMessages().getReceivedList());
     onEvents.run();
     onMessages.run();

@@ -21,11 +21,14 @@ final class PendingEffects implements Effects {
   /** The thread that executes a value; null between two values. */
   private @Nullable Thread executing;
 
+  private FullTargets full = FullTargets.NONE;
+
   PendingEffects(SentTable sent) {
     this.sent = sent;
   }
 
-  void begin() {
+  void begin(FullTargets marked) {
+    full = marked;
     executing = Thread.currentThread();
   }
 
@@ -59,7 +62,7 @@ final class PendingEffects implements Effects {
         group.length() <= Catalog.MAX_NAME_CHARACTERS
             && command.length <= MAX_MESSAGE_BYTES
             && group.equals(new String(group.getBytes(UTF_8), UTF_8))
-            && sent.reserve(group, command.length);
+            && sent.reserve(group, command.length, full.contains(group));
     if (isSent) {
       effects.add(new Effect(group, ByteString.EMPTY, ByteString.copyFrom(command)));
     }

@@ -19,9 +19,6 @@ import java.util.TreeMap;
  * <p>Thread: any for reading, apply loop for changes. Guarded by this object.
  */
 public final class ReceivedTable {
-  private static final MessageResult FORGOTTEN =
-      MessageResult.newBuilder().setOutcome(MessageResult.Outcome.REPLY_LOST).build();
-
   private static final class Sender {
     /** All fields except the results. */
     final ReceivedMessages.Builder state;
@@ -76,7 +73,7 @@ public final class ReceivedTable {
   public synchronized void executed(FeedStep.Deliver step, MessageResult result) {
     Sender sender = requireNonNull(senders.get(step.getAnswered().getSender()));
     if (step.getNumber() > sender.answered) {
-      sender.results.add(result);
+      sender.results.add(MessageResults.of(step.getCommand(), result));
     }
   }
 
@@ -90,7 +87,7 @@ public final class ReceivedTable {
     }
     long forgotten = sender.answered - answered.getUpTo();
     return forgotten > 0
-        ? Collections.nCopies((int) Math.min(count, forgotten), FORGOTTEN)
+        ? Collections.nCopies((int) Math.min(count, forgotten), MessageResults.LOST)
         : sender.results.stream().skip(-forgotten).limit(count).toList();
   }
 

@@ -3,13 +3,18 @@ package io.github.skywalker.machine.feed;
 import com.google.protobuf.ByteString;
 import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.proto.FeedStep;
+import io.github.skywalker.proto.MessageImage;
+import io.github.skywalker.proto.MessageRange;
+import io.github.skywalker.proto.MessageResult;
 import io.github.skywalker.proto.SentMessages;
 import io.github.skywalker.proto.WaitingMessage;
+import io.github.skywalker.util.Checksum;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +36,9 @@ public final class SentTable {
   private static final long SMALL_TARGET_BYTES = 128 << 10;
   private static final long MAX_BYTES = 32 << 20;
 
+  /** The backlog to one of the {@link FullTargets}. Rule O9. */
+  private static final long FULL_TARGET_BYTES = 1 << 10;
+
   private static final class Target {
     /** All fields except the waiting messages. */
     final SentMessages.Builder state;
@@ -51,17 +59,24 @@ public final class SentTable {
   /** The size of the waiting and the reserved messages, for each target that has any. */
   private final Map<String, Long> backlog = new TreeMap<>();
 
+  private final LongConsumer onSent;
   private long bytes;
 
-  SentTable() {}
+  /** Whether a binding has ever ended. The row may be gone, and a backup must know. Rule G21. */
+  private boolean hasDeletedTarget;
+
+  SentTable(LongConsumer onSent) {
+    this.onSent = onSent;
+  }
 
   /**
    * Takes room for a message, before {@link #add} or {@link #release}. Returns false if there is
    * none.
    */
-  synchronized boolean reserve(String target, int length) {
+  synchronized boolean reserve(String target, int length, boolean isFull) {
     long size = sizeOf(target, length);
-    long limit = bytes + size > CROWDED_BYTES ? SMALL_TARGET_BYTES : MAX_TARGET_BYTES;
+    long usual = bytes + size > CROWDED_BYTES ? SMALL_TARGET_BYTES : MAX_TARGET_BYTES;
+    long limit = isFull ? FULL_TARGET_BYTES : usual;
     boolean fits = bytes + size <= MAX_BYTES && backlog.getOrDefault(target, 0L) + size <= limit;
     if (fits) {
       count(target, size);
@@ -82,6 +97,13 @@ public final class SentTable {
     if (backlog.merge(target, change, Long::sum) == 0) {
       backlog.remove(target);
     }
+    if (change > 0) {
+      onSent.accept(change);
+    }
+  }
+
+  synchronized void addBacklogTo(Map<String, Long> byTarget) {
+    backlog.forEach((target, size) -> byTarget.merge(target, size, Long::sum));
   }
 
   synchronized void add(String target, long instance, ByteString command) {
@@ -102,6 +124,7 @@ public final class SentTable {
     if (step.hasTo()) {
       target.state.setBound(step.getTo());
     } else {
+      hasDeletedTarget = true;
       target
           .state
           .clearBound()
@@ -128,14 +151,18 @@ public final class SentTable {
     if (step.hasBound()) {
       extendStream(target.state, step.getSender());
     }
+    MessageResult result = step.getResult();
+    if (!MessageResults.isFor(Checksum.of(command), result)) {
+      result = MessageResults.LOST;
+      noteUnverified(target.state, step);
+    }
     target.state.setAnswered(step.getNumber());
     forgetIfUnused(target);
     MessageReply.Outcome outcome =
         step.getNumber() <= target.state.getAbandoned()
             ? MessageReply.Outcome.TARGET_DELETED
-            : MessageReply.Outcome.valueOf(step.getResult().getOutcome().name());
-    return new MessageReply(
-        step.getTarget(), command, outcome, step.getResult().getOutput().toByteArray());
+            : MessageReply.Outcome.valueOf(result.getOutcome().name());
+    return new MessageReply(step.getTarget(), command, outcome, result.getOutput().toByteArray());
   }
 
   private static void extendStream(SentMessages.Builder state, int sender) {
@@ -144,6 +171,17 @@ public final class SentTable {
       state.addStreamsBuilder().setSender(sender).setAfter(state.getAnswered());
     }
     state.getStreamsBuilder(state.getStreamsCount() - 1).setUpTo(state.getAnswered() + 1);
+  }
+
+  private static void noteUnverified(SentMessages.Builder state, FeedStep.Answer step) {
+    int count = state.getUnverifiedCount();
+    MessageRange last = count == 0 ? null : state.getUnverified(count - 1);
+    if (last == null
+        || last.getSender() != step.getSender()
+        || last.getUpTo() != state.getAnswered()) {
+      state.addUnverifiedBuilder().setSender(step.getSender()).setAfter(state.getAnswered());
+    }
+    state.getUnverifiedBuilder(state.getUnverifiedCount() - 1).setUpTo(step.getNumber());
   }
 
   private void forgetIfUnused(Target target) {
@@ -181,17 +219,18 @@ public final class SentTable {
             .build();
   }
 
-  synchronized List<SentMessages> image() {
-    return targets.values().stream()
-        .map(target -> target.state.clone().addAllWaiting(target.waiting).build())
-        .toList();
+  synchronized MessageImage.Builder image() {
+    MessageImage.Builder image = MessageImage.newBuilder().setHasDeletedTarget(hasDeletedTarget);
+    targets.values().forEach(each -> image.addSent(each.state.clone().addAllWaiting(each.waiting)));
+    return image;
   }
 
-  synchronized void restore(List<SentMessages> image) {
+  synchronized void restore(MessageImage image) {
+    hasDeletedTarget = image.getHasDeletedTarget();
     targets.clear();
     backlog.clear();
     bytes = 0;
-    for (SentMessages sent : image) {
+    for (SentMessages sent : image.getSentList()) {
       Target target = new Target(sent.toBuilder().clearWaiting());
       targets.put(sent.getTarget(), target);
       target.waiting.addAll(sent.getWaitingList());

@@ -54,7 +54,7 @@ class EventLogTest {
 
   private void emit(int count) throws IOException {
     for (int i = 0; i < count; i++) {
-      feed.begin().emit(new byte[0], new byte[100]);
+      feed.begin(FullTargets.NONE).emit(new byte[0], new byte[100]);
       feed.end(++instance, 1, SMALL);
     }
   }

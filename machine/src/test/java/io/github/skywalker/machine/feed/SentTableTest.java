@@ -29,7 +29,7 @@ class SentTableTest {
   }
 
   private void send(long instance) throws IOException {
-    assertTrue(feed.begin().send("b", new byte[1]));
+    assertTrue(feed.begin(FullTargets.NONE).send("b", new byte[1]));
     feed.end(instance, 0, FeedOptions.DEFAULT);
   }
 
@@ -46,7 +46,7 @@ class SentTableTest {
 
   @Test
   void fullBacklogsLeaveRoomForOtherTargetsAndARollBackFreesThem() {
-    Effects effects = feed.begin();
+    Effects effects = feed.begin(FullTargets.NONE);
     assertEquals(
         List.of(63, 63, 63, 63, 3, 1, 1),
         IntStream.range(0, 7).mapToObj(i -> fill(effects, "t" + i)).toList());
@@ -75,7 +75,7 @@ class SentTableTest {
 
   @Test
   void effectsAreRefusedAfterTheirValue() throws IOException {
-    Effects effects = feed.begin();
+    Effects effects = feed.begin(FullTargets.NONE);
     feed.end(1, 0, FeedOptions.DEFAULT);
     assertThrows(IllegalStateException.class, () -> effects.send("b", LARGE));
   }

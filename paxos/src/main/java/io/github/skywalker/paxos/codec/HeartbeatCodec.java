@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.codec;
 
 import io.github.skywalker.machine.MachineVersions;
+import io.github.skywalker.machine.feed.FullTargets;
 import io.github.skywalker.paxos.codec.MessageCodec.MalformedMessageException;
 import io.github.skywalker.paxos.peers.Heartbeats;
 import io.github.skywalker.paxos.peers.Hosting;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -69,6 +71,20 @@ public final class HeartbeatCodec {
     return encoded.toBuilder()
         .setHeartbeat(encoded.getHeartbeat().toBuilder().setDiskFull(true))
         .build();
+  }
+
+  /** Adds to an encoded heartbeat the targets for whose messages this node has no memory. */
+  public static Envelope withFullTargets(Envelope encoded, FullTargets full) {
+    return encoded.toBuilder()
+        .setHeartbeat(
+            encoded.getHeartbeat().toBuilder()
+                .setAllTargetsFull(full.isAll())
+                .addAllFullTargets(full.checksums()))
+        .build();
+  }
+
+  public static FullTargets readFullTargets(io.github.skywalker.proto.Heartbeat beat) {
+    return new FullTargets(beat.getAllTargetsFull(), Set.copyOf(beat.getFullTargetsList()));
   }
 
   /** Adds to an encoded heartbeat that this node has failed to open some of its managed groups. */

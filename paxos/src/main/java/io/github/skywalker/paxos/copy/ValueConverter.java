@@ -23,7 +23,7 @@ import java.util.TreeMap;
  *       names it, since that mastership does not exist in the new cluster.
  *   <li>The remaining entries of each origin get new numbers without gaps, because the table of
  *       origins of the new cluster begins empty: Rule E1.
- *   <li>The time of a value and its mark of a full disk stay: Rules T1 and C15.
+ *   <li>The time of a value and its marks stay: Rules T1, C15 and O9.
  *   <li>An entry that has raised versions names the founding membership of the new cluster: Rule
  *       U2.
  * </ul>
@@ -56,7 +56,7 @@ public final class ValueConverter {
     }
     return kept.isEmpty() && value.time() == 0
         ? Value.NOOP
-        : Value.batch(kept, value.time(), value.isDiskFull());
+        : Value.batch(kept, value.time(), value.marks());
   }
 
   private static Entry inFirstEpoch(Entry entry) {

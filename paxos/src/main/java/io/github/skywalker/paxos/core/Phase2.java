@@ -4,8 +4,8 @@ import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.core.Message.Accept;
-import io.github.skywalker.paxos.peers.FullDisks;
 import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.paxos.peers.Shortages;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -48,7 +48,7 @@ final class Phase2 {
   private final EntryQueues entryQueues;
   private final PendingChanges changes;
   private final GroupTime time;
-  private final FullDisks fullDisks;
+  private final Shortages shortages;
   private final StepOutput out;
   private final Window window;
   private final RetryTimer retry;
@@ -109,7 +109,7 @@ final class Phase2 {
     this.entryQueues = requests.entryQueues();
     this.changes = requests.changes();
     this.time = replica.time();
-    this.fullDisks = replica.fullDisks();
+    this.shortages = replica.shortages();
     this.out = replica.out();
     this.window = new Window(first, voters, phase1.self());
     this.retry =
@@ -176,7 +176,7 @@ final class Phase2 {
     boolean recovers = window.counted() < ownFirst - 1;
     if (recovers || !entryQueues.hasMore() || time.isAwaited(voters, now)) {
       if (!recovers && time.isWakeUpDue(voters, now)) {
-        return Value.batch(List.of(), time.give(window.next(), voters, now));
+        return markedBatch(List.of(), now);
       }
       return valueRequired && window.isEmpty() ? Value.NOOP : null;
     }
@@ -185,8 +185,13 @@ final class Phase2 {
     if (batch.isEmpty()) {
       return null;
     }
-    boolean isDiskFull = fullDisks.areNeededBy(voters.nodes()); // Rule C15.
-    return Value.batch(batch, time.give(window.next(), voters, now), isDiskFull);
+    return markedBatch(batch, now);
+  }
+
+  /** Rules C15, O9. */
+  private Value markedBatch(List<Entry> entries, long now) {
+    return Value.batch(
+        entries, time.give(window.next(), voters, now), shortages.marksFor(voters.nodes()));
   }
 
   /** Returns true once, when the wait for the leases of lower ballots is over. Rule F3. */

@@ -7,9 +7,9 @@ import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.Value;
-import io.github.skywalker.paxos.peers.FullDisks;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.Participation;
+import io.github.skywalker.paxos.peers.Shortages;
 import io.github.skywalker.paxos.peers.WallClocks;
 import io.github.skywalker.util.Invariant;
 import java.util.List;
@@ -162,7 +162,7 @@ public final class Replica {
    * @param founding the founding membership; without members on a node that joins the group
    * @param grants the grants of the node
    * @param clocks the time of day on the nodes
-   * @param fullDisks the nodes without space for a larger state
+   * @param shortages gives the marks of new batches
    * @param electionLimit limits how many groups of the node contend at the same time
    */
   public Replica(
@@ -171,7 +171,7 @@ public final class Replica {
       Membership founding,
       Grants grants,
       WallClocks clocks,
-      FullDisks fullDisks,
+      Shortages shortages,
       ElectionLimit electionLimit) {
     this.options = options;
     int self = options.self();
@@ -193,7 +193,7 @@ public final class Replica {
     this.time = new GroupTime(self, clocks, state);
     this.electionTimer =
         new ElectionTimer(options, promised, state, instances, learner, electionLimit);
-    ReplicaState shared = new ReplicaState(options, state, instances, time, fullDisks, out);
+    ReplicaState shared = new ReplicaState(options, state, instances, time, shortages, out);
     Election election = new Election(electionTimer, lease, failover, releases);
     this.requests = Requests.of(shared);
     this.proposer = new Proposer(shared, acceptor, learner, election, requests);

@@ -1,7 +1,7 @@
 package io.github.skywalker.paxos.core;
 
 import io.github.skywalker.machine.BuiltInState;
-import io.github.skywalker.paxos.peers.FullDisks;
+import io.github.skywalker.paxos.peers.Shortages;
 
 /**
  * The data on which all roles of a replica work.
@@ -15,5 +15,5 @@ record ReplicaState(
     BuiltInState builtIn,
     Instances instances,
     GroupTime time,
-    FullDisks fullDisks,
+    Shortages shortages,
     StepOutput out) {}

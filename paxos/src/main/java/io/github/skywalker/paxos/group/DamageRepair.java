@@ -47,6 +47,8 @@ public final class DamageRepair {
   /** The least instance of the checkpoint that is awaited; 0 if none is. Thread: any. */
   private volatile long wanted;
 
+  private volatile @Nullable String warning;
+
   DamageRepair(
       GroupContext context, NodeServices services, Group group, @Nullable GroupCheckpoints kept) {
     this.context = context;
@@ -65,6 +67,11 @@ public final class DamageRepair {
   /** Returns false if a scan is useless, because the machines have stopped. Thread: any. */
   public boolean isScanned() {
     return isRunning() && group.machineStop().reason() == null;
+  }
+
+  /** Describes the last damage that could not be repaired; null if there is none. Thread: any. */
+  @Nullable String warning() {
+    return warning;
   }
 
   private boolean isRunning() {
@@ -120,15 +127,17 @@ public final class DamageRepair {
   private boolean isPossible(Membership membership, ImmutableFileScan.Damage damage) {
     boolean isAlone = others(membership).isEmpty();
     if (!isAlone && group.machineStop().canWait()) {
+      warning = null;
       return true;
     }
-    log.error(
-        "Group {}: {}. The state and the checkpoints of this replica share the file. {}",
-        group.id(),
-        damage.problem(),
-        isAlone
-            ? "No other member can repair it. Restore a backup."
-            : "Finalize the upgrade, so that another member repairs it, or replace this node.");
+    String text =
+        damage.problem()
+            + ". The state and the checkpoints of this replica share the file. "
+            + (isAlone
+                ? "No other member can repair it. Restore a backup"
+                : "Finalize the upgrade, so that another member repairs it, or replace this node");
+    warning = text;
+    log.error("Group {}: {}.", group.id(), text);
     return false;
   }
 

@@ -102,7 +102,8 @@ public final class Group {
                 kept == null
                     ? null
                     : new FeedFiles(
-                        new FeedDirectory(kept), resources.eventBlocks(), repair::found)),
+                        new FeedDirectory(kept), resources.eventBlocks(), repair::found),
+                services.limits().backlogs()::onSent),
             lane,
             context.clock(),
             this::readFromLog,

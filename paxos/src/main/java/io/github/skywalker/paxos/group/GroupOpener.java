@@ -133,7 +133,7 @@ public final class GroupOpener {
             founding,
             services.peers().grants(),
             services.peers().clocks(),
-            services.peers().fullDisks(),
+            services.peers().shortages(),
             services.limits().elections());
     GroupCheckpoints kept = storage.checkpoints(group.id());
     Group opened = new Group(group, replica, kept, services);

@@ -1,14 +1,15 @@
 package io.github.skywalker.paxos.group;
 
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.machine.feed.BacklogBudget;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.checkpoint.CheckpointTransport;
 import io.github.skywalker.paxos.core.ElectionLimit;
 import io.github.skywalker.paxos.core.LagBudget;
 import io.github.skywalker.paxos.digest.StateComparison;
-import io.github.skywalker.paxos.peers.FullDisks;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.RoundTrips;
+import io.github.skywalker.paxos.peers.Shortages;
 import io.github.skywalker.paxos.peers.WallClocks;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.Quota;
@@ -40,6 +41,7 @@ public record NodeServices(
                 null),
             new Quota("read barriers on this node", group.maxPendingReads(), 0, null),
             limits.lagBudget,
+            limits.backlogs,
             limits.elections,
             limits.tailShare);
     return new NodeServices(resources, peers, own, changes, results, probe);
@@ -56,7 +58,7 @@ public record NodeServices(
       Network network,
       Grants grants,
       WallClocks clocks,
-      FullDisks fullDisks,
+      Shortages shortages,
       RoundTrips roundTrips,
       CatchUpServer catchUp,
       CheckpointTransport checkpoints,
@@ -67,6 +69,7 @@ public record NodeServices(
    * The bounds of all groups together.
    *
    * @param lagBudget bounds the votes of the groups in which the node lags
+   * @param backlogs bounds the unanswered messages
    * @param tailShare returns how many bytes of chosen values each group may keep in memory for
    *     nodes that lag
    */
@@ -74,6 +77,7 @@ public record NodeServices(
       Quota proposals,
       Quota reads,
       LagBudget lagBudget,
+      BacklogBudget backlogs,
       ElectionLimit elections,
       LongSupplier tailShare) {}
 }

@@ -116,6 +116,11 @@ public final class ReadOnlyGroup implements GroupMembers {
     return group.versions().warning();
   }
 
+  /** See {@link DamageRepair#warning}. */
+  public @Nullable String damageWarning() {
+    return group.repair().warning();
+  }
+
   /** See {@link HeartbeatState#isStranger}. */
   public boolean isStranger(int peer) {
     return group.heartbeats().isStranger(peer);

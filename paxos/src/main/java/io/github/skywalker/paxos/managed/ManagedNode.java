@@ -525,7 +525,11 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
     steps.forEach(
         (key, why) ->
             found.computeIfAbsent(why, none -> new TreeSet<>()).add(key < 0 ? Catalog.GROUP : key));
-    Stream.of(isConverting ? whyNotStarted() : null, outages.held(), registration.warning())
+    Stream.of(
+            isConverting ? whyNotStarted() : null,
+            outages.held(),
+            registration.warning(),
+            holds.warning(clock.nanos()))
         .filter(Objects::nonNull)
         .forEach(why -> found.put(why, new TreeSet<>(List.of(Catalog.GROUP))));
     FailedReplicas.report(view.catalog())

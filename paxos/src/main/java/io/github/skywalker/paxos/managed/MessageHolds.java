@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The pauses of messages that backups have asked for. A hold expires by the clock of each node, so
@@ -49,6 +50,14 @@ final class MessageHolds {
   boolean areInForce(long now) {
     Collection<MessageHold> holds = view.catalog().messageHolds().values();
     return !holds.isEmpty() && holds.stream().anyMatch(hold -> !hasExpired(hold, now));
+  }
+
+  /** Returns the text for the health of the node; null without a hold. Thread: any. */
+  @Nullable String warning(long now) {
+    return areInForce(now)
+        ? "messages between groups are paused by a backup, or by Catalog.holdMessages. They"
+            + " continue when the hold ends or expires"
+        : null;
   }
 
   private boolean hasExpired(MessageHold hold, long now) {

@@ -27,11 +27,6 @@ public final class FullDisks {
     this.isUsed = isUsed;
   }
 
-  /** Returns the set of a node that marks no values. */
-  public static FullDisks unused() {
-    return new FullDisks(node -> true, () -> false);
-  }
-
   /** Notes the present state of the disk of a node. */
   public void set(int node, boolean isFull) {
     var unused = isFull ? nodes.add(node) : nodes.remove(node);

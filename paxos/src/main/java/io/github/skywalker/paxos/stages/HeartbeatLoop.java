@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.stages;
 
 import com.google.common.collect.Collections2;
+import io.github.skywalker.machine.feed.FullTargets;
 import io.github.skywalker.network.Flow;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.admission.PeerDirectory;
@@ -179,6 +180,10 @@ final class HeartbeatLoop {
         HeartbeatCodec.write(beat, log.syncedBatch(), peers.steadyClock.jumpMillis());
     if (peers.fullDisks.contains(self)) {
       encoded = HeartbeatCodec.withDiskFull(encoded);
+    }
+    FullTargets full = peers.shortages.fullTargets(self);
+    if (!full.isEmpty()) {
+      encoded = HeartbeatCodec.withFullTargets(encoded, full);
     }
     if (cannotOpen.getAsBoolean()) {
       encoded = HeartbeatCodec.withCannotOpen(encoded);

@@ -1,9 +1,11 @@
 package io.github.skywalker.paxos.stages;
 
+import com.google.common.collect.Collections2;
 import com.google.common.collect.Maps;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.machine.feed.BacklogBudget;
 import io.github.skywalker.paxos.checkpoint.CheckpointTransport;
 import io.github.skywalker.paxos.core.ElectionLimit;
 import io.github.skywalker.paxos.core.LagBudget;
@@ -102,7 +104,7 @@ public final class NodeGroups {
         peers.network,
         peers.grants,
         peers.clocks,
-        peers.fullDisks,
+        peers.shortages,
         peers.heartbeats.roundTrips(),
         new CatchUpServer(resources.storage().log(), peers.transferRate, peers.network),
         new CheckpointTransport(
@@ -122,6 +124,11 @@ public final class NodeGroups {
             null),
         new Quota("read barriers on this node", options.maxPendingReads(), 0, null),
         new LagBudget(resources.world().lagBytes()),
+        new BacklogBudget(
+            options.maxBacklogBytes(),
+            Collections2.transform(open.values(), group -> group.applier().feed().sent()),
+            resources.loops().ofHeartbeats(),
+            full -> peers.shortages.setFullTargets(resources.nodeId(), full)),
         new ElectionLimit(options.maxContendingGroups()),
         () -> MAX_TAIL_BYTES / Math.max(1, Math.max(options.groups().size(), open.size())));
   }
@@ -160,6 +167,7 @@ public final class NodeGroups {
     if (resources.storage().directory().awaitsFormat()) {
       resources.loops().background().execute(peers.formatUpgrade::finalizeIfNew);
     }
+    services.limits().backlogs().check();
     monitors.check();
     if (!registry.isClosed()) {
       clockWatch.check();

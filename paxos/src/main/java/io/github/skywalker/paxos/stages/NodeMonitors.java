@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.stages;
 
 import io.github.skywalker.api.Health;
+import io.github.skywalker.machine.feed.BacklogBudget;
 import io.github.skywalker.paxos.group.NodeServices;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.masters.LinkWatch;
@@ -23,7 +24,9 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The checks that observe a node and its groups. They change no group.
@@ -35,6 +38,8 @@ public final class NodeMonitors {
       "the disk has no space for a larger state. Groups that need this node for their majority may"
           + " refuse commands that add data. Delete data, or enlarge the disk";
 
+  private static final int NAMED_TARGETS = 5;
+
   final LinkWatch links;
   public final ReplicaCheck replicas;
   public final HealthCheck health;
@@ -45,6 +50,7 @@ public final class NodeMonitors {
   private final WarningLog warningLog;
   private final ServiceMonitor service;
   private final BooleanSupplier isDiskFull;
+  private final BacklogBudget backlogs;
   private final Collection<ReadOnlyGroup> groups;
 
   NodeMonitors(NodeServices services, NodePeers peers, Map<Integer, ReadOnlyGroup> groups) {
@@ -53,6 +59,7 @@ public final class NodeMonitors {
     Clock clock = resources.clock();
     Loops loops = resources.loops();
     this.isDiskFull = () -> peers.fullDisks.contains(self);
+    this.backlogs = services.limits().backlogs();
     this.groups = groups.values();
     this.links = new LinkWatch(self, peers.heartbeats, peers.network, clock);
     this.certificate =
@@ -75,7 +82,13 @@ public final class NodeMonitors {
   }
 
   private List<Health.Problem> warnings() {
-    return Stream.of(time.warnings(), certificate.warnings(), versionWarnings(), diskWarnings())
+    return Stream.of(
+            time.warnings(),
+            certificate.warnings(),
+            groupWarnings(ReadOnlyGroup::versionWarning),
+            groupWarnings(ReadOnlyGroup::damageWarning),
+            diskWarnings(),
+            backlogWarnings())
         .flatMap(List::stream)
         .toList();
   }
@@ -84,10 +97,25 @@ public final class NodeMonitors {
     return isDiskFull.getAsBoolean() ? List.of(Health.Problem.ofNode(FULL_DISK)) : List.of();
   }
 
-  private List<Health.Problem> versionWarnings() {
+  private List<Health.Problem> backlogWarnings() {
+    List<String> full = backlogs.fullNames();
+    if (full.isEmpty()) {
+      return List.of();
+    }
+    String largest = full.subList(0, Math.min(full.size(), NAMED_TARGETS)).toString();
+    return List.of(
+        Health.Problem.ofNode(
+            "the unanswered messages to "
+                + largest.replaceAll("\\p{Cc}", "?")
+                + (full.size() > NAMED_TARGETS ? " and others" : "")
+                + " have used up their part of NodeOptions.maxBacklogBytes, so the groups of this"
+                + " node refuse further ones. Repair or delete the targets"));
+  }
+
+  private List<Health.Problem> groupWarnings(Function<ReadOnlyGroup, @Nullable String> check) {
     SortedMap<String, SortedSet<Integer>> found = new TreeMap<>();
     for (ReadOnlyGroup group : groups) {
-      String warning = group.versionWarning();
+      String warning = check.apply(group);
       if (warning != null) {
         found.computeIfAbsent(warning, none -> new TreeSet<>()).add(group.id());
       }

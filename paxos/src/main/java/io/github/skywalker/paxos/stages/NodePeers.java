@@ -11,6 +11,7 @@ import io.github.skywalker.paxos.admission.PeerAdmission;
 import io.github.skywalker.paxos.admission.PeerDirectory;
 import io.github.skywalker.paxos.admission.StartCheck;
 import io.github.skywalker.paxos.admission.StoredLease;
+import io.github.skywalker.paxos.codec.HeartbeatCodec;
 import io.github.skywalker.paxos.digest.StateComparison;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.managed.JoinedCluster;
@@ -19,6 +20,7 @@ import io.github.skywalker.paxos.peers.FullDisks;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.Heartbeats;
 import io.github.skywalker.paxos.peers.LeaseTime;
+import io.github.skywalker.paxos.peers.Shortages;
 import io.github.skywalker.paxos.peers.WallClocks;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
@@ -51,6 +53,7 @@ public final class NodePeers {
   public final Grants grants;
   final SteadyClock steadyClock;
   public final WallClocks clocks;
+  final Shortages shortages;
   final FullDisks fullDisks;
   final Heartbeats heartbeats;
   final TransferRate transferRate;
@@ -79,10 +82,11 @@ public final class NodePeers {
     this.clocks = new WallClocks(steadyClock, storage::allowsTime);
     this.storedLease = new StoredLease(options, storage, clock);
     this.grants = storedLease.grants();
-    this.fullDisks =
-        new FullDisks(
+    this.shortages =
+        new Shortages(
             node -> node == resources.nodeId() || grants.hears(node, clock.nanos()),
             () -> storage.directory().finalizedFormat() >= 4);
+    this.fullDisks = shortages.disks();
     this.cluster = new JoinedCluster(storage.directory(), options);
     this.admission = new PeerAdmission(resources, exclusion, grants, cluster);
     this.router = new MessageRouter(resources.observer());
@@ -143,6 +147,7 @@ public final class NodePeers {
     admission.reported(node, message.getHeartbeat());
     clocks.heardJump(node, message.getHeartbeat().getClockJumpMillis());
     fullDisks.set(node, message.getHeartbeat().getDiskFull());
+    shortages.setFullTargets(node, HeartbeatCodec.readFullTargets(message.getHeartbeat()));
   }
 
   private void connected(Member peer) {

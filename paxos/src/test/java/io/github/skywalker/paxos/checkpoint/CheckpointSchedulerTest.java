@@ -21,8 +21,8 @@ import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.paxos.core.ElectionLimit;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.machines.NewMachines;
-import io.github.skywalker.paxos.peers.FullDisks;
 import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.paxos.peers.Shortages;
 import io.github.skywalker.paxos.peers.WallClocks;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
@@ -75,7 +75,7 @@ final class CheckpointSchedulerTest {
             ALONE,
             new Grants(1, 1, 0),
             WallClocks.unused(),
-            FullDisks.unused(),
+            Shortages.unused(),
             new ElectionLimit(1));
     Applier applier =
         new Applier(

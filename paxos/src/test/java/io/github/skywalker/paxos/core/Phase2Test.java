@@ -17,9 +17,9 @@ import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.core.Message.Accept;
 import io.github.skywalker.paxos.core.Message.Promise;
 import io.github.skywalker.paxos.core.Message.Report;
-import io.github.skywalker.paxos.peers.FullDisks;
 import io.github.skywalker.paxos.peers.GrantStamp;
 import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.paxos.peers.Shortages;
 import io.github.skywalker.paxos.peers.WallClocks;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -64,7 +64,7 @@ class Phase2Test {
           state,
           instances,
           new GroupTime(1, WallClocks.unused(), state),
-          FullDisks.unused(),
+          Shortages.unused(),
           out);
   private final Requests requests = Requests.of(replica);
   private final OwnEntries ownEntries = requests.ownEntries();

@@ -10,8 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Value;
-import io.github.skywalker.paxos.peers.FullDisks;
 import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.paxos.peers.Shortages;
 import io.github.skywalker.paxos.peers.WallClocks;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -79,7 +79,7 @@ class ReplicaTest {
         members(3),
         new Grants(1, 1, Long.MIN_VALUE),
         WallClocks.unused(),
-        FullDisks.unused(),
+        Shortages.unused(),
         new ElectionLimit(1));
   }
 

@@ -4,8 +4,8 @@ import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.Value;
-import io.github.skywalker.paxos.peers.FullDisks;
 import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.paxos.peers.Shortages;
 import io.github.skywalker.paxos.peers.WallClocks;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -90,7 +90,7 @@ final class TestNode {
             founding,
             grants,
             WallClocks.unused(),
-            FullDisks.unused(),
+            Shortages.unused(),
             new ElectionLimit(1));
     List<Outcome> replayed = new ArrayList<>();
     long next = 1;

@@ -139,12 +139,13 @@ public final class Subscribers {
     agenda.note("%s, %s", home.name, group);
     Feed feed = group == null ? home.feeds.type(ManagedHosts.TYPE) : home.feeds.group(group);
     // A consumer holds events back, so that no subscriber falls behind. Only some runs have one.
-    switch (random.nextInt(options.heldBytes() == 0 ? 4 : 6)) {
+    switch (random.nextInt(options.heldBytes() == 0 ? 4 : 7)) {
       case 0 -> listen(random, home, group, "from now", feed, fromNow());
       case 1 ->
           listen(random, home, group, "from the oldest", feed.fromOldest(), this::mayBeOldest);
       case 2 -> listenAfter(random, home, group, feed, new TreeMap<>(seen));
       case 3 -> readThenFollow(random, home, created.name);
+      case 4 -> skipDeletedEvents(home, created.name);
       default ->
           listen(
               random, home, group, "as consumer", feed.forConsumer(CONSUMER), new OfConsumer(home));
@@ -204,6 +205,17 @@ public final class Subscribers {
                 });
   }
 
+  /** Lets the consumer begin in a group whose first events are deleted. */
+  private void skipDeletedEvents(Home home, String group) {
+    var unused =
+        home.feeds
+            .group(group)
+            .status()
+            .thenAccept(
+                status ->
+                    home.caller.accept(() -> new OfConsumer(home).reached(group, status.oldest())));
+  }
+
   /** Commits the positions of a subscription, one call at a time. */
   private final class OfConsumer implements CheckedListener.Terms {
     private final Home home;
@@ -218,9 +230,7 @@ public final class Subscribers {
     public boolean mayBegin(String group, long number) {
       Long least = committedBefore.get(group);
       boolean wasRequested = number <= requested.getOrDefault(group, 0L);
-      return least == null
-          ? wasRequested || mayBeOldest(group, number)
-          : wasRequested && number >= least;
+      return wasRequested && (least == null || number >= least);
     }
 
     /** Another subscription of the consumer may have committed a later position. */

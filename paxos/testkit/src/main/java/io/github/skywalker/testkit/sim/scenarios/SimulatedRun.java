@@ -367,6 +367,9 @@ public final class SimulatedRun {
             .catchUpPieceBytes(swarm.pieceBytes)
             .catchUpBytesPerSecond(swarm.catchUpBytesPerSecond)
             .diskReserveBytes(1 << 20);
+    if (swarm.seed.scenario() == Scenario.FEEDS) {
+      node.maxBacklogBytes(2 << 10); // A few transfers fill a target.
+    }
     if (managed != null) {
       return node.managed(managed.options(process, this::limit)).build();
     }
