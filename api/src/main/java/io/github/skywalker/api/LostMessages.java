@@ -9,7 +9,7 @@ import java.util.List;
  *     to them may be lost.
  */
 public record LostMessages(List<Range> ranges, List<String> uncheckedGroups) {
-  /** The group whose recovery has lost messages. */
+  /** The part of an exchange that a recovery has lost. */
   public enum Side {
     /**
      * The target has executed the messages, and the sender has lost the commands that sent them.
@@ -20,7 +20,14 @@ public record LostMessages(List<Range> ranges, List<String> uncheckedGroups) {
      * The sender has got the replies, and the target has lost the executions. They are not
      * repeated.
      */
-    TARGET
+    TARGET,
+
+    /**
+     * The sender has lost the replies, and gets {@link MessageReply.Outcome#REPLY_LOST}. The target
+     * has executed messages with these numbers. They can differ from those of the sender, if its
+     * recovery has taken a vote in place of another value that was chosen.
+     */
+    REPLY
   }
 
   /**

@@ -30,7 +30,10 @@ public record MessageReply(String target, byte[] command, Outcome outcome, byte[
     /** The target was deleted before its reply arrived. It may have executed the command before. */
     TARGET_DELETED(Status.Fate.UNKNOWN),
 
-    /** The target has replied once, and a recovery of the sender has lost that reply. */
+    /**
+     * A recovery of the sender has lost the reply. The target has executed this message, or another
+     * one that the recovery has replaced by it. {@link Catalog#lostMessages} lists the message.
+     */
     REPLY_LOST(Status.Fate.UNKNOWN);
 
     private final Status.Fate fate;

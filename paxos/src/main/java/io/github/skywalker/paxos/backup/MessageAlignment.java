@@ -99,8 +99,8 @@ final class MessageAlignment {
 
     boolean isNeeded() throws IOException {
       boolean hasMessages = !copied.values().stream().allMatch(SavedMessages::isEmpty);
-      if (hasMessages) { // A sender forgets a deleted target, so only the catalog shows the
-        // deletion.
+      // A sender forgets the row of a deleted target, so only the catalog shows the deletion.
+      if (hasMessages || !logs().isEmpty()) {
         copyCatalog();
       }
       boolean isInDoubt = backup.deletions() > 0 || !logs().isEmpty();
@@ -111,7 +111,7 @@ final class MessageAlignment {
 
     /** Whether the first messages of the cluster are newer than the copies. */
     private boolean findsMessages() throws IOException {
-      for (int group : copied.keySet()) {
+      for (int group : chosen.keySet()) {
         try {
           if (!SavedMessages.atSource(copier, copier.take(group)).isEmpty()) {
             return true;
@@ -196,9 +196,7 @@ final class MessageAlignment {
       for (int group : halted) { // Last, to show that they have not continued meanwhile.
         take(group, hold);
       }
-      if (due.contains(Catalog.GROUP)) {
-        copyCatalog();
-      }
+      copyCatalog(); // Last, to show each deletion that one of the checkpoints reflects.
     }
 
     private void copyCatalog() throws IOException {

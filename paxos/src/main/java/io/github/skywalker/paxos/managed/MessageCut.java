@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.managed;
 
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.machine.feed.MessageResults;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogImage;
 import io.github.skywalker.proto.MessageImage;
@@ -104,13 +105,17 @@ public final class MessageCut {
     MessageImage.Builder outline = image.toBuilder();
     outline
         .getSentBuilderList()
-        .forEach(
-            sent -> sent.getWaitingBuilderList().forEach(WaitingMessage.Builder::clearCommand));
+        .forEach(sent -> sent.getWaitingBuilderList().forEach(MessageCut::replaceCommand));
     outline
         .getReceivedBuilderList()
         .forEach(
-            received -> received.getResultsBuilderList().forEach(MessageResult.Builder::clear));
+            received ->
+                received.getResultsBuilderList().forEach(MessageResult.Builder::clearOutput));
     return outline.build();
+  }
+
+  private static void replaceCommand(WaitingMessage.Builder message) {
+    message.setChecksum(MessageResults.checksumOf(message.getCommand())).clearCommand();
   }
 
   private void index(int group, MessageImage image) {

@@ -220,6 +220,40 @@ final class MessageBackupTest {
     assertEquals(List.of("rest"), texts(node, "heir", "got"));
   }
 
+  /** Leaves no row of the exchange in the tables of the sender. */
+  private void exchangeAndDelete(String sender, String target) {
+    exchange(node, sender, target, "late");
+    catalog().deleteGroup(target).join();
+    tell(node, sender, "send " + target + " undelivered");
+    Await.seconds(30)
+        .until(() -> node.feeds().group(sender).status().join().unanswered().isEmpty());
+  }
+
+  @Test
+  void aTargetThatIsDeletedAfterItsCopyIsNotRestoredWithoutItsMessages() throws IOException {
+    start(1, "target", "sender");
+    backUpAndRestore(new Source().before("sender", () -> exchangeAndDelete("sender", "target")));
+    assertEquals(List.of("late"), texts(node, "sender", "EXECUTED"));
+    assertRefused("no group with the name", () -> catalog().findGroup("target").join());
+  }
+
+  @Test
+  void aTargetThatIsDeletedWhileCopiesAreReplacedIsNotRestoredEither() throws IOException {
+    start(1, "target", "sender", "other");
+    exchange(node, "sender", "other", "early");
+    Source source = new Source();
+    source.canHold = false;
+    source.before(
+        "other",
+        () -> {
+          exchange(node, "sender", "other", "first");
+          source.before("sender", () -> exchangeAndDelete("sender", "target"));
+        });
+    backUpAndRestore(source);
+    assertEquals(List.of("early", "first", "late"), texts(node, "sender", "EXECUTED"));
+    assertRefused("no group with the name", () -> catalog().findGroup("target").join());
+  }
+
   @Test
   void messagesInTheLogOfAGroupThatWaitsAtACommandAreKept() throws IOException {
     start(1, "target");
@@ -291,6 +325,7 @@ final class MessageBackupTest {
         new LostMessages(
             List.of(
                 new Range("p", partner, "r", 2, 2, Side.TARGET),
+                new Range("r", former, "p", 2, 2, Side.REPLY),
                 new Range("r", former, "p", 3, 4, Side.SENDER)),
             List.of());
     assertEquals(lost, catalog().lostMessages().join());

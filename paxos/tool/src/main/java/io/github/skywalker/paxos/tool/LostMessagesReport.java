@@ -38,6 +38,7 @@ final class LostMessagesReport {
       out.println("Recoveries have lost these messages between groups:");
       out.print(table(ranges));
       out.println("Their effects remain in the other group. Correct one of the two states.");
+      out.println("In a row with \"reply\", first check whether the two states differ.");
     }
     if (!unchecked.isEmpty()) {
       out.println("The groups " + unchecked + " were not checked. " + ADVICE);
