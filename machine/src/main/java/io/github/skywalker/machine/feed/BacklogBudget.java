@@ -75,9 +75,10 @@ public final class BacklogBudget {
     long share = bytes / (used > bytes / 2 ? CROWDED_SHARES : SHARES);
     boolean isUsedUp = used > bytes;
     List<String> names =
-        byTarget.keySet().stream()
-            .filter(name -> isUsedUp || byTarget.get(name) > share)
-            .sorted(Comparator.<String>comparingLong(byTarget::get).reversed())
+        byTarget.entrySet().stream()
+            .filter(target -> isUsedUp || target.getValue() > share)
+            .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+            .map(Map.Entry::getKey)
             .toList();
     fullNames = names;
     report.accept(isUsedUp ? FullTargets.ALL : FullTargets.of(names));
