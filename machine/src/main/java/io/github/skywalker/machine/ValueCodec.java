@@ -10,9 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Encodes and decodes values. A value is a format version, a {@linkplain Value.Kind#code() kind},
@@ -73,7 +71,7 @@ final class ValueCodec {
     if ((flags & ~(DISK_FULL | ALL_TARGETS_FULL)) != 0) {
       throw new IllegalArgumentException("the unknown marks " + flags);
     }
-    Set<Integer> targets = new HashSet<>();
+    List<Integer> targets = new ArrayList<>();
     for (int left = getInt(in); left > 0; left--) {
       targets.add(in.getInt());
     }

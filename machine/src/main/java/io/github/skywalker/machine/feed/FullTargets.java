@@ -2,11 +2,10 @@ package io.github.skywalker.machine.feed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.common.collect.ImmutableSortedSet;
-import com.google.common.collect.Sets;
-import io.github.skywalker.util.Checksum;
 import java.util.Collection;
-import java.util.Set;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 
 /**
  * The targets whose messages have used up their part of the {@link BacklogBudget} of a node. Rule
@@ -15,26 +14,29 @@ import java.util.Set;
  * @param isAll whether the set contains each target
  * @param checksums the checksums of the names, in ascending order; empty if {@code isAll}
  */
-public record FullTargets(boolean isAll, Set<Integer> checksums) {
-  public static final FullTargets NONE = new FullTargets(false, Set.of());
-  public static final FullTargets ALL = new FullTargets(true, Set.of());
+public record FullTargets(boolean isAll, List<Integer> checksums) {
+  public static final FullTargets NONE = new FullTargets(false, List.of());
+  public static final FullTargets ALL = new FullTargets(true, List.of());
 
   /** Bounds the size of heartbeats and marks. A larger set contains each target. */
   private static final int MAX_NAMES = 128;
 
-  /** Copies the set. */
+  /** Sorts the checksums, and removes repetitions. */
   public FullTargets {
+    checksums = checksums.stream().distinct().sorted().toList();
     isAll = isAll || checksums.size() > MAX_NAMES;
-    checksums = isAll ? Set.of() : ImmutableSortedSet.copyOf(checksums);
+    checksums = isAll ? List.of() : checksums;
   }
 
   /** Returns the set of these names. */
   public static FullTargets of(Collection<String> names) {
-    return new FullTargets(false, Set.copyOf(names.stream().map(FullTargets::checksumOf).toList()));
+    return new FullTargets(false, names.stream().map(FullTargets::checksumOf).toList());
   }
 
   private static int checksumOf(String name) {
-    return Checksum.of(name.getBytes(UTF_8));
+    CRC32C crc = new CRC32C();
+    crc.update(name.getBytes(UTF_8));
+    return (int) crc.getValue();
   }
 
   public boolean isEmpty() {
@@ -48,6 +50,7 @@ public record FullTargets(boolean isAll, Set<Integer> checksums) {
 
   /** Returns the union of two sets. */
   public FullTargets and(FullTargets other) {
-    return new FullTargets(isAll || other.isAll, Sets.union(checksums, other.checksums));
+    return new FullTargets(
+        isAll || other.isAll, Stream.concat(checksums.stream(), other.checksums.stream()).toList());
   }
 }

@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -84,7 +83,7 @@ public final class HeartbeatCodec {
   }
 
   public static FullTargets readFullTargets(io.github.skywalker.proto.Heartbeat beat) {
-    return new FullTargets(beat.getAllTargetsFull(), Set.copyOf(beat.getFullTargetsList()));
+    return new FullTargets(beat.getAllTargetsFull(), beat.getFullTargetsList());
   }
 
   /** Adds to an encoded heartbeat that this node has failed to open some of its managed groups. */
