@@ -10,6 +10,7 @@ import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.FeedPosition;
 import io.github.skywalker.api.FeedStatus;
 import io.github.skywalker.proto.ConsumerPosition;
+import io.github.skywalker.proto.EventPosition;
 import io.github.skywalker.proto.StoredEvent;
 import io.github.skywalker.storage.checkpoint.FeedDirectory;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
@@ -132,9 +133,10 @@ class EventLogTest {
   }
 
   @Test
-  void aNewConsumerBeginsAtTheEventsThatAreKeptWhenItsEntryIsExecuted() throws IOException {
+  void aNewConsumerBeginsBeforeTheFirstEventEvenIfThatIsDeleted() throws IOException {
     emit(500);
     feed.register(ConsumerPosition.newBuilder().setName("late").build());
-    assertEquals(feed.events().oldest(), feed.consumer("late"));
+    assertTrue(feed.events().oldest().getNumber() > 0);
+    assertEquals(EventPosition.getDefaultInstance(), feed.consumer("late"));
   }
 }
