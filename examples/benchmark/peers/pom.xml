@@ -125,5 +125,13 @@
         <peers.systems>etcd</peers.systems>
       </properties>
     </profile>
+    <!-- Compares latencies over delayed links. -->
+    <profile>
+      <id>sites</id>
+      <properties>
+        <peers.command>sites</peers.command>
+        <peers.systems>sofajraft,etcd</peers.systems>
+      </properties>
+    </profile>
   </profiles>
 </project>

@@ -22,8 +22,8 @@ import picocli.CommandLine.Option;
 
 /**
  * The command line program, with the commands {@code run}, {@code sweep}, {@code limit}, {@code
- * table}, {@code reads}, {@code idle}, {@code failover}, {@code overload}, {@code managed} and
- * {@code store}.
+ * table}, {@code reads}, {@code idle}, {@code failover}, {@code overload}, {@code managed}, {@code
+ * sites} and {@code store}.
  */
 @Command(
     name = "benchmark",
@@ -31,6 +31,7 @@ import picocli.CommandLine.Option;
     subcommands = {
       FailoverCommand.class,
       ManagedCommand.class,
+      SitesCommand.class,
       StoreCommand.class,
       TableCommand.class
     },

@@ -28,9 +28,6 @@ import picocli.CommandLine.Option;
     synopsisSubcommandLabel = "COMMAND",
     description = "Measures a key-value store with its state in RocksDB. Needs Linux.")
 final class StoreCommand {
-  /** The system property with the program of etcd. */
-  static final String ETCD = "benchmark.etcd";
-
   /** A volume with less free space has other users, whom a full disk would harm. */
   private static final int MIN_FREE_PERCENT = 90;
 
@@ -178,7 +175,7 @@ final class StoreCommand {
               defaultValue = "10",
               description = "number of turns of each store; default ${DEFAULT-VALUE}")
           int rounds,
-      @Mixin StorePrograms stores)
+      @Mixin ComparedPrograms stores)
       throws IOException {
     if (duration.isZero()) {
       throw new IllegalArgumentException("--duration must be above 0");
@@ -238,7 +235,7 @@ final class StoreCommand {
               defaultValue = "5",
               description = "number of turns of each load; default ${DEFAULT-VALUE}")
           int rounds,
-      @Mixin StorePrograms stores)
+      @Mixin ComparedPrograms stores)
       throws IOException {
     FeedComparison comparison =
         new FeedComparison(

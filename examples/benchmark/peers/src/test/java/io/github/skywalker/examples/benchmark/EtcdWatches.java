@@ -26,9 +26,9 @@ record EtcdWatches(GrpcConnection connection) implements WatchedStore.Watches {
   public CompletableFuture<?> add(Consumer<Put> subscriber, Consumer<Throwable> onFailure) {
     ByteString unlimited = ByteString.copyFrom(new byte[1]);
     ByteString request =
-        EtcdStore.encode(
+        EtcdMessages.encode(
             REQUEST_CREATE,
-            EtcdStore.encode(KEY, unlimited).concat(EtcdStore.encode(RANGE_END, unlimited)));
+            EtcdMessages.encode(KEY, unlimited).concat(EtcdMessages.encode(RANGE_END, unlimited)));
     CompletableFuture<Void> started = new CompletableFuture<>();
     var unused =
         connection.stream(

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** One node of SOFAJRaft, with a replica of each group. */
-final class JRaftEndpoint implements Endpoint, Target {
+class JRaftEndpoint implements Endpoint, Target {
 
   private final List<JRaftGroup> groups;
   private final RpcServer server;

@@ -79,6 +79,11 @@ final class JRaftGroup {
     return node.isLeader();
   }
 
+  /** Returns the leader; null if this replica knows none. */
+  PeerId leader() {
+    return node.getLeaderId();
+  }
+
   void handOver(PeerId successor) {
     node.transferLeadershipTo(successor);
   }
@@ -97,6 +102,11 @@ final class JRaftGroup {
       done.done(Target.Fate.NEVER);
       return;
     }
+    readAtAnyMember(done);
+  }
+
+  /** Makes a linearizable read. A follower asks the leader for the index. */
+  void readAtAnyMember(Target.Done done) {
     node.readIndex(
         new byte[0],
         new ReadIndexClosure() {

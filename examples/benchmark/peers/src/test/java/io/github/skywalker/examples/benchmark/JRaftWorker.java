@@ -22,12 +22,18 @@ final class JRaftWorker {
 
   private JRaftWorker() {}
 
-  public static void main(String[] arguments) throws Exception {
+  /** Sets up a JVM for SOFAJRaft. Returns the stream for the answers of the process. */
+  static PrintStream prepareProcess() {
     PrintStream answers = System.out;
     System.setOut(
         System.err); // Standard output is only for results, and SOFAJRaft also prints to it.
     System.setProperty("jraft.closure.threadpool.size.max", MAX_POOL_THREADS);
     System.setProperty("jraft.internal.closure.threadpool.size.max", MAX_POOL_THREADS);
+    return answers;
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    PrintStream answers = prepareProcess();
     if (List.of(arguments).equals(List.of("node"))) {
       NodeProcess.serve(new JRaftSystem(), System.in, answers);
     } else if (arguments.length <= 1) {

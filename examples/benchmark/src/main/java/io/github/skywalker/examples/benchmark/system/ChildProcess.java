@@ -3,6 +3,7 @@ package io.github.skywalker.examples.benchmark.system;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.OutputStreamWriter;
@@ -16,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A child process that answers each line with a line. It exits when its standard input ends. */
-public final class ChildProcess implements AutoCloseable {
+public final class ChildProcess implements Closeable {
 
   /** The first line that the process prints. */
   public static final String READY = "ready";

@@ -38,7 +38,8 @@ public final class Endpoints {
   }
 
   /** Makes the first endpoint the leader of a system with one group. */
-  static void moveLeaderToFirst(List<Endpoint> endpoints, Duration limit) throws IOException {
+  public static void moveLeaderToFirst(List<Endpoint> endpoints, Duration limit)
+      throws IOException {
     long begun = System.nanoTime();
     int leader = awaitLeaders(endpoints, 1, limit)[0];
     while (leader != 0) {

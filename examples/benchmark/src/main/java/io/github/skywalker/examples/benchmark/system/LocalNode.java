@@ -62,13 +62,26 @@ public final class LocalNode implements Endpoint, Target {
       Path directory,
       UnaryOperator<GroupOptions.Builder> groupOptions)
       throws IOException {
+    this(NodeOptions.builder().self(self), members, work, directory, groupOptions);
+  }
+
+  /**
+   * Starts the node with other options for itself and its groups.
+   *
+   * @param options has at least the node's own member
+   */
+  public LocalNode(
+      NodeOptions.Builder options,
+      List<Member> members,
+      Workload work,
+      Path directory,
+      UnaryOperator<GroupOptions.Builder> groupOptions)
+      throws IOException {
     this.machines = new ArrayList<>();
-    NodeOptions.Builder options =
-        NodeOptions.builder()
-            .self(self)
-            .dataDirectory(directory)
-            .clusterName("benchmark")
-            .storage(NodeOptions.Storage.valueOf(work.storage().name()));
+    options
+        .dataDirectory(directory)
+        .clusterName("benchmark")
+        .storage(NodeOptions.Storage.valueOf(work.storage().name()));
     Membership membership = Membership.founding(members);
     for (int group = 0; group < work.groups(); group++) {
       CountingMachine machine = new CountingMachine();

@@ -25,17 +25,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeProcess {
 
-  private final SystemUnderTest system;
+  private final NodeStarter system;
   private final ProcessCpu cpu = new ProcessCpu();
   private final Allocation allocation = new Allocation();
   private @Nullable Endpoint node;
 
-  private NodeProcess(SystemUnderTest system) {
+  private NodeProcess(NodeStarter system) {
     this.system = system;
   }
 
-  public static void serve(SystemUnderTest system, InputStream in, PrintStream out)
-      throws IOException {
+  public static void serve(NodeStarter system, InputStream in, PrintStream out) throws IOException {
     NodeProcess process = new NodeProcess(system);
     BufferedReader lines = new BufferedReader(new InputStreamReader(in, UTF_8));
     out.println(ChildProcess.READY);

@@ -7,6 +7,7 @@ import io.github.skywalker.examples.benchmark.load.Workload;
 import io.github.skywalker.examples.benchmark.load.WorkloadOptions;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -15,13 +16,16 @@ import java.util.stream.Stream;
 /** A node in a child process, which receives and answers lines. */
 public final class RemoteNode implements Endpoint {
 
+  /** The longest wait for the open operations at the end of a load. */
+  private static final Duration LONGEST_FINISH = Duration.ofMinutes(5);
+
   private final ChildProcess child;
 
   private RemoteNode(ChildProcess child) {
     this.child = child;
   }
 
-  /** Starts a node in a process that has none; see {@link SystemUnderTest#startNode}. */
+  /** Starts a node in a process that has none; see {@link NodeStarter#startNode}. */
   public static RemoteNode open(
       ChildProcess child, int id, List<String> addresses, Workload work, Path directory)
       throws IOException {
@@ -63,7 +67,7 @@ public final class RemoteNode implements Endpoint {
 
   @Override
   public LoadTotals finish() throws IOException {
-    String[] parts = child.ask("finish").split(";", -1);
+    String[] parts = child.ask("finish", LONGEST_FINISH).split(";", -1);
     return new LoadTotals(longs(parts[0]), longs(parts[1]));
   }
 

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A replicated system that can be measured. */
-public interface SystemUnderTest {
+public interface SystemUnderTest extends NodeStarter {
 
   /** The number of nodes. Their IDs begin with 1. */
   int NODES = 3;
@@ -15,17 +15,8 @@ public interface SystemUnderTest {
   /** Returns the name of the system in the results. */
   String name();
 
-  /** Finds free addresses on loopback. Returns one word for each node, in the system's notation. */
+  /** Finds free addresses on loopback. Returns them as {@link #startNode} expects them. */
   List<String> addresses();
-
-  /**
-   * Starts one node.
-   *
-   * @param addresses a result of {@link #addresses}
-   * @param directory the directory of this node only
-   */
-  Endpoint startNode(int id, List<String> addresses, Workload work, Path directory)
-      throws IOException;
 
   /**
    * Starts all nodes.

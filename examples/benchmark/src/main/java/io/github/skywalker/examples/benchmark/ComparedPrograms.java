@@ -11,8 +11,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options for the processes of stores that are compared. */
-final class StorePrograms {
+/** The options for the processes of systems that are compared. */
+final class ComparedPrograms {
+
+  /** The name of the library among the systems. */
+  static final String LIBRARY = "skywalker";
+
+  /** The system property that names the program of etcd. */
+  static final String ETCD = "benchmark.etcd";
+
   @Option(
       names = "--data",
       paramLabel = "DIR",
@@ -37,9 +44,9 @@ final class StorePrograms {
 
   @Option(
       names = "--peer",
-      paramLabel = "STORE",
+      paramLabel = "SYSTEM",
       split = ",",
-      description = "other stores: etcd; for compare also rheakv")
+      description = "other systems: etcd; for store compare also rheakv; for sites also sofajraft")
   private @Nullable List<String> peers;
 
   @Option(
@@ -49,18 +56,18 @@ final class StorePrograms {
   private @Nullable String peerClassPath;
 
   /**
-   * Returns the command that starts each store, by its name. The library comes first.
+   * Returns the command that starts each system, by its name. The library comes first.
    *
    * @param own the main class for the library
-   * @param known the main classes in the module {@code peers}, by the names of their stores
+   * @param known the main classes in the module {@code peers}, by the names of their systems
    */
   Map<String, List<String>> commands(Class<?> own, Map<String, String> known) {
     List<String> options = new ArrayList<>(List.of(javaOptions.split(" ", -1)));
     options.removeIf(String::isEmpty);
-    options.add("--add-opens=java.base/java.lang=ALL-UNNAMED"); // for the serializer of RheaKV
-    options.add("-D" + StoreCommand.ETCD + "=" + etcd);
+    options.add("--add-opens=java.base/java.lang=ALL-UNNAMED"); // for the serializer of SOFAJRaft
+    options.add("-D" + ETCD + "=" + etcd);
     Map<String, List<String>> programs = new LinkedHashMap<>();
-    programs.put("skywalker", program(ChildProcess.java(), options, own.getName()));
+    programs.put(LIBRARY, program(ChildProcess.java(), options, own.getName()));
     for (String peer : peers == null ? List.<String>of() : peers) {
       String main = known.get(peer);
       if (main == null) {
