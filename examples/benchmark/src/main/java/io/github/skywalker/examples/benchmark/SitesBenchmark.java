@@ -69,7 +69,7 @@ final class SitesBenchmark implements Closeable {
     progress.printf("%s, %s%n", system, layout);
     Path directory = Files.createTempDirectory(work.data(), "sites-");
     try (SiteCluster cluster = new SiteCluster(layout.roundTrip(), work)) {
-      Histogram link = cluster.measureLink();
+      Histogram link = cluster.calibrateLink();
       cluster.startNodes(processes(layout.members()), directory);
       Map<Call, List<Measurement>> calls = new EnumMap<>(Call.class);
       for (Call call : Call.values()) {

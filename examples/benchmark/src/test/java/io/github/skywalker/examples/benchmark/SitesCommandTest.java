@@ -50,9 +50,10 @@ final class SitesCommandTest {
 
     List<String> rows = out.toString().lines().filter(row -> row.contains("skywalker")).toList();
     assertEquals(5, rows.size(), out::toString);
+    // The calibration of the relay takes at most 1 ms off the round trip.
     for (String row : rows.subList(0, 4)) {
       String millis = row.split(" \\| ", -1)[5];
-      assertTrue(Double.parseDouble(millis.substring(0, millis.indexOf(','))) >= 20, row);
+      assertTrue(Double.parseDouble(millis.substring(0, millis.indexOf(','))) >= 19, row);
     }
     try (Stream<Path> files = Files.list(data)) {
       assertEquals(List.of(), files.toList());

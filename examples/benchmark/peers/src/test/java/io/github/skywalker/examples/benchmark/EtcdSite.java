@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The program of one site with a member of etcd and its client, for {@code benchmark sites}. */
 final class EtcdSite implements Endpoint, Target {
@@ -44,6 +45,7 @@ final class EtcdSite implements Endpoint, Target {
   private final String firstName;
   private final EtcdServer server;
   private final GrpcConnection client;
+  private final AtomicBoolean hasFailed = new AtomicBoolean();
   private Generator generator;
 
   private EtcdSite(int id, List<Site> sites, Path directory) throws IOException {
@@ -87,7 +89,7 @@ final class EtcdSite implements Endpoint, Target {
     var unused =
         client
             .call("/etcdserverpb.KV/Put", put)
-            .whenComplete((answer, failed) -> done.done(failed == null ? Fate.DONE : Fate.UNKNOWN));
+            .whenComplete((answer, failed) -> done.done(fate(failed, Fate.UNKNOWN)));
   }
 
   @Override
@@ -95,7 +97,18 @@ final class EtcdSite implements Endpoint, Target {
     var unused =
         client
             .call("/etcdserverpb.KV/Range", READ)
-            .whenComplete((answer, failed) -> done.done(failed == null ? Fate.DONE : Fate.NEVER));
+            .whenComplete((answer, failed) -> done.done(fate(failed, Fate.NEVER)));
+  }
+
+  /** Prints the first failure of a load. The generator counts all of them. */
+  private Fate fate(Throwable failure, Fate ifFailed) {
+    if (failure == null) {
+      return Fate.DONE;
+    }
+    if (!hasFailed.getAndSet(true)) {
+      System.err.println("A call of etcd has failed: " + failure);
+    }
+    return ifFailed;
   }
 
   @Override
@@ -116,6 +129,7 @@ final class EtcdSite implements Endpoint, Target {
 
   @Override
   public void begin(Load load) {
+    hasFailed.set(false);
     generator = new Generator(this, load);
     generator.begin();
   }

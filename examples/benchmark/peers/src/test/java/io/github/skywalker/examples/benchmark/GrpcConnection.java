@@ -9,8 +9,10 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.http2.DefaultHttp2DataFrame;
@@ -43,6 +45,13 @@ final class GrpcConnection implements Closeable {
   /** Large enough that flow control does not slow the server. */
   private static final int WINDOW_BYTES = 16 << 20;
 
+  /**
+   * With Netty's default marks, etcd resets the connection when thousands of calls start at once.
+   * The callers bound the buffered bytes instead.
+   */
+  private static final WriteBufferWaterMark ALWAYS_WRITABLE =
+      new WriteBufferWaterMark(Integer.MAX_VALUE, Integer.MAX_VALUE);
+
   private final EventLoopGroup loop = new NioEventLoopGroup(1);
   private final Channel connection;
 
@@ -51,6 +60,7 @@ final class GrpcConnection implements Closeable {
         new Bootstrap()
             .group(loop)
             .channel(NioSocketChannel.class)
+            .option(ChannelOption.WRITE_BUFFER_WATER_MARK, ALWAYS_WRITABLE)
             .handler(
                 new ChannelInitializer<Channel>() {
                   @Override
@@ -121,6 +131,13 @@ final class GrpcConnection implements Closeable {
 
     @Override
     public void channelActive(ChannelHandlerContext stream) {
+      ChannelFutureListener failIfUnsent =
+          written -> {
+            if (!written.isSuccess()) {
+              ended.completeExceptionally(written.cause());
+              stream.close();
+            }
+          };
       stream
           .write(
               new DefaultHttp2HeadersFrame(
@@ -130,12 +147,10 @@ final class GrpcConnection implements Closeable {
                       .authority(HOST)
                       .path(path)
                       .add("content-type", "application/grpc")))
-          .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+          .addListener(failIfUnsent);
       ByteBuf body = stream.alloc().buffer(PREFIX_BYTES + request.size());
       body.writeBoolean(false).writeInt(request.size()).writeBytes(request.toByteArray());
-      stream
-          .writeAndFlush(new DefaultHttp2DataFrame(body, isUnary))
-          .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+      stream.writeAndFlush(new DefaultHttp2DataFrame(body, isUnary)).addListener(failIfUnsent);
     }
 
     @Override

@@ -23,7 +23,6 @@ final class DelayLine {
 
   private record Chunk(Pipe pipe, ByteBuffer bytes, long dueNanos) {}
 
-  private final long delayNanos;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
@@ -33,11 +32,18 @@ final class DelayLine {
   /** Guarded by {@code lock}. */
   private boolean stopped;
 
+  private volatile long delayNanos;
+
   /** The pipes with bytes that are due. Thread: the writer. */
   private final Set<Pipe> unwritten = new LinkedHashSet<>();
 
   DelayLine(Duration delay) {
     this.delayNanos = delay.toNanos();
+  }
+
+  /** Changes the delay of later bytes. They never pass earlier ones. Thread: any. */
+  void setDelay(Duration delay) {
+    delayNanos = delay.toNanos();
   }
 
   /** Starts the delay of some bytes. An empty buffer ends the pipe. Thread: any. */

@@ -17,6 +17,9 @@ public record Measurement(
 
   static final double NANOS_PER_MILLI = 1e6;
 
+  /** The share of the offered calls that a system must answer to count as keeping up. */
+  private static final double LEAST_SHARE = 0.9;
+
   double perSecond() {
     return latencies.getTotalCount() / seconds;
   }
@@ -41,6 +44,13 @@ public record Measurement(
   String flaws() {
     return (failures == 0 ? "" : " (" + failures + " failed)")
         + (masterStayed ? "" : " (the master changed)");
+  }
+
+  /** Like {@link #flaws()}, and also names a rate of answers that is far below the offered one. */
+  String flaws(long offeredRate) {
+    boolean keptUp = latencies.getTotalCount() + 1 >= LEAST_SHARE * offeredRate * seconds;
+    return flaws()
+        + (keptUp ? "" : String.format(Locale.ROOT, " (only %,.0f a second)", perSecond()));
   }
 
   @Override

@@ -12,6 +12,8 @@ import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -25,6 +27,10 @@ final class Relay implements Closeable {
 
   private static final int READ_BYTES = 256 << 10;
 
+  /** A larger overhead comes from a busy machine, and does not last. */
+  private static final Duration LARGEST_CORRECTION = Duration.ofMillis(1);
+
+  private final Duration roundTrip;
   private final Selector selector = Selector.open();
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(READ_BYTES);
   private final DelayLine delayed;
@@ -33,6 +39,7 @@ final class Relay implements Closeable {
   private volatile boolean closing;
 
   Relay(Duration roundTrip) throws IOException {
+    this.roundTrip = roundTrip;
     delayed = new DelayLine(roundTrip.dividedBy(2));
     reader = start("relay-reader", this::readUntilClosed);
     writer = start("relay-writer", delayed::writeUntilStopped);
@@ -64,6 +71,18 @@ final class Relay implements Closeable {
     }
     selector.wakeup();
     return server.getLocalAddress();
+  }
+
+  /**
+   * Shortens the delay by the time that timers, wake-ups and system calls add to it.
+   *
+   * @param measured the shortest round trip that was measured without a correction
+   */
+  void correct(Duration measured) {
+    Duration correction =
+        Collections.min(
+            List.of(measured.minus(roundTrip), LARGEST_CORRECTION, roundTrip.dividedBy(2)));
+    delayed.setDelay(roundTrip.minus(correction).dividedBy(2));
   }
 
   private void readUntilClosed() {

@@ -46,9 +46,11 @@ public final class SiteCluster implements Closeable {
     this.probe = new LinkProbe(relay);
   }
 
-  /** Returns round trips through the relay, in nanoseconds. */
-  public Histogram measureLink() throws IOException {
-    return probe.measure(work.duration().dividedBy(3));
+  /** Corrects the delay of the relay. Returns its round trips afterwards, in nanoseconds. */
+  public Histogram calibrateLink() throws IOException {
+    Duration time = work.duration().dividedBy(4);
+    relay.correct(Duration.ofNanos(probe.measure(time).getMinValue()));
+    return probe.measure(time);
   }
 
   /** Starts one node in each process. */
@@ -86,15 +88,14 @@ public final class SiteCluster implements Closeable {
             Workload.Consistency.LINEARIZABLE,
             rate));
     Waiting.sleep(work.warmup());
-    Measurement measurement = sample(node, call);
-    answers = answers.plus(node.finish());
+    Measurement measurement = measureAndFinish(node, call);
     // Also waits for lagging replicas, whose work would disturb the next load.
     Endpoints.check(nodes, answers, LONGEST_LAG);
     return measurement;
   }
 
   /** Measures a running load for one duration, or for several if no call succeeds in the first. */
-  private Measurement sample(Endpoint node, Call call) throws IOException {
+  private Measurement measureAndFinish(Endpoint node, Call call) throws IOException {
     Histogram latencies = new Histogram(Sample.DIGITS);
     Histogram link = new Histogram(Sample.DIGITS);
     long failures = 0;
@@ -109,6 +110,7 @@ public final class SiteCluster implements Closeable {
       latencies.add(call.isRead() ? sample.reads() : sample.proposals());
       failures += sample.errors();
     } while (latencies.getTotalCount() == 0 && nanos < LONGEST_SILENCE.toNanos());
+    answers = answers.plus(node.finish());
     boolean masterStayed = !nodes.get(0).ledGroups().isEmpty();
     return new Measurement(latencies, failures, nanos / NANOS_PER_SECOND, link, masterStayed);
   }

@@ -73,14 +73,14 @@ public final class SitesReport {
     }
   }
 
-  private static void printRow(
-      PrintWriter out, Entry entry, Call call, List<Measurement> measurements) {
+  private void printRow(PrintWriter out, Entry entry, Call call, List<Measurement> measurements) {
     out.printf("%s %s |", layoutCells(entry), call);
-    for (Measurement each : measurements) {
+    for (int i = 0; i < rates.size(); i++) {
+      Measurement each = measurements.get(i);
       out.printf(
           " %s%s | %s |",
           each.percentiles(entry.roundTripNanos()),
-          each.flaws(),
+          each.flaws(rates.get(i)),
           each.percentiles(NANOS_PER_MILLI));
     }
     out.println();

@@ -29,6 +29,18 @@ final class RelayTest {
   }
 
   @Test
+  void aCalibrationOnABusyMachineTakesAtMostOneMillisecondOff() throws IOException {
+    try (Relay relay = new Relay(ROUND_TRIP);
+        LinkProbe probe = new LinkProbe(relay)) {
+      relay.correct(ROUND_TRIP.multipliedBy(2));
+
+      long shortest = probe.measure(Duration.ofMillis(100)).getValueAtPercentile(1);
+
+      assertTrue(shortest >= ROUND_TRIP.minusMillis(1).toNanos(), shortest + " ns");
+    }
+  }
+
+  @Test
   void aReceiverThatDoesNotReadStopsNobodyAndLaterGetsAllBytesAndTheEnd() throws IOException {
     byte[] moreThanSocketsHold = new byte[16 << 20];
     new Random(1).nextBytes(moreThanSocketsHold);

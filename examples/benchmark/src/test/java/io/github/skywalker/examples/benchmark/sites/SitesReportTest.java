@@ -42,7 +42,7 @@ final class SitesReportTest {
     assertEquals(
         List.of(
             "| 3 | 30 | skywalker | proposal at the master | 1.10, 2.00 | 44.00, 80.00 |"
-                + " no answer (7 failed) | no answer |",
+                + " no answer (7 failed) (only 0 a second) | no answer |",
             "| 3 | 30 | skywalker | 40.00, 40.00 | 150,000 (the master changed) | 0.75 |"),
         out.toString().lines().filter(line -> line.contains("skywalker")).toList());
   }
