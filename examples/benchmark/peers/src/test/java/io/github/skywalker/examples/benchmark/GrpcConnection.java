@@ -135,7 +135,7 @@ final class GrpcConnection implements Closeable {
           written -> {
             if (!written.isSuccess()) {
               ended.completeExceptionally(written.cause());
-              stream.close();
+              var unused = stream.close();
             }
           };
       stream

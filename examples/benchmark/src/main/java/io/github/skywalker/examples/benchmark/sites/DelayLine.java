@@ -87,24 +87,21 @@ final class DelayLine {
     }
   }
 
-  /** Waits at most once, and passes the due chunks to their pipes. Returns false after a stop. */
+  /** Waits for due chunks or a retry. Passes the chunks to their pipes; false after a stop. */
   private boolean awaitDueChunks() throws InterruptedException {
     lock.lock();
     try {
-      if (stopped) {
-        return false;
-      }
-      long longest = unwritten.isEmpty() ? Long.MAX_VALUE : RETRY_NANOS;
-      long wait = Math.min(longest, nanosUntilDue());
-      if (wait > 0) {
-        var unused = changed.awaitNanos(wait);
+      long untilRetry = unwritten.isEmpty() ? Long.MAX_VALUE : RETRY_NANOS;
+      while (!stopped && untilRetry > 0 && nanosUntilDue() > 0) {
+        long wait = Math.min(untilRetry, nanosUntilDue());
+        untilRetry -= wait - changed.awaitNanos(wait);
       }
       while (nanosUntilDue() <= 0) {
         Chunk chunk = chunks.remove();
         chunk.pipe().add(chunk.bytes());
         unwritten.add(chunk.pipe());
       }
-      return true;
+      return !stopped;
     } finally {
       lock.unlock();
     }

@@ -22,7 +22,7 @@ final class LinkProbe implements Closeable {
   private final Socket far;
 
   LinkProbe(Relay relay) throws IOException {
-    InetSocketAddress anyPort = new InetSocketAddress(Site.HOST, 0);
+    InetSocketAddress anyPort = Site.address(0);
     try (ServerSocket server = new ServerSocket()) {
       server.bind(anyPort);
       server.setSoTimeout(TIMEOUT_MILLIS);

@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.benchmark.sites;
 
 import io.github.skywalker.examples.benchmark.system.FreePorts;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -15,7 +16,7 @@ import java.util.stream.IntStream;
 public record Site(int relayPort, int nodePort, int clientPort) {
 
   /** The host of all ports. */
-  public static final String HOST = "127.0.0.1";
+  public static final String HOST = InetAddress.getLoopbackAddress().getHostAddress();
 
   private static final int PORTS = 3;
 
@@ -38,12 +39,17 @@ public record Site(int relayPort, int nodePort, int clientPort) {
         Integer.parseInt(ports[0]), Integer.parseInt(ports[1]), Integer.parseInt(ports[2]));
   }
 
+  /** Returns an address on {@link #HOST}. */
+  static InetSocketAddress address(int port) {
+    return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+  }
+
   InetSocketAddress relayAddress() {
-    return new InetSocketAddress(HOST, relayPort);
+    return address(relayPort);
   }
 
   InetSocketAddress nodeAddress() {
-    return new InetSocketAddress(HOST, nodePort);
+    return address(nodePort);
   }
 
   @Override

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class RelayTest {
-  private static final InetSocketAddress ANY_PORT = new InetSocketAddress(Site.HOST, 0);
+  private static final InetSocketAddress ANY_PORT = Site.address(0);
   private static final Duration ROUND_TRIP = Duration.ofMillis(20);
 
   @Test
