@@ -3,7 +3,6 @@ package io.github.skywalker.examples.ledger;
 import static io.github.skywalker.examples.ledger.TextFormat.CODECS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Longs;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.FeedOptions;
@@ -158,9 +157,8 @@ final class Ledger extends RocksMachine<Change, Question, List<Balance>> {
     require(sum >= 0, "the account " + account + " has only " + before.amount());
     require(
         sum + outgoing <= MAX_AMOUNT, "the balance of " + account + " would exceed " + MAX_AMOUNT);
-    byte[] value = Longs.toByteArray(sum);
-    state.put(
-        key(account), outgoing == 0 ? value : Bytes.concat(value, Longs.toByteArray(outgoing)));
+    byte[] row = ByteBuffer.allocate(2 * Long.BYTES).putLong(sum).putLong(outgoing).array();
+    state.put(key(account), outgoing == 0 ? Longs.toByteArray(sum) : row);
     return new Balance(account, sum, outgoing);
   }
 

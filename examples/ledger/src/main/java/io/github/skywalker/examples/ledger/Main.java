@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -90,9 +91,8 @@ final class Main {
       @Parameters(index = "2", paramLabel = "TO") String to,
       @Parameters(index = "3", paramLabel = "AMOUNT") long amount)
       throws IOException {
-    ProposeOptions how =
-        ProposeOptions.DEFAULT.withRequiredVersion(to.contains("/") ? Ledger.FEED_VERSION : 0);
-    return propose(tenant, new Change.Transfer(from, to, amount), how);
+    int version = to.contains("/") ? Ledger.FEED_VERSION : 0;
+    return propose(tenant, new Change.Transfer(from, to, amount), version);
   }
 
   @Command(
@@ -104,8 +104,7 @@ final class Main {
       @Parameters(index = "1", paramLabel = "FROM") String from,
       @Parameters(index = "2", paramLabel = "AMOUNT") long amount)
       throws IOException {
-    ProposeOptions how = ProposeOptions.DEFAULT.withRequiredVersion(Ledger.SPLIT_VERSION);
-    return propose(tenant, new Change.Split(from, amount), how);
+    return propose(tenant, new Change.Split(from, amount), Ledger.SPLIT_VERSION);
   }
 
   @Command(mixinStandardHelpOptions = true, description = "Prints one balance, or all of a tenant.")
@@ -113,43 +112,35 @@ final class Main {
       @Mixin Tenant tenant,
       @Parameters(index = "1", paramLabel = "ACCOUNT", defaultValue = "") String account)
       throws IOException {
-    try (Client client = Client.connect(tenant.nodes)) {
-      RemoteGroup group = client.group(tenant.name);
-      if (account.isEmpty()) {
-        printAll(group);
-      } else {
-        print(ask(group, new Question.One(account)));
-      }
-      return 0;
-    } catch (RefusedException refusal) {
-      return fail(REFUSED, TextFormat.REFUSED + refusal.getMessage());
-    } catch (CompletionException failed) {
-      return fail(REFUSED, "No balance: " + Objects.requireNonNull(failed.getCause()).getMessage());
-    }
+    return read(tenant, "No balance: ", client -> printNow(client.group(tenant.name), account));
   }
 
-  @Command(
-      mixinStandardHelpOptions = true,
-      description = "Prints one balance or all, and then each change.")
+  @Command(mixinStandardHelpOptions = true, description = "Prints balances, and then each change.")
   int watch(
       @Mixin Tenant tenant,
       @Parameters(index = "1", paramLabel = "ACCOUNT", defaultValue = "") String account)
       throws IOException {
+    return read(
+        tenant, "Cannot watch: ", client -> follow(client.feeds().group(tenant.name), account));
+  }
+
+  private int read(Tenant tenant, String failure, Consumer<Client> reader) throws IOException {
     try (Client client = Client.connect(tenant.nodes)) {
-      GroupFeed feed = client.feeds().group(tenant.name);
-      Question question = account.isEmpty() ? new Question.All() : new Question.One(account);
-      GroupFeed.Answer now =
-          feed.query(CODECS.query(question), ReadConsistency.LINEARIZABLE).join();
-      print(CODECS.result(now.value()));
-      Feed changes = feed.after(now.position()).withPrefix(account.getBytes(UTF_8));
-      changes.listen(event -> printEvent(event, account)).ended().join();
+      reader.accept(client);
       return 0;
     } catch (RefusedException refusal) {
       return fail(REFUSED, TextFormat.REFUSED + refusal.getMessage());
     } catch (CompletionException failed) {
-      return fail(
-          REFUSED, "Cannot watch: " + Objects.requireNonNull(failed.getCause()).getMessage());
+      return fail(REFUSED, failure + Objects.requireNonNull(failed.getCause()).getMessage());
     }
+  }
+
+  private void follow(GroupFeed feed, String account) {
+    Question question = account.isEmpty() ? new Question.All() : new Question.One(account);
+    GroupFeed.Answer now = feed.query(CODECS.query(question), ReadConsistency.LINEARIZABLE).join();
+    print(CODECS.result(now.value()));
+    Feed changes = feed.after(now.position()).withPrefix(account.getBytes(UTF_8));
+    changes.listen(event -> printEvent(event, account)).ended().join();
   }
 
   private void printEvent(FeedEvent event, String account) throws IOException {
@@ -161,7 +152,11 @@ final class Main {
     }
   }
 
-  private void printAll(RemoteGroup group) {
+  private void printNow(RemoteGroup group, String account) {
+    if (!account.isEmpty()) {
+      print(ask(group, new Question.One(account)));
+      return;
+    }
     try {
       print(ask(group, new Question.All()));
     } catch (RefusedException tooMany) {
@@ -181,10 +176,11 @@ final class Main {
   }
 
   private int propose(Tenant tenant, Change command) throws IOException {
-    return propose(tenant, command, ProposeOptions.DEFAULT);
+    return propose(tenant, command, 0);
   }
 
-  private int propose(Tenant tenant, Change command, ProposeOptions how) throws IOException {
+  private int propose(Tenant tenant, Change command, int version) throws IOException {
+    ProposeOptions how = ProposeOptions.DEFAULT.withRequiredVersion(version);
     try (Client client = Client.connect(tenant.nodes)) {
       ProposeResult result = client.group(tenant.name).propose(CODECS.command(command), how).join();
       if (result.output() instanceof byte[] output) {

@@ -102,14 +102,12 @@ final class TextFormat {
   }
 
   private static List<Balance> readBalances(String text) {
-    return text.lines()
-        .map(line -> line.split(" ", 4))
-        .map(
-            words ->
-                new Balance(
-                    words[0],
-                    Long.parseLong(words[1]),
-                    words.length > 2 ? Long.parseLong(words[3]) : 0))
-        .toList();
+    return text.lines().map(TextFormat::readLine).toList();
+  }
+
+  private static Balance readLine(String line) {
+    String[] words = line.split(" ", 4);
+    long outgoing = words.length > 2 ? Long.parseLong(words[3]) : 0;
+    return new Balance(words[0], Long.parseLong(words[1]), outgoing);
   }
 }
