@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.io.Closer;
+import io.github.skywalker.examples.journey.keyspace.SlotPlan;
 import io.github.skywalker.examples.journey.server.Conditions;
 import io.github.skywalker.examples.journey.server.RawClient;
 import io.github.skywalker.examples.service.net.Addresses;
@@ -17,6 +18,8 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,7 +53,10 @@ class JoinedUpgradeTest {
     closer.close();
   }
 
-  /** Only one server holds the group, and each version has that role once. */
+  /**
+   * First, only one server holds the group, and each release has that role once. Then both hold it,
+   * and each release is master once.
+   */
   @Test
   void eachEventArrivesOnceBeforeDuringAndAfterTheFinalization() throws Exception {
     for (int server = 0; server < 2; server++) {
@@ -65,6 +71,10 @@ class JoinedUpgradeTest {
     start(1, Releases.jar());
     connectClients();
     causeEvents();
+
+    operate("SET-REPLICAS " + SlotPlan.FIRST_NAME + " 2");
+    Conditions.await("two replicas", () -> placement().contains(" voting=2 "));
+    causeEventsWithEachMaster();
 
     start(1, Jvm.CLASS_PATH);
     connectClients();
@@ -83,8 +93,33 @@ class JoinedUpgradeTest {
           return (operator.call("JOURNEY VERSIONS") + other.call("JOURNEY VERSIONS"))
               .contains("groupVersion=1");
         });
-    causeEvents();
-    causeEvents();
+    causeEventsWithEachMaster();
+  }
+
+  private String operate(String command) throws IOException {
+    String reply = writer.call("JOURNEY " + command);
+    assertFalse(reply.startsWith("-"), reply);
+    return reply;
+  }
+
+  private String placement() throws IOException {
+    return operate("PLACEMENT " + SlotPlan.FIRST_NAME);
+  }
+
+  private static String field(String name, String reply) {
+    Matcher found = Pattern.compile(" " + name + "=(\\d+)").matcher(reply);
+    assertTrue(found.find(), reply);
+    return found.group(1);
+  }
+
+  private void causeEventsWithEachMaster() throws Exception {
+    String group = field("group", placement());
+    for (int server = 1; server >= 0; server--) {
+      String node = field("node", connect(server).call("JOURNEY NODE"));
+      String transfer = "JOURNEY TRANSFER " + group + " " + node;
+      Conditions.await("master " + server, () -> writer.call(transfer).contains("status=OK"));
+      causeEvents();
+    }
   }
 
   private void start(int server, String classPath) throws Exception {
