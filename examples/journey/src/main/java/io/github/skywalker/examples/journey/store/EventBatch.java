@@ -51,25 +51,13 @@ public record EventBatch(long upTo, boolean isComplete, List<Event> events) {
 
   /** Emits the batches of an instance that has reached a position. */
   static void emit(InstanceEvents.Sorted events, long upTo, Effects to) {
-    of(EventTopic.MESSAGES, events.messages(), upTo).emitUnlessEmpty(EventTopic.MESSAGES, to);
-    of(EventTopic.READY_KEYS, events.keys(), upTo).emitUnlessEmpty(EventTopic.READY_KEYS, to);
-    // Also without a change, because tracked reads wait until the events reach their position.
-    of(EventTopic.CHANGED_KEYS, events.keys(), upTo).emit(EventTopic.CHANGED_KEYS, to);
-  }
-
-  private static EventBatch of(EventTopic topic, InstanceEvents.Sort sort, long upTo) {
-    List<Event> selected = new ArrayList<>();
-    for (Event event : sort.events()) {
-      if (topic.includes(event.kind())) {
-        selected.add(event);
+    for (EventTopic topic : EventTopic.values()) {
+      InstanceEvents.Sort sort = topic == EventTopic.MESSAGES ? events.messages() : events.keys();
+      List<Event> own = sort.events().stream().filter(each -> topic.includes(each.kind())).toList();
+      // Tracked reads wait until the changed keys reach their position, also without a change.
+      if (!own.isEmpty() || !sort.isComplete() || topic == EventTopic.CHANGED_KEYS) {
+        new EventBatch(upTo, sort.isComplete(), own).emit(topic, to);
       }
-    }
-    return new EventBatch(upTo, sort.isComplete(), selected);
-  }
-
-  private void emitUnlessEmpty(EventTopic topic, Effects to) {
-    if (!events.isEmpty() || !isComplete) {
-      emit(topic, to);
     }
   }
 

@@ -3,21 +3,23 @@ package io.github.skywalker.examples.journey.store;
 import com.google.common.io.ByteArrayDataInput;
 import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.io.ByteStreams;
+import io.github.skywalker.api.FeedPosition;
+import io.github.skywalker.api.GroupFeed;
 import io.github.skywalker.examples.journey.keyspace.GroupFacts;
 import io.github.skywalker.examples.journey.keyspace.SlotState;
 import java.io.ByteArrayInputStream;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer of a managed group to the question that each server asks periodically.
+ * The answer of a managed group to a server that asks for its status.
  *
  * @param instance the last instance that the replica has executed
  * @param slots null if the server knows this state, or the group has no plan yet
  * @param position the position after that instance; the events can end earlier
  * @param lastMessage no instance between this position and {@code position} has published a message
+ * @param endOfFeed the same moment as {@code position} in the feed of the group
  */
 public record ReplicaStatus(
     long instance,
@@ -25,7 +27,8 @@ public record ReplicaStatus(
     @Nullable SlotState slots,
     GroupEvents events,
     long position,
-    long lastMessage) {
+    long lastMessage,
+    FeedPosition endOfFeed) {
 
   static final byte FORMAT = 'S';
 
@@ -71,27 +74,22 @@ public record ReplicaStatus(
     return out.toByteArray();
   }
 
-  public static ReplicaStatus decode(byte[] answer) {
-    ByteArrayInputStream rest = new ByteArrayInputStream(answer);
+  public static ReplicaStatus decode(GroupFeed.Answer answer) {
+    ByteArrayInputStream rest = new ByteArrayInputStream(answer.value());
     ByteArrayDataInput in = ByteStreams.newDataInput(rest);
     long instance = in.readLong();
     GroupFacts facts = GroupFacts.read(in);
     SlotState slots = Encoding.readState(in);
     GroupEvents events = GroupEvents.read(in);
-    // The answer of release 0.3.0 ends here.
-    return rest.available() == 0
-        ? new ReplicaStatus(instance, facts, slots, events, events.upTo(), events.upTo())
-        : new ReplicaStatus(instance, facts, slots, events, in.readLong(), in.readLong());
+    boolean hasEnded = rest.available() == 0; // The answer of release 0.3.0 ends here.
+    long position = hasEnded ? events.upTo() : in.readLong();
+    long lastMessage = hasEnded ? position : in.readLong();
+    return new ReplicaStatus(
+        instance, facts, slots, events, position, lastMessage, answer.position());
   }
 
   /** Whether the group has begun to emit its events. */
   public boolean hasFeed() {
     return facts.notes().containsKey(FEED_NOTE);
-  }
-
-  /** Returns this status without the memory of its events. */
-  public ReplicaStatus withoutEvents() {
-    return new ReplicaStatus(
-        instance, facts, null, new GroupEvents(List.of(), 0, 0, 0), position, lastMessage);
   }
 }

@@ -25,6 +25,7 @@ public final class JoinedServers implements AutoCloseable {
   private final int groups;
   private final ClientOptions clientOptions;
   private final JoinOptions join;
+  private final Server.NodeStarter starter;
   private final List<Address> addresses = new ArrayList<>();
   private final List<Integer> clientPorts = new ArrayList<>();
   private final SortedMap<Integer, Server> running = new TreeMap<>();
@@ -32,6 +33,13 @@ public final class JoinedServers implements AutoCloseable {
   /** Starts the founders, which are the servers from 0. */
   public JoinedServers(Path directory, int founders, int groups, boolean redirects)
       throws IOException {
+    this(directory, founders, groups, redirects, PaxosNode::start);
+  }
+
+  JoinedServers(
+      Path directory, int founders, int groups, boolean redirects, Server.NodeStarter starter)
+      throws IOException {
+    this.starter = starter;
     ClientOptions usual = ClientOptions.DEFAULT;
     this.directory = directory;
     this.groups = groups;
@@ -72,7 +80,7 @@ public final class JoinedServers implements AutoCloseable {
             groups,
             clientPorts.get(server),
             Duration.ofSeconds(2));
-    running.put(server, Server.join(options, join, clientOptions, PaxosNode::start));
+    running.put(server, Server.join(options, join, clientOptions, starter));
   }
 
   public void stop(int server) throws IOException {

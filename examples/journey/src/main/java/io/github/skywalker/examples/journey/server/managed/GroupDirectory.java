@@ -11,7 +11,7 @@ import io.github.skywalker.examples.journey.keyspace.GroupFacts;
 import io.github.skywalker.examples.journey.keyspace.SlotPlan;
 import io.github.skywalker.examples.journey.keyspace.SlotState;
 import io.github.skywalker.examples.journey.keyspace.Usage;
-import io.github.skywalker.examples.journey.store.ReplicaStatus;
+import io.github.skywalker.examples.journey.store.EventTopic;
 import io.github.skywalker.examples.journey.store.Store;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.ArrayList;
@@ -38,6 +38,15 @@ public final class GroupDirectory implements AutoCloseable {
   private static final long TICK_MILLIS = 10;
   private static final long START_SECONDS = 15;
   private static final long LAYOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** The least time between two questions for the status of a group that executes commands. */
+  private static final long STATUS_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  /** That time grows by one step for each multiple of this many groups, except for group 0. */
+  private static final int FEW_GROUPS = 16;
+
+  /** How long a group can be without a majority before tracking clients empty their caches. */
+  private static final long TRACKING_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** How long a group can be without a majority before its commands are refused. */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -89,13 +98,21 @@ public final class GroupDirectory implements AutoCloseable {
       watches.forEach(
           (id, watch) -> {
             Layout.Group group = requireNonNull(placed.get(id));
-            watch.tick(now, group.name().equals(SlotPlan.FIRST_NAME) ? 1 : watches.size());
+            long chosenUpTo =
+                group.replicas().stream().mapToLong(Layout.Replica::chosenUpTo).max().orElse(0);
+            watch.tick(now, chosenUpTo, statusPause(group));
           });
     } catch (RuntimeException | Error failure) {
       if (!monitor.isShutdown()) {
         log.warn("Cannot determine the state of the groups", failure);
       }
     }
+  }
+
+  private long statusPause(Layout.Group group) {
+    int steps = group.name().equals(SlotPlan.FIRST_NAME) ? 1 : 1 + watches.size() / FEW_GROUPS;
+    // The status confirms the changed keys, so tracking needs it well within the patience.
+    return STATUS_NANOS * (audience().wants(EventTopic.CHANGED_KEYS) ? Math.min(steps, 2) : steps);
   }
 
   private void readLayout(long now) {
@@ -105,8 +122,7 @@ public final class GroupDirectory implements AutoCloseable {
     for (Layout.Group group : layout.groups()) {
       if (group.type().equals(HostedReplicas.TYPE)) {
         found.put(group.id(), group);
-        if (2 * group.replicas().stream().filter(Layout.Replica::isVoting).count()
-            > group.replicas().size()) {
+        if (group.hasMajority()) {
           outages.remove(group.id());
         } else {
           outages.putIfAbsent(group.id(), now);
@@ -204,8 +220,9 @@ public final class GroupDirectory implements AutoCloseable {
   /** Whether tracking clients may have missed changes for some seconds. */
   public boolean isBehind() {
     long now = System.nanoTime();
-    return watches.values().stream()
-        .anyMatch(watch -> now - watch.confirmedNanos() > PATIENCE_NANOS);
+    return outages.values().stream().anyMatch(since -> now - since > TRACKING_PATIENCE_NANOS)
+        || watches.values().stream()
+            .anyMatch(watch -> now - watch.confirmedNanos() > PATIENCE_NANOS);
   }
 
   /** Tracks the keys that a client has read at a position of a group. */
@@ -252,8 +269,7 @@ public final class GroupDirectory implements AutoCloseable {
   /** Returns the facts that a group of the plan has reported last. */
   public GroupFacts facts(int group) {
     GroupWatch watch = watches.get(map.id(group));
-    ReplicaStatus status = watch == null ? null : watch.status();
-    return status == null ? GroupFacts.NONE : status.facts();
+    return watch == null ? GroupFacts.NONE : watch.facts();
   }
 
   /** Returns the amounts of data that the groups have reported last. */
@@ -272,7 +288,6 @@ public final class GroupDirectory implements AutoCloseable {
    * @return the last instance of each group that has answered, by its id; never fails
    */
   public CompletableFuture<Map<Integer, Long>> catchUp() {
-
     Map<Integer, Long> instances = new ConcurrentHashMap<>();
     List<CompletableFuture<?>> answers = new ArrayList<>();
     watches.forEach(

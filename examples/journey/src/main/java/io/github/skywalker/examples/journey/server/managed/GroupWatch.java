@@ -1,21 +1,19 @@
 package io.github.skywalker.examples.journey.server.managed;
 
-import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.common.primitives.Longs;
-import io.github.skywalker.api.FeedPosition;
 import io.github.skywalker.api.GroupFeed;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.examples.journey.keyspace.GroupFacts;
 import io.github.skywalker.examples.journey.keyspace.SlotState;
 import io.github.skywalker.examples.journey.store.CommandReport;
 import io.github.skywalker.examples.journey.store.EventTopic;
 import io.github.skywalker.examples.journey.store.GroupEvents;
 import io.github.skywalker.examples.journey.store.Proposal;
 import io.github.skywalker.examples.journey.store.ReplicaStatus;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -25,45 +23,44 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Follows one group for this server. The events that clients wait for come from its feed. The
- * slots, settings and statistics come with its status, which this class asks for periodically.
- * Thread: any.
+ * slots, settings and statistics come with its status, which this class asks for after the log of
+ * the group has grown. The heartbeats of the library show that growth. Thread: any.
  */
 final class GroupWatch {
 
   private static final Logger log = LoggerFactory.getLogger(GroupWatch.class);
-
-  private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-
-  /** With more groups than this, the idle pause grows, apart from that of group 0. */
-  private static final int FEW_GROUPS = 16;
-
-  /** While clients track keys, a question with a majority is asked this often. */
-  private static final long CONFIRM_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-
-  private record Answer(ReplicaStatus status, FeedPosition endOfFeed) {}
 
   private final GroupFeed feed;
   private final int id;
   private final Audience audience;
   private final Runnable onSlotChange;
   private final EventDelivery delivery;
-  private final Map<EventTopic, TopicFollower> followers = new EnumMap<>(EventTopic.class);
+  private final TopicFollower messages;
+  private final TopicFollower changes;
+  private final List<TopicFollower> followers;
   private final UpgradePolling polling;
-  private volatile @Nullable ReplicaStatus status;
+  private volatile GroupFacts facts = GroupFacts.NONE;
   private volatile @Nullable SlotState state;
-  private volatile boolean isUrgent;
-  private volatile boolean isAsking;
-  private volatile boolean isConfirming;
+  private volatile boolean isUrgent = true;
 
-  private long askedNanos = System.nanoTime() - TimeUnit.MINUTES.toNanos(1);
+  /** The statistics up to this position are counted. Written with the lock of this object. */
+  private volatile long counted;
 
-  /** Tracking clients have been told about all changes before this time. */
+  /** The last status from a majority includes the log up to this instance. */
+  private volatile long knownUpTo = -1;
+
+  /** Tracking clients have been told about all changes that heartbeats showed at this time. */
   private volatile long confirmedNanos = System.nanoTime();
 
-  private long confirmingNanos = System.nanoTime();
+  /** The instance of {@link #facts}. Guarded by {@code this}. */
+  private long factsInstance;
 
-  /** The position up to which the events of the status are delivered. Guarded by {@code this}. */
-  private long delivered;
+  /* Thread: the monitor of the cluster. */
+
+  private CompletableFuture<?> urgentQuestion = completedFuture(null);
+  private CompletableFuture<?> refresh = completedFuture(null);
+  private long urgentNanos = System.nanoTime();
+  private long refreshNanos = System.nanoTime() - TimeUnit.MINUTES.toNanos(1);
 
   GroupWatch(Node node, int id, Audience audience, Runnable onSlotChange) {
     this.feed = node.feeds().group(id);
@@ -71,14 +68,15 @@ final class GroupWatch {
     this.audience = audience;
     this.onSlotChange = onSlotChange;
     this.delivery = new EventDelivery(audience);
-    this.polling = new UpgradePolling(node, id, delivery);
-    for (EventTopic topic : EventTopic.values()) {
-      followers.put(topic, new TopicFollower(feed, topic, delivery));
-    }
+    this.polling = new UpgradePolling(node, id, delivery, this::question);
+    this.messages = new TopicFollower(feed, EventTopic.MESSAGES, delivery);
+    this.changes = new TopicFollower(feed, EventTopic.CHANGED_KEYS, delivery);
+    this.followers =
+        List.of(messages, new TopicFollower(feed, EventTopic.READY_KEYS, delivery), changes);
   }
 
-  @Nullable ReplicaStatus status() {
-    return status;
+  GroupFacts facts() {
+    return facts;
   }
 
   @Nullable SlotState state() {
@@ -89,129 +87,117 @@ final class GroupWatch {
     return confirmedNanos;
   }
 
-  /** Makes the next {@link #tick} ask the group. */
+  /** Makes the next {@link #tick} ask any replica. */
   void hurry() {
     isUrgent = true;
   }
 
   /**
-   * Adapts the subscriptions, and asks the group if that is due. Thread: the monitor of the
+   * Adapts the subscriptions, and asks the group if its status is old. Thread: the monitor of the
    * cluster.
    *
-   * @param groups the number of groups that share the idle questions
+   * @param chosenUpTo the last instance that a replica has reported in its heartbeats
+   * @param pauseNanos the least time between two questions that nobody waits for
    */
-  void tick(long now, int groups) {
-    long pause = IDLE_NANOS * (1 + groups / FEW_GROUPS);
-    if (!audience.wants(EventTopic.CHANGED_KEYS)) {
-      confirmedNanos = now;
-    } else if (!isConfirming && now - confirmingNanos >= CONFIRM_NANOS) {
-      confirm(now);
+  void tick(long now, long chosenUpTo, long pauseNanos) {
+    if (polling.hasEnded()) {
+      followers.forEach(follower -> follower.adapt(now));
+    } else if (polling.tick(now)) {
+      hurry();
     }
-    synchronized (this) {
-      if (polling.hasEnded()) {
-        followers.values().forEach(follower -> follower.adapt(now));
-      } else if (polling.tick(now, askedNanos)) {
-        hurry();
-      }
+    if (now - urgentNanos >= pauseNanos
+        && followers.stream().anyMatch(TopicFollower::needsStatus)) {
+      hurry();
     }
-    if (!isAsking && (isUrgent || now - askedNanos >= pause)) {
-      isAsking = true;
+    if (isUrgent && urgentQuestion.isDone()) {
       isUrgent = false;
-      askedNanos = now;
-      var unused =
-          ask(ReadConsistency.LOCAL)
-              .whenComplete(
-                  (answer, failure) -> {
-                    isAsking = false;
-                    if (failure != null) {
-                      log.debug("Group {} has not reported its status", id, failure);
-                    }
-                  });
+      urgentNanos = now;
+      urgentQuestion = ask(ReadConsistency.LOCAL).whenComplete((status, why) -> logFailure(why));
+    }
+
+    boolean isCurrent = chosenUpTo == knownUpTo;
+    if (isCurrent || !audience.wants(EventTopic.CHANGED_KEYS)) {
+      confirmedNanos = now;
+    }
+    if (!isCurrent && refresh.isDone() && now - refreshNanos >= pauseNanos) {
+      refreshNanos = now;
+      refresh = refresh(now, chosenUpTo);
     }
   }
 
-  /** Asks a majority, because a replica that is cut off answers without the latest changes. */
-  private void confirm(long now) {
-    isConfirming = true;
-    confirmingNanos = now;
-    var unused =
-        catchUp()
-            .whenComplete(
-                (answer, failure) -> {
-                  if (failure != null) {
-                    log.debug("Group {} has not confirmed its events", id, failure);
-                  } else if (polling.hasEnded() || !answer.events().isPartial()) {
-                    confirmedNanos = now;
-                  }
-                  isConfirming = false;
-                });
+  /** Asks a majority, because a single replica may not have executed the instance yet. */
+  private CompletableFuture<?> refresh(long now, long chosenUpTo) {
+    return ask(ReadConsistency.LINEARIZABLE)
+        .thenCompose(
+            status ->
+                audience.wants(EventTopic.CHANGED_KEYS)
+                    ? changes.reach(status.endOfFeed(), status.position()).thenApply(all -> status)
+                    : completedFuture(status))
+        .whenComplete(
+            (status, failure) -> {
+              if (failure != null) {
+                logFailure(failure);
+                hurry(); // A replica without a majority still knows slots and settings.
+              } else if (!status.events().isPartial()) {
+                knownUpTo = chosenUpTo;
+                confirmedNanos = now;
+              } else if (polling.hasEnded()) {
+                confirmedNanos = now; // Only statistics are missing.
+              }
+            });
+  }
+
+  private void logFailure(@Nullable Throwable failure) {
+    if (failure != null) {
+      log.debug("Group {} has not reported its status", id, failure);
+    }
   }
 
   /** Asks a majority. The result completes after the earlier messages and changes are delivered. */
   CompletableFuture<ReplicaStatus> catchUp() {
-    return query(ReadConsistency.LINEARIZABLE).thenCompose(this::reach);
-  }
-
-  private CompletableFuture<ReplicaStatus> reach(Answer answer) {
-    TopicFollower messages = requireNonNull(followers.get(EventTopic.MESSAGES));
-    TopicFollower changes = requireNonNull(followers.get(EventTopic.CHANGED_KEYS));
-    return CompletableFuture.allOf(
-            messages.reach(answer.endOfFeed(), answer.status().lastMessage()),
-            changes.reach(answer.endOfFeed(), answer.status().position()))
-        .thenApply(reached -> answer.status());
+    return ask(ReadConsistency.LINEARIZABLE)
+        .thenCompose(
+            status ->
+                CompletableFuture.allOf(
+                        messages.reach(status.endOfFeed(), status.lastMessage()),
+                        changes.reach(status.endOfFeed(), status.position()))
+                    .thenApply(reached -> status));
   }
 
   /** Asks the group for its status now. */
   CompletableFuture<ReplicaStatus> ask(ReadConsistency consistency) {
-    return query(consistency).thenApply(Answer::status);
+    CompletableFuture<ReplicaStatus> answer =
+        polling.hasEnded()
+            ? feed.query(question(Set.of()), consistency).thenApply(ReplicaStatus::decode)
+            : polling.ask(consistency);
+    return answer.thenApply(
+        status -> {
+          take(status);
+          learn(status.slots());
+          return status;
+        });
   }
 
-  private CompletableFuture<Answer> query(ReadConsistency consistency) {
+  private byte[] question(Set<GroupEvents.Kind> kinds) {
     SlotState known = state;
-    Set<GroupEvents.Kind> kinds;
-    byte[] question;
-    synchronized (this) {
-      kinds = polling.kinds();
-      question =
-          ReplicaStatus.question(
-              known == null ? -1 : known.version(), delivered, kinds, audience.server());
-    }
-    return polling
-        .query(feed, question, consistency)
-        .thenCompose(
-            encoded -> {
-              Answer answer = new Answer(ReplicaStatus.decode(encoded.value()), encoded.position());
-              boolean isTaken = take(answer, kinds);
-              learn(answer.status().slots());
-              return isTaken ? CompletableFuture.completedFuture(answer) : query(consistency);
-            });
+    return ReplicaStatus.question(
+        known == null ? -1 : known.version(), counted, kinds, audience.server());
   }
 
-  /** Returns false if a client has begun to wait for events that the question has omitted. */
-  private synchronized boolean take(Answer answer, Set<GroupEvents.Kind> asked) {
-    if (!asked.containsAll(polling.kinds())) {
-      return false;
+  private synchronized void take(ReplicaStatus status) {
+    if (factsInstance <= status.instance()) {
+      factsInstance = status.instance();
+      facts = status.facts();
     }
-    ReplicaStatus known = status;
-    if (known == null || known.instance() <= answer.status().instance()) {
-      status = answer.status().withoutEvents();
-    }
-
-    GroupEvents events = answer.status().events();
-    if (!polling.hasEnded()) {
-      polling.received(events, delivered, answer.endOfFeed());
-    }
-    events.events().stream().filter(event -> event.position() > delivered).forEach(this::count);
-    delivered = Math.max(delivered, events.upTo());
+    GroupEvents events = status.events();
+    events.events().stream().filter(event -> event.position() > counted).forEach(this::count);
+    counted = Math.max(counted, events.upTo());
     if (events.isPartial()) {
       hurry();
     }
     if (polling.hasEnded()) {
-      followers
-          .values()
-          .forEach(follower -> follower.reported(answer.endOfFeed(), answer.status().position()));
+      followers.forEach(follower -> follower.reported(status.endOfFeed(), status.position()));
     }
-    return true;
   }
 
   private void count(GroupEvents.Event event) {
@@ -236,7 +222,7 @@ final class GroupWatch {
 
   /** Ends the subscriptions. */
   void close() {
-    followers.values().forEach(TopicFollower::close);
+    followers.forEach(TopicFollower::close);
   }
 
   /** Takes a state of the group, unless a newer one is known. */

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * times its position follows the status of the group. So a subscription begins before the first
  * command of the client that has caused it. Thread: any.
  */
-final class TopicFollower {
+final class TopicFollower implements FeedListener {
 
   /** A subscription outlasts its clients by this time, because a worker soon blocks again. */
   static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -39,41 +39,6 @@ final class TopicFollower {
 
   private record Goal(FeedPosition end, long lastBatch, CompletableFuture<Void> reached) {}
 
-  /** The listener of one subscription. It ignores the calls that come after the end. */
-  private final class Listener implements FeedListener {
-    @Override
-    public void onEvent(FeedEvent event) {
-      synchronized (TopicFollower.this) {
-        if (equals(listener)) {
-          EventBatch batch = pieces.add(event.key(), event.value());
-          if (batch != null) {
-            delivery.deliver(topic, batch);
-            delivered = batch.upTo();
-          }
-          moveTo(event.position());
-        }
-      }
-    }
-
-    @Override
-    public void onProgress(String group, FeedPosition reached) {
-      synchronized (TopicFollower.this) {
-        if (equals(listener)) {
-          moveTo(reached);
-        }
-      }
-    }
-
-    /** Takes a failure, which the library has logged. */
-    void failed(Throwable failure) {
-      synchronized (TopicFollower.this) {
-        if (equals(listener)) {
-          unsubscribe(losesEvents(failure) ? Phase.BEHIND : Phase.INTERRUPTED);
-        }
-      }
-    }
-  }
-
   private final GroupFeed feed;
   private final EventTopic topic;
   private final EventDelivery delivery;
@@ -88,7 +53,6 @@ final class TopicFollower {
   private long delivered;
 
   private EventBatch.Reader pieces = new EventBatch.Reader();
-  private @Nullable Listener listener;
   private @Nullable FeedSubscription subscription;
   private long wantedNanos;
 
@@ -96,12 +60,6 @@ final class TopicFollower {
     this.feed = feed;
     this.topic = topic;
     this.delivery = delivery;
-  }
-
-  private static boolean losesEvents(Throwable failure) {
-    return !(Throwables.getRootCause(failure) instanceof FeedException end)
-        || end.reason() == FeedException.Reason.FELL_BEHIND
-        || end.reason() == FeedException.Reason.HISTORY_CHANGED;
   }
 
   /** Begins or ends the subscription, according to the present clients. */
@@ -116,26 +74,56 @@ final class TopicFollower {
     }
   }
 
+  /** Whether the subscription has ended, and continues only after {@link #reported}. */
+  synchronized boolean needsStatus() {
+    return phase == Phase.INTERRUPTED || phase == Phase.BEHIND;
+  }
+
   private void subscribe() {
-    Listener added = new Listener();
-    phase = Phase.FOLLOWING;
-    listener = added;
     // UpgradePolling delivers the events of the commands before the feed.
     FeedPosition first = position.number() == 0 ? FeedPosition.BEFORE_EVENTS : position;
-    subscription = feed.after(first).withPrefix(topic.prefix()).listen(added);
-    var unused =
-        subscription
-            .ended()
-            .exceptionally(
-                failure -> {
-                  added.failed(failure);
-                  return null;
-                });
+    FeedSubscription added = feed.after(first).withPrefix(topic.prefix()).listen(this);
+    phase = Phase.FOLLOWING;
+    subscription = added;
+    var unused = added.ended().whenComplete((nothing, failure) -> ended(added, failure));
+  }
+
+  /** Takes the end of a subscription. The library has logged its failure. */
+  private synchronized void ended(FeedSubscription which, @Nullable Throwable failure) {
+    if (failure != null && which.equals(subscription)) {
+      boolean losesEvents =
+          !(Throwables.getRootCause(failure) instanceof FeedException end)
+              || end.reason() == FeedException.Reason.FELL_BEHIND
+              || end.reason() == FeedException.Reason.HISTORY_CHANGED;
+      unsubscribe(losesEvents ? Phase.BEHIND : Phase.INTERRUPTED);
+    }
+  }
+
+  /**
+   * Ignores an event that is passed already, because a closed subscription can make a last call.
+   */
+  @Override
+  public synchronized void onEvent(FeedEvent event) {
+    if (event.position().number() > position.number()) {
+      EventBatch batch = pieces.add(event.key(), event.value());
+      if (batch != null) {
+        delivery.deliver(topic, batch);
+        delivered = batch.upTo();
+      }
+      onProgress(event.group(), event.position());
+    }
+  }
+
+  @Override
+  public synchronized void onProgress(String group, FeedPosition reached) {
+    if (reached.number() > position.number()) {
+      position = reached;
+      completeGoals();
+    }
   }
 
   private void unsubscribe(Phase next) {
     phase = next;
-    listener = null;
     if (subscription != null) {
       subscription.close();
       subscription = null;
@@ -158,26 +146,22 @@ final class TopicFollower {
       pieces = new EventBatch.Reader();
       delivery.reach(topic, upTo);
       delivered = upTo;
-      moveTo(end);
+      position = end;
+      completeGoals();
     }
     phase = Phase.IDLE;
   }
 
-  private void moveTo(FeedPosition reached) {
-    position = reached;
+  private void completeGoals() {
     for (Goal goal : List.copyOf(awaited)) {
-      check(goal);
+      if (goal.end().number() <= position.number()) {
+        delivered = Math.max(delivered, goal.lastBatch());
+      }
+      if (goal.lastBatch() <= delivered || phase == Phase.CLOSED) {
+        goal.reached().complete(null);
+      }
     }
     awaited.removeIf(goal -> goal.reached().isDone());
-  }
-
-  private void check(Goal goal) {
-    if (goal.end().number() <= position.number()) {
-      delivered = Math.max(delivered, goal.lastBatch());
-    }
-    if (goal.lastBatch() <= delivered || phase == Phase.CLOSED) {
-      goal.reached().complete(null);
-    }
   }
 
   /**
@@ -188,15 +172,14 @@ final class TopicFollower {
    *     A subscription passes the events of other topics only once a second.
    */
   synchronized CompletableFuture<Void> reach(FeedPosition end, long lastBatch) {
-    Goal added = new Goal(end, lastBatch, new CompletableFuture<>());
-    check(added);
-    awaited.add(added);
-    awaited.removeIf(goal -> goal.reached().isDone());
-    return added.reached().orTimeout(REACH_SECONDS, TimeUnit.SECONDS);
+    CompletableFuture<Void> reached = new CompletableFuture<>();
+    awaited.add(new Goal(end, lastBatch, reached));
+    completeGoals();
+    return reached.orTimeout(REACH_SECONDS, TimeUnit.SECONDS);
   }
 
   synchronized void close() {
     unsubscribe(Phase.CLOSED);
-    List.copyOf(awaited).forEach(this::check);
+    completeGoals();
   }
 }

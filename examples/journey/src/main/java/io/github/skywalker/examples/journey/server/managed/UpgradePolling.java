@@ -1,5 +1,7 @@
 package io.github.skywalker.examples.journey.server.managed;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.github.skywalker.api.FeedPosition;
 import io.github.skywalker.api.GroupFeed;
 import io.github.skywalker.api.Node;
@@ -17,14 +19,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gets the events of a group below {@link ManagedReplica#FEED_VERSION} with its status, as release
- * 0.3.0 does. A group has that version until the upgrade is finalized, and a new group until all
- * its members run. The polling ends for good with the first event in the feed. Guarded by its
- * {@link GroupWatch}.
+ * Serves the upgrade from release 0.3.0. A group below {@link ManagedReplica#FEED_VERSION} has no
+ * feed, so this class polls its events while clients wait for them. A group has that version until
+ * the upgrade is finalized, and a new group until all its members run. The polling ends for good
+ * with the first event in the feed. Thread: any.
  */
 final class UpgradePolling {
 
@@ -39,55 +42,38 @@ final class UpgradePolling {
   private final Node node;
   private final int id;
   private final EventDelivery delivery;
-  private long probedNanos = System.nanoTime() - PROBE_NANOS;
-  private volatile boolean hasSeenFeed;
+  private final Function<Set<GroupEvents.Kind>, byte[]> questions;
   private volatile boolean hasEnded;
 
-  UpgradePolling(Node node, int id, EventDelivery delivery) {
+  /** The events up to this position are delivered. Guarded by {@code this}. */
+  private long delivered;
+
+  /* Thread: the monitor of the cluster. */
+
+  private long polledNanos = System.nanoTime() - PAUSE_NANOS;
+  private long probedNanos = System.nanoTime() - PROBE_NANOS;
+
+  UpgradePolling(
+      Node node,
+      int id,
+      EventDelivery delivery,
+      Function<Set<GroupEvents.Kind>, byte[]> questions) {
     this.node = node;
     this.id = id;
     this.delivery = delivery;
+    this.questions = questions;
   }
 
-  /** Thread: any. */
   boolean hasEnded() {
     return hasEnded;
   }
 
-  /** Like {@link GroupFeed#query}, also for a group that has no feed yet. Thread: any. */
-  CompletableFuture<GroupFeed.Answer> query(
-      GroupFeed feed, byte[] question, ReadConsistency consistency) {
-    if (hasSeenFeed) {
-      return feed.query(question, consistency);
-    }
-    return node.query(id, question, consistency)
-        .thenCompose(
-            value -> {
-              if (!ReplicaStatus.decode(value).hasFeed()) {
-                return CompletableFuture.completedFuture(
-                    new GroupFeed.Answer(value, FeedPosition.START));
-              }
-              hasSeenFeed = true;
-              return feed.query(question, consistency);
-            });
-  }
-
-  /** Returns the events that a question must ask for. */
-  Set<GroupEvents.Kind> kinds() {
-    Set<GroupEvents.Kind> kinds = EnumSet.noneOf(GroupEvents.Kind.class);
-    for (EventTopic topic : EventTopic.values()) {
-      if (!hasEnded && delivery.isWanted(topic)) {
-        Arrays.stream(GroupEvents.Kind.values()).filter(topic::includes).forEach(kinds::add);
-      }
-    }
-    return kinds;
-  }
-
-  /** Returns whether the group must be asked again. */
-  boolean tick(long now, long askedNanos) {
-    if (kinds().isEmpty()) {
+  /** Returns whether the next poll is due. Thread: the monitor of the cluster. */
+  boolean tick(long now) {
+    if (now - polledNanos < PAUSE_NANOS || wantedKinds().isEmpty()) {
       return false;
     }
+    polledNanos = now;
     if (now - probedNanos >= PROBE_NANOS && node.formats().enabled() >= FEED_FORMAT) {
       probedNanos = now;
       // A group without writes needs this empty value to emit its first event.
@@ -97,12 +83,45 @@ final class UpgradePolling {
           ProposeOptions.DEFAULT.withRequiredVersion(ManagedReplica.FEED_VERSION),
           result -> log.debug("The start of the feed of group {} has the result {}", id, result));
     }
-    return now - askedNanos >= PAUSE_NANOS;
+    return true;
   }
 
-  /** Delivers the events of an answer that follow a position. */
-  void received(GroupEvents answer, long delivered, FeedPosition endOfFeed) {
-    boolean hasFeed = endOfFeed.number() > 0;
+  /** Asks a group that may have no feed for its status, and delivers the events in the answer. */
+  CompletableFuture<ReplicaStatus> ask(ReadConsistency consistency) {
+    Set<GroupEvents.Kind> kinds = wantedKinds();
+    byte[] question = questions.apply(kinds);
+    return node.query(id, question, consistency)
+        .thenApply(value -> ReplicaStatus.decode(new GroupFeed.Answer(value, FeedPosition.START)))
+        .thenCompose(
+            status ->
+                status.hasFeed()
+                    ? node.feeds()
+                        .group(id)
+                        .query(question, consistency)
+                        .thenApply(ReplicaStatus::decode)
+                    : completedFuture(status))
+        .thenCompose(status -> deliver(status, kinds) ? completedFuture(status) : ask(consistency));
+  }
+
+  private Set<GroupEvents.Kind> wantedKinds() {
+    Set<GroupEvents.Kind> kinds = EnumSet.noneOf(GroupEvents.Kind.class);
+    for (EventTopic topic : EventTopic.values()) {
+      if (delivery.isWanted(topic)) {
+        Arrays.stream(GroupEvents.Kind.values()).filter(topic::includes).forEach(kinds::add);
+      }
+    }
+    return kinds;
+  }
+
+  /** Returns false if a client has begun to wait for events that the question has omitted. */
+  private synchronized boolean deliver(ReplicaStatus status, Set<GroupEvents.Kind> asked) {
+    if (hasEnded) {
+      return true;
+    }
+    if (!asked.containsAll(wantedKinds())) {
+      return false;
+    }
+    GroupEvents answer = status.events();
     for (EventTopic topic : EventTopic.values()) {
       long keptAfter = topic == EventTopic.MESSAGES ? answer.messagesAfter() : answer.keysAfter();
       if (keptAfter > delivered) {
@@ -113,8 +132,10 @@ final class UpgradePolling {
               .filter(event -> event.position() > delivered && topic.includes(event.kind()))
               .toList();
       // The feed can have events before the end of the answer.
-      delivery.deliver(topic, new EventBatch(hasFeed ? 0 : answer.upTo(), true, events));
+      delivery.deliver(topic, new EventBatch(status.hasFeed() ? 0 : answer.upTo(), true, events));
     }
-    hasEnded = hasFeed && !answer.isPartial();
+    delivered = Math.max(delivered, answer.upTo());
+    hasEnded = status.hasFeed() && !answer.isPartial();
+    return true;
   }
 }

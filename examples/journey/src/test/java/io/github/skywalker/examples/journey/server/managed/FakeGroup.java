@@ -12,9 +12,11 @@ import io.github.skywalker.api.Feeds;
 import io.github.skywalker.api.Formats;
 import io.github.skywalker.api.GroupFeed;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.examples.journey.store.EmittedEvents;
 import io.github.skywalker.examples.journey.store.ManagedReplica;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -48,6 +50,7 @@ final class FakeGroup {
     @Override
     public void close() {
       subscriptions.remove(this);
+      closed.add(this);
       end.complete(null);
     }
   }
@@ -55,8 +58,15 @@ final class FakeGroup {
   private final ManagedReplica replica;
   private final EmittedEvents events = new EmittedEvents();
   private final List<Subscription> subscriptions = new CopyOnWriteArrayList<>();
+  private final List<Subscription> closed = new ArrayList<>();
   int version;
   int questions;
+
+  /** The last instance, as heartbeats report it. */
+  long chosenUpTo;
+
+  /** If false, only a single replica answers. */
+  boolean hasMajority = true;
 
   FakeGroup(ManagedReplica replica, int version) {
     this.replica = replica;
@@ -64,6 +74,7 @@ final class FakeGroup {
   }
 
   byte[] execute(byte[] value) throws IOException {
+    chosenUpTo++;
     return events.execute(replica, value, 1_000_000, version);
   }
 
@@ -72,7 +83,16 @@ final class FakeGroup {
   }
 
   void push() throws Exception {
-    for (Subscription each : subscriptions) {
+    push(subscriptions);
+  }
+
+  /** Makes the calls that were on their way when their subscriptions were closed. */
+  void pushLate() throws Exception {
+    push(closed);
+  }
+
+  private void push(List<Subscription> receivers) throws Exception {
+    for (Subscription each : receivers) {
       for (FeedEvent event : events.after(each.position)) {
         if (event.key()[0] == each.prefix[0]) {
           each.listener.onEvent(event);
@@ -88,9 +108,11 @@ final class FakeGroup {
         each -> each.end.completeExceptionally(new FeedException(reason, "", "ended by the test")));
   }
 
-  private byte[] answer(Object question) throws IOException {
+  private CompletableFuture<byte[]> answer(Object question, Object consistency) throws IOException {
     questions++;
-    return replica.query((byte[]) question);
+    return hasMajority || consistency == ReadConsistency.LOCAL
+        ? completedFuture(replica.query((byte[]) question))
+        : CompletableFuture.failedFuture(new IllegalStateException("no majority"));
   }
 
   Node node() {
@@ -101,7 +123,7 @@ final class FakeGroup {
               case "formats" -> new Formats(3 + version, 4, version > 0);
               case "feeds" ->
                   Reflection.newProxy(Feeds.class, (feeds, group, id) -> feed(null, null));
-              case "query" -> completedFuture(answer(arguments[1]));
+              case "query" -> answer(arguments[1], arguments[2]);
               case "propose" -> execute((byte[]) arguments[1]);
               default -> throw new UnsupportedOperationException(method.getName());
             });
@@ -118,7 +140,8 @@ final class FakeGroup {
               case "query" ->
                   version < ManagedReplica.FEED_VERSION
                       ? CompletableFuture.failedFuture(new IllegalStateException("no feed"))
-                      : completedFuture(new GroupFeed.Answer(answer(arguments[0]), events.end()));
+                      : answer(arguments[0], arguments[1])
+                          .thenApply(value -> new GroupFeed.Answer(value, events.end()));
               default -> throw new UnsupportedOperationException(method.getName());
             });
   }

@@ -8,6 +8,7 @@ import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.FeedException;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
+import io.github.skywalker.examples.journey.keyspace.Setting;
 import io.github.skywalker.examples.journey.store.CommandReport;
 import io.github.skywalker.examples.journey.store.DatabaseDirectory;
 import io.github.skywalker.examples.journey.store.EventTopic;
@@ -41,6 +42,8 @@ class GroupWatchTest {
 
   private static final long CLIENT = (5L << CommandReport.CLIENT_BITS) + 1;
   private static final long OTHER_SERVER = (6L << CommandReport.CLIENT_BITS) + 1;
+
+  private static final long PAUSE_NANOS = 250_000_000;
 
   private final List<String> told = new ArrayList<>();
   private final List<String> counted = new ArrayList<>();
@@ -189,9 +192,14 @@ class GroupWatchTest {
     replica.checkpoint().orElseThrow().restore(instance, checkpoint);
   }
 
+  private void tick(long passedNanos) {
+    now += passedNanos;
+    watch.tick(now, group.chosenUpTo, PAUSE_NANOS);
+  }
+
   private void deliver() throws Exception {
     watch.ask(ReadConsistency.LOCAL).join();
-    watch.tick(now, 1);
+    tick(0);
     group.push();
   }
 
@@ -312,8 +320,21 @@ class GroupWatchTest {
     assertEquals(1, group.subscriptions());
 
     wanted = Set.of();
-    watch.tick(now + TopicFollower.LINGER_NANOS + 1, 1);
+    tick(TopicFollower.LINGER_NANOS + 1);
     assertEquals(0, group.subscriptions());
+  }
+
+  @Test
+  void aClosedSubscriptionRepeatsNoMessage() throws Exception {
+    follow(EventTopic.MESSAGES);
+    wanted = Set.of();
+    tick(TopicFollower.LINGER_NANOS + 1);
+    wanted = Set.of(EventTopic.MESSAGES);
+    run(OTHER_SERVER, "PUBLISH news 1");
+    deliver();
+    group.pushLate();
+
+    assertEquals(List.of("news 1"), told);
   }
 
   @Test
@@ -402,19 +423,89 @@ class GroupWatchTest {
   void thePollingEndsAfterAnUpgradeEvenWithoutWrites() throws Exception {
     wanted = Set.of(EventTopic.MESSAGES, EventTopic.READY_KEYS);
     start(0);
+    questionsInASecond();
     assertEquals(50, questionsInASecond());
 
     group.version = FEED_VERSION;
     questionsInASecond();
-    assertEquals(4, questionsInASecond());
+    assertEquals(0, questionsInASecond());
     assertEquals(2, group.subscriptions());
+  }
+
+  @Test
+  void aGroupWithoutAFeedIsPolledOnlyForWaitingClients() throws Exception {
+    wanted = Set.of();
+    start(0);
+    questionsInASecond();
+
+    assertEquals(0, questionsInASecond());
+  }
+
+  @Test
+  void theStatusIsAskedForOnlyAfterTheLogHasGrown() throws Exception {
+    follow(EventTopic.values());
+    assertEquals(0, questionsInASecond());
+    assertEquals(now, watch.confirmedNanos());
+
+    run(CLIENT, "SET a 1");
+    group.push();
+    assertEquals(1, questionsInASecond());
+    assertEquals(List.of("set"), counted);
+  }
+
+  @Test
+  void aBusyGroupIsAskedOnceInEachPause() throws Exception {
+    follow();
+    group.questions = 0;
+    for (int i = 0; i < 10; i++) {
+      run(CLIENT, "SET a 1");
+      tick(PAUSE_NANOS / 5);
+    }
+
+    assertEquals(2, group.questions);
+    assertEquals(10, counted.size());
+  }
+
+  @Test
+  void trackingIsNotConfirmedUntilAReportedChangeIsDelivered() throws Exception {
+    follow(EventTopic.CHANGED_KEYS);
+    long before = now;
+    run(OTHER_SERVER, "SET a 1");
+    group.hasMajority = false;
+    questionsInASecond();
+    group.hasMajority = true;
+    questionsInASecond();
+    assertEquals(before, watch.confirmedNanos());
+
+    group.push();
+    tick(1);
+    assertEquals(now, watch.confirmedNanos());
+  }
+
+  @Test
+  void aGroupWithoutAMajorityStillReportsItsSettings() throws Exception {
+    follow();
+    run(OTHER_SERVER, "CONFIG SET slowlog-max-len 7");
+    group.hasMajority = false;
+    questionsInASecond();
+
+    assertEquals(7, watch.facts().settings().number(Setting.SLOWLOG_MAX_LEN));
+  }
+
+  @Test
+  void anEndedSubscriptionToAnIdleGroupIsRepeated() throws Exception {
+    follow(EventTopic.MESSAGES);
+    group.endSubscriptions(FeedException.Reason.REFUSED);
+    assertEquals(0, group.subscriptions());
+
+    assertEquals(1, questionsInASecond());
+    assertEquals(1, group.subscriptions());
   }
 
   private int questionsInASecond() {
     group.questions = 0;
     for (int i = 0; i < 100; i++) {
-      now += 10_000_000;
-      watch.tick(now, 1);
+      tick(10_000_000);
     }
     return group.questions;
   }
