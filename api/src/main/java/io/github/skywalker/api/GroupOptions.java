@@ -158,7 +158,9 @@ public final class GroupOptions {
    * The number of instances that may be open at once. An instance is open if a value was proposed
    * for it and none is chosen yet.
    *
-   * <p>Default: 32. Increase it if round trips between the nodes are long.
+   * <p>Default: 32. The instances are spread over the measured round trip, so long links need no
+   * other value, unless a group writes more than this many times {@link #maxValueBytes} in one
+   * round trip.
    */
   public int windowInstances() {
     return values.windowInstances;

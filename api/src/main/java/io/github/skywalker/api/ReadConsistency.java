@@ -20,7 +20,8 @@ public enum ReadConsistency {
    * The read sees every value that was acknowledged on any node before the call, as long as the
    * assumption below holds. A master with a live lease confirms the barrier alone: no message on
    * the master, and one round trip on other nodes. Without a live lease, or with {@link
-   * GroupOptions#fastFailover}, the barrier is confirmed as for {@link #LINEARIZABLE}.
+   * GroupOptions#fastFailover}, the barrier is confirmed as for {@link #LINEARIZABLE}. Between
+   * distant members, this may also apply to the first such barriers after a pause of five seconds.
    *
    * <p>The assumption is that the clock rates of any two nodes differ by at most {@link
    * NodeOptions#maxClockDriftPpm}, and that a clock of the operating system continues while the

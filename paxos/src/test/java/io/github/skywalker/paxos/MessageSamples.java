@@ -71,11 +71,14 @@ public final class MessageSamples {
         new Message.Accept(ballot, 2, BATCH, 1),
         new Message.Accepted(ballot, 2, STAMP),
         new Message.Chosen(ballot, 2),
+        new Message.Accept(ballot, 2, BATCH, 1, 0b101),
+        new Message.Voted(ballot, 2),
         new Message.Learn(2),
         new Message.Learned(1, VALUES, 4, FOUNDING),
         new Message.Learned(7, VALUES, 10, null),
         new Message.Learned(2, List.of(), 10, null, true),
         new Message.Forward(BATCH.entries()),
+        new Message.Forward(BATCH.entries(), false),
         new Message.Change(ballot, 1, CHANGE, true),
         new Message.ChangeRefused(ballot, 1, Status.CONFLICT, "another came first"),
         new Message.ChangeRefused(ballot, 1, Status.NOT_CAUGHT_UP, "behind"),
@@ -84,6 +87,8 @@ public final class MessageSamples {
         new Message.Release(ballot),
         new Message.Released(ballot),
         new Message.Read(8, true),
+        new Message.Read(8, false, false),
+        new Message.Leads(ballot, 8, 2),
         new Message.ReadAt(8, 2),
         new Message.Succeed(ballot));
   }

@@ -170,7 +170,8 @@ public final class MessageCodec {
               .setBallot(write(message.ballot()))
               .setInstance(message.instance())
               .setValue(write(message.value()))
-              .setUpTo(message.upTo()));
+              .setUpTo(message.upTo())
+              .setLearners(message.learners()));
     }
 
     @Override
@@ -186,6 +187,14 @@ public final class MessageCodec {
     public void chosen(int from, Message.Chosen message) {
       envelope.setChosen(
           io.github.skywalker.proto.Chosen.newBuilder()
+              .setBallot(write(message.ballot()))
+              .setUpTo(message.upTo()));
+    }
+
+    @Override
+    public void voted(int from, Message.Voted message) {
+      envelope.setVoted(
+          io.github.skywalker.proto.Voted.newBuilder()
               .setBallot(write(message.ballot()))
               .setUpTo(message.upTo()));
     }
@@ -213,7 +222,8 @@ public final class MessageCodec {
     public void forward(int from, Message.Forward message) {
       envelope.setForward(
           io.github.skywalker.proto.Forward.newBuilder()
-              .setEntries(write(Value.batch(message.entries()))));
+              .setEntries(write(Value.batch(message.entries())))
+              .setDirect(message.direct()));
     }
 
     @Override
@@ -272,7 +282,17 @@ public final class MessageCodec {
       envelope.setRead(
           io.github.skywalker.proto.Read.newBuilder()
               .setId(message.id())
-              .setMajority(message.majority()));
+              .setMajority(message.majority())
+              .setDirect(message.direct()));
+    }
+
+    @Override
+    public void leads(int from, Message.Leads message) {
+      envelope.setLeads(
+          io.github.skywalker.proto.Leads.newBuilder()
+              .setBallot(write(message.ballot()))
+              .setId(message.id())
+              .setIndex(message.index()));
     }
 
     @Override
@@ -326,7 +346,8 @@ public final class MessageCodec {
                 read(in.getAccept().getBallot()),
                 in.getAccept().getInstance(),
                 read(in.getAccept().getValue()),
-                in.getAccept().getUpTo());
+                in.getAccept().getUpTo(),
+                in.getAccept().getLearners());
         case ACCEPTED ->
             new Message.Accepted(
                 read(in.getAccepted().getBallot()),
@@ -334,9 +355,11 @@ public final class MessageCodec {
                 read(in.getAccepted().getStamp()));
         case CHOSEN ->
             new Message.Chosen(read(in.getChosen().getBallot()), in.getChosen().getUpTo());
+        case VOTED -> new Message.Voted(read(in.getVoted().getBallot()), in.getVoted().getUpTo());
         case LEARN -> new Message.Learn(in.getLearn().getFrom());
         case LEARNED -> read(in.getLearned());
-        case FORWARD -> new Message.Forward(entries(in.getForward().getEntries()));
+        case FORWARD ->
+            new Message.Forward(entries(in.getForward().getEntries()), in.getForward().getDirect());
         case CHANGE ->
             new Message.Change(
                 read(in.getChange().getBallot()),
@@ -353,7 +376,12 @@ public final class MessageCodec {
                 read(in.getConfirmed().getStamp()));
         case RELEASE -> new Message.Release(read(in.getRelease().getBallot()));
         case RELEASED -> new Message.Released(read(in.getReleased().getBallot()));
-        case READ -> new Message.Read(in.getRead().getId(), in.getRead().getMajority());
+        case READ ->
+            new Message.Read(
+                in.getRead().getId(), in.getRead().getMajority(), in.getRead().getDirect());
+        case LEADS ->
+            new Message.Leads(
+                read(in.getLeads().getBallot()), in.getLeads().getId(), in.getLeads().getIndex());
         case READ_AT -> new Message.ReadAt(in.getReadAt().getId(), in.getReadAt().getIndex());
         case SUCCEED -> new Message.Succeed(read(in.getSucceed().getBallot()));
         case HEARTBEAT,

@@ -23,18 +23,18 @@ import org.jspecify.annotations.Nullable;
  * builders of the generated classes.
  *
  * <p>The bytes are an ordinary {@link Envelope}, which every version can parse. They have a fixed
- * layout: all fields are present, and the value is the last one. Messages with any other layout are
- * left to {@link MessageCodec}.
+ * layout: all fields are present, except learners that are 0, and the value is the last one.
+ * Messages with any other layout are left to {@link MessageCodec}.
  */
 public final class Phase2Codec {
   /** A message to the replica of a group. */
   public record Decoded(int group, Message message) {}
 
   /**
-   * The most bytes of a message, without its value. Accepted is the longest: eight numbers and
-   * three lengths, each with a tag.
+   * The most bytes of a message, without its value. The longest has eight numbers and three
+   * lengths, each with a tag.
    */
-  private static final int MAX_HEAD_BYTES = 8 * 11 + 3 * 2;
+  private static final int MAX_HEAD_BYTES = 8 * 11 + 3 * 6;
 
   private static final byte[] NO_VALUE = new byte[0];
 
@@ -59,6 +59,9 @@ public final class Phase2Codec {
   private static FieldWriter write(Message.Accept message) {
     FieldWriter out = new FieldWriter(MAX_HEAD_BYTES, message.value().bytes());
     out.enclose(Accept.VALUE_FIELD_NUMBER, 0);
+    if (message.learners() != 0) { // Version 0.3.0 decodes only the layout without them quickly.
+      out.number(Accept.LEARNERS_FIELD_NUMBER, message.learners());
+    }
     out.number(Accept.UP_TO_FIELD_NUMBER, message.upTo());
     out.number(Accept.INSTANCE_FIELD_NUMBER, message.instance());
     write(out, Accept.BALLOT_FIELD_NUMBER, message.ballot());
@@ -116,11 +119,13 @@ public final class Phase2Codec {
     Ballot ballot = readBallot(in, Accept.BALLOT_FIELD_NUMBER);
     long instance = in.number(Accept.INSTANCE_FIELD_NUMBER);
     long upTo = in.number(Accept.UP_TO_FIELD_NUMBER);
+    boolean hasLearners = in.nextField() == Accept.LEARNERS_FIELD_NUMBER;
+    long learners = hasLearners ? in.number(Accept.LEARNERS_FIELD_NUMBER) : 0;
     in.enterLast(Accept.VALUE_FIELD_NUMBER);
     byte[] value = in.rest();
     try {
       return in.isComplete()
-          ? new Message.Accept(ballot, instance, Value.decode(value), upTo)
+          ? new Message.Accept(ballot, instance, Value.decode(value), upTo, learners)
           : null;
     } catch (MalformedValueException malformed) {
       return null; // The caller falls back to MessageCodec, which reports the fault.

@@ -85,6 +85,16 @@ final class Acceptor {
   }
 
   /**
+   * The ballot that this acceptor confirms, if it is of the executed epoch; otherwise {@link
+   * Ballot#ZERO}.
+   */
+  Ballot presentPromise() {
+    return isSuspended() || promised.epoch() != state.membership().version()
+        ? Ballot.ZERO
+        : promised;
+  }
+
+  /**
    * Stops promising, voting and confirming, because this node may have lost votes, or another node
    * holds a different chosen value. Rules X1, X3, V2.
    */
@@ -302,19 +312,23 @@ final class Acceptor {
     return parts;
   }
 
-  /** Phase 2b: votes for the value, or refuses it. Rule A2. */
-  void accept(int from, Accept asked, long now) {
+  /**
+   * Phase 2b: votes for the value, or refuses it. Rule A2.
+   *
+   * @return whether it has voted
+   */
+  boolean accept(int from, Accept asked, long now) {
     if (isSuspended()) {
-      return;
+      return false;
     }
     Message refusal = refuseVote(asked.ballot());
     if (refusal != null) {
       out.send(from, refusal);
-      return;
+      return false;
     }
     if (!instances.isChosen(asked.instance())
         && !instances.hasRoomFor(asked.instance(), asked.value())) {
-      return; // Rule Q2. The proposer repeats the Accept.
+      return false; // Rule Q2. The proposer repeats the Accept.
     }
     if (asked.ballot().above(promised)) {
       if (election) { // No grant forbids an Accept.
@@ -325,6 +339,7 @@ final class Acceptor {
     vote(asked.ballot(), asked.instance(), asked.value());
     out.sendWhenDurable(
         from, new Accepted(asked.ballot(), asked.instance(), grants.stampFor(from)));
+    return true;
   }
 
   /**
@@ -390,7 +405,7 @@ final class Acceptor {
   }
 
   /**
-   * Confirms to the owner of a ballot that it is the promised one, once the promise is synced.
+   * Confirms that a ballot is the promised one, once the promise is synced.
    *
    * @return whether it is the promised one
    */

@@ -49,7 +49,7 @@ final class Learner {
 
   private final LogComparison comparison;
 
-  /** The highest ballot that has announced a count, and that count. Rule A5. */
+  /** The highest ballot with a known count, and that count. Rules A5, A11. */
   private Ballot announced = Ballot.ZERO;
 
   private long announcedUpTo;
@@ -107,14 +107,29 @@ final class Learner {
     if (upTo <= 0 || disagreement.contradicts(from, ballot, upTo)) {
       return;
     }
+    raiseCount(ballot, upTo);
+    comparison.announced(from, now);
+    heard(from, upTo, now);
+  }
+
+  /** This node has counted the votes of another node's ballot up to an instance. Rule A11. */
+  void voted(Ballot ballot, long upTo) {
+    int leader = ballot.node();
+    if (upTo > 0
+        && !disagreement.contradicts(leader, ballot, upTo)
+        && !disagreement.isOutvoted(leader)) {
+      raiseCount(ballot, upTo);
+      take();
+    }
+  }
+
+  private void raiseCount(Ballot ballot, long upTo) {
     if (ballot.equals(announced)) {
       announcedUpTo = Math.max(announcedUpTo, upTo);
     } else if (ballot.above(announced)) {
       announced = ballot;
       announcedUpTo = upTo;
     }
-    comparison.announced(from, now);
-    heard(from, upTo, now);
   }
 
   /**

@@ -148,8 +148,17 @@ public sealed interface Message {
    * Phase 2a: asks to accept a value.
    *
    * @param upTo the highest instance that is chosen by the count of this ballot: Rule A5
+   * @param learners the members that are sent the votes for the value: Rule A10. Bit 0 stands for
+   *     the member of the ballot's epoch with the lowest id.
    */
-  record Accept(Ballot ballot, long instance, Value value, long upTo) implements Message {
+  record Accept(Ballot ballot, long instance, Value value, long upTo, long learners)
+      implements Message {
+
+    /** Asks for votes that go only to the proposer. */
+    public Accept(Ballot ballot, long instance, Value value, long upTo) {
+      this(ballot, instance, value, upTo, 0);
+    }
+
     @Override
     public void to(Handler handler, int from) {
       handler.accept(from, this);
@@ -171,6 +180,17 @@ public sealed interface Message {
     @Override
     public void to(Handler handler, int from) {
       handler.chosen(from, this);
+    }
+  }
+
+  /**
+   * Tells a learner that each instance of the ballot up to {@code upTo} has a synced vote of the
+   * sender, or is chosen by the proposer's count. Rule A10.
+   */
+  record Voted(Ballot ballot, long upTo) implements Urgent {
+    @Override
+    public void to(Handler handler, int from) {
+      handler.voted(from, this);
     }
   }
 
@@ -214,8 +234,18 @@ public sealed interface Message {
 
   /* Proposals of nodes that do not lead. */
 
-  /** Entries of the sender, to be proposed in this order. */
-  record Forward(List<Entry> entries) implements Message {
+  /**
+   * Entries of the sender, to be proposed in this order.
+   *
+   * @param direct whether the sender knows {@link Voted}; version 0.3.0 does not
+   */
+  record Forward(List<Entry> entries, boolean direct) implements Message {
+
+    /** Entries of a node of this version. */
+    public Forward(List<Entry> entries) {
+      this(entries, true);
+    }
+
     @Override
     public void to(Handler handler, int from) {
       handler.forward(from, this);
@@ -292,11 +322,29 @@ public sealed interface Message {
    * Asks the prepared node for the read index.
    *
    * @param majority whether a majority must confirm the ballot; if not, a live lease is enough
+   * @param direct whether the sender knows {@link Leads} and {@link Voted}; version 0.3.0 does not
    */
-  record Read(long id, boolean majority) implements Message {
+  record Read(long id, boolean majority, boolean direct) implements Message {
+
+    /** A request of a node of this version. */
+    public Read(long id, boolean majority) {
+      this(id, majority, true);
+    }
+
     @Override
     public void to(Handler handler, int from) {
       handler.read(from, this);
+    }
+  }
+
+  /**
+   * Answers {@link Read} at once: the sender is prepared in the ballot, and has this read index.
+   * The reader may use it if a majority confirms the ballot. Rule R6.
+   */
+  record Leads(Ballot ballot, long id, long index) implements Message {
+    @Override
+    public void to(Handler handler, int from) {
+      handler.leads(from, this);
     }
   }
 
@@ -347,6 +395,8 @@ public sealed interface Message {
 
     void chosen(int from, Chosen message);
 
+    void voted(int from, Voted message);
+
     void learn(int from, Learn message);
 
     void learned(int from, Learned message);
@@ -366,6 +416,8 @@ public sealed interface Message {
     void released(int from, Released message);
 
     void read(int from, Read message);
+
+    void leads(int from, Leads message);
 
     void readAt(int from, ReadAt message);
 

@@ -28,6 +28,7 @@ final class MessageDispatcher implements Message.Handler {
   private final Disagreement disagreement;
   private final Acceptor acceptor;
   private final Learner learner;
+  private final DirectVotes directVotes;
   private final ElectionTimer electionTimer;
   private final Proposer proposer;
   private final EntryQueues entryQueues;
@@ -43,6 +44,7 @@ final class MessageDispatcher implements Message.Handler {
       Disagreement disagreement,
       Acceptor acceptor,
       Learner learner,
+      DirectVotes directVotes,
       Proposer proposer,
       Election election,
       Requests requests) {
@@ -53,6 +55,7 @@ final class MessageDispatcher implements Message.Handler {
     this.disagreement = disagreement;
     this.acceptor = acceptor;
     this.learner = learner;
+    this.directVotes = directVotes;
     this.electionTimer = election.timer();
     this.proposer = proposer;
     this.entryQueues = requests.entryQueues();
@@ -203,7 +206,9 @@ final class MessageDispatcher implements Message.Handler {
       learner.heard(from, asked.upTo(), now);
       return;
     }
-    acceptor.accept(from, asked, now);
+    if (acceptor.accept(from, asked, now)) {
+      directVotes.voted(asked);
+    }
     learner.announced(from, asked.ballot(), asked.upTo(), now);
     noteLeader(asked.ballot());
   }
@@ -246,6 +251,13 @@ final class MessageDispatcher implements Message.Handler {
   }
 
   @Override
+  public void voted(int from, Message.Voted votes) {
+    if (isPlausible(votes.ballot()) && isPlausible(votes.upTo())) {
+      directVotes.received(from, votes);
+    }
+  }
+
+  @Override
   public void learn(int from, Message.Learn asked) {
     if (isInstance(asked.from())) {
       learner.heard(from, asked.from() - 1, now);
@@ -267,7 +279,7 @@ final class MessageDispatcher implements Message.Handler {
       electionTimer.demand(now);
       return;
     }
-    present.forwardedBy(from, now);
+    present.forwardedBy(from, asked.direct(), now);
     if (entryQueues.forward(from, asked.entries())) {
       present.sendCount(from);
     }
@@ -296,7 +308,10 @@ final class MessageDispatcher implements Message.Handler {
 
   @Override
   public void confirm(int from, Message.Confirm asked) {
-    if (isOwnedBy(from, asked.ballot(), now) && !acceptor.confirm(from, asked)) {
+    int leader = asked.ballot().node();
+    if (leader != from && leader != self && state.membership().contains(from)) {
+      acceptor.confirm(from, asked); // A member reads: Rule R6.
+    } else if (isOwnedBy(from, asked.ballot(), now) && !acceptor.confirm(from, asked)) {
       rejectIfBelowPromise(from, asked.ballot());
     }
   }
@@ -306,6 +321,8 @@ final class MessageDispatcher implements Message.Handler {
     if (isMine(answer.ballot())) {
       lease.confirm(from, answer.ballot(), answer.stamp());
       reads.confirmed(from, answer.ballot(), answer.ticket(), now);
+    } else {
+      reads.confirmedDirectly(from, answer.ballot(), answer.ticket());
     }
   }
 
@@ -349,6 +366,13 @@ final class MessageDispatcher implements Message.Handler {
       reads.asked(from, asked, lease, proposer.phase2().readIndex(), now);
     } else {
       electionTimer.demand(now);
+    }
+  }
+
+  @Override
+  public void leads(int from, Message.Leads answer) {
+    if (isNumber(answer.index()) && isOwnedBy(from, answer.ballot(), now)) {
+      reads.leads(answer);
     }
   }
 

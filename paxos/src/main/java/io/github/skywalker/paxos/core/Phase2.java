@@ -18,12 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Phase2 {
 
-  /**
-   * With this many instances open, a batch waits until it is full or one of them is chosen. More
-   * entries then share one sync and one message.
-   */
-  private static final int EAGER_INSTANCES = 4;
-
   /** The most unanswered Accepts that are sent to one node again at a time. */
   private static final int MAX_RESENT = 64;
 
@@ -52,6 +46,8 @@ final class Phase2 {
   private final StepOutput out;
   private final Window window;
   private final RetryTimer retry;
+  private final Pace pace;
+  private final DirectLearners learners;
 
   /** For each follower that has forwarded entries, until when it is sent the count. Rule E13. */
   private final Map<Integer, Long> followers = new TreeMap<>();
@@ -115,6 +111,8 @@ final class Phase2 {
     this.retry =
         new RetryTimer(
             replica.options().retryNanos(), out, () -> voters.stream().filter(this::lacksVote));
+    this.pace = new Pace(requests.distance(), windowInstances);
+    this.learners = requests.learners();
     this.ownFirst = reported.top() + 1;
     this.announcedUpTo = first - 1;
   }
@@ -180,8 +178,8 @@ final class Phase2 {
       }
       return valueRequired && window.isEmpty() ? Value.NOOP : null;
     }
-    boolean eager = window.size() < EAGER_INSTANCES;
-    List<Entry> batch = eager || entryQueues.hasFullBatch() ? entryQueues.next() : List.of();
+    boolean isDue = entryQueues.hasFullBatch() || pace.allows(window.size(), voters, now);
+    List<Entry> batch = isDue ? entryQueues.next() : List.of();
     if (batch.isEmpty()) {
       return null;
     }
@@ -226,8 +224,22 @@ final class Phase2 {
     announcedUpTo = window.counted();
     acceptSent = true;
     valueRequired = false;
-    out.sendAll(voters, new Accept(ballot, instance, value, announcedUpTo));
+    long named = learners.name(instance, value, voters, now);
+    out.sendAll(voters, new Accept(ballot, instance, value, announcedUpTo, named));
+    if (named != 0) {
+      share(instance, named);
+    }
     retry.sent(value.bytes().length, now);
+    pace.begun(now);
+  }
+
+  /** Sends this node's vote to learners, which may then know first that the value is chosen. */
+  private void share(long instance, long named) {
+    for (int node : voters.nodes()) {
+      if ((named & voters.bit(node)) != 0) {
+        out.sendWhenDurable(node, new Message.Voted(ballot, instance));
+      }
+    }
   }
 
   /**
@@ -247,7 +259,7 @@ final class Phase2 {
     return window.size();
   }
 
-  /** The read index. Rule R1. */
+  /** The read index, without the open instances that have learners. Rule R1. */
   long readIndex() {
     return Math.max(instances.chosenUpTo(), ownFirst - 1);
   }
@@ -290,9 +302,11 @@ final class Phase2 {
   }
 
   /** A node has forwarded entries. A follower gets no Accepts, so it needs the count. */
-  void forwardedBy(int node, long now) {
+  void forwardedBy(int node, boolean direct, long now) {
     if (!voters.contains(node)) {
       followers.put(node, now + FOLLOWER_NANOS);
+    } else if (direct) {
+      learners.asked(node, voters, now);
     }
   }
 
@@ -312,11 +326,11 @@ final class Phase2 {
   }
 
   long deadline() {
-    return Math.min(Math.min(retry.at(), wakeUpAt), delayedUntil);
+    return Math.min(Math.min(retry.at(), wakeUpAt), Math.min(delayedUntil, pace.deadline()));
   }
 
   void due(long now) {
-
+    pace.due(now);
     if (retry.due(now)) {
       for (int node : voters.nodes()) {
         if (lacksVote(node) && retry.mayRepeat(node)) {

@@ -558,6 +558,7 @@ final class Proposer {
     phase2 = null;
     leaseMonitor.end();
     entryQueues.clear();
+    requests.learners().clear();
     reads.end();
     changes.end();
     if (led) {

@@ -15,11 +15,8 @@ import java.util.stream.IntStream;
  */
 final class ReadRounds {
 
-  /**
-   * With this many unconfirmed rounds, new reads share the next one. Rounds that no read waits for
-   * do not count.
-   */
-  private static final int MAX_OPEN = 4;
+  /** The most unconfirmed rounds. Rounds that no read waits for do not count. */
+  private static final int MAX_OPEN = 32;
 
   /** Receives the confirmed reads. */
   interface Confirmations {
@@ -42,6 +39,7 @@ final class ReadRounds {
   private final int self;
   private final StepOutput out;
   private final RetryTimer retry;
+  private final Pace pace;
   private final Confirmations confirmations;
   private final ArrayDeque<Pending> pending = new ArrayDeque<>();
   private final Set<Key> keys = new HashSet<>();
@@ -55,14 +53,23 @@ final class ReadRounds {
   /** A majority has confirmed all rounds up to this one. */
   private long complete;
 
+  /** The read index without the open instances that have learners. */
+  private long settledUpTo;
+
   /** For each member, the last round that it has confirmed. That confirms all earlier rounds. */
   private long[] confirmed = {};
 
   ReadRounds(
-      int self, long retryNanos, Voters voters, StepOutput out, Confirmations confirmations) {
+      int self,
+      long retryNanos,
+      Voters voters,
+      Distance distance,
+      StepOutput out,
+      Confirmations confirmations) {
     this.self = self;
     this.out = out;
     this.retry = new RetryTimer(retryNanos, out, this::silent);
+    this.pace = new Pace(distance, MAX_OPEN);
     this.voters = voters;
     this.confirmations = confirmations;
   }
@@ -74,6 +81,7 @@ final class ReadRounds {
     voters = itsVoters;
     sent = 0;
     complete = 0;
+    settledUpTo = 0;
     confirmed = new long[itsVoters.nodes().length];
   }
 
@@ -90,6 +98,10 @@ final class ReadRounds {
     return !ballot.isZero();
   }
 
+  Ballot ballot() {
+    return ballot;
+  }
+
   /** The number of waiting reads. */
   int size() {
     return pending.size();
@@ -104,6 +116,20 @@ final class ReadRounds {
     }
   }
 
+  /**
+   * Sets the read index without the open instances that have learners. A read with a higher index
+   * waits until these are chosen: the ballot may end before, and an idle group would then never
+   * reach the index.
+   */
+  void settle(long index, long now) {
+    if (index > settledUpTo) {
+      settledUpTo = index;
+      if (!pending.isEmpty()) {
+        advance(now);
+      }
+    }
+  }
+
   private void advance(long now) {
     do {
       reportConfirmed(now);
@@ -113,11 +139,11 @@ final class ReadRounds {
   /** Reports the reads that a majority has confirmed since the last call. */
   private void reportConfirmed(long now) {
     long upTo = confirmedByMajority();
-    if (upTo <= complete) {
+    if (upTo <= complete && !isFirstConfirmed()) {
       return;
     }
-    complete = upTo;
-    while (!pending.isEmpty() && pending.element().round <= complete) {
+    complete = Math.max(complete, upTo);
+    while (isFirstConfirmed()) {
       Pending read = pending.remove();
       keys.remove(read.key);
       confirmations.confirmed(read.key.node, read.key.id, read.index);
@@ -129,6 +155,11 @@ final class ReadRounds {
     }
   }
 
+  private boolean isFirstConfirmed() {
+    Pending first = pending.peek();
+    return first != null && first.round <= complete && first.index <= settledUpTo;
+  }
+
   /**
    * Sends the next round if a read waits for it.
    *
@@ -136,10 +167,12 @@ final class ReadRounds {
    */
   private boolean sendsRound(long now) {
     boolean wanted = !pending.isEmpty() && pending.getLast().round > sent;
-    if (!wanted || (sent - complete >= MAX_OPEN && pending.element().round <= sent)) {
+    if (!wanted
+        || (pending.element().round <= sent && !pace.allows(sent - complete, voters, now))) {
       return false;
     }
     sent++;
+    pace.begun(now);
     out.sendAll(voters, new Confirm(ballot, sent));
     retry.ensure(now);
     return true;
@@ -185,7 +218,7 @@ final class ReadRounds {
   }
 
   long deadline() {
-    return retry.at();
+    return Math.min(retry.at(), pace.deadline());
   }
 
   /**
@@ -194,6 +227,10 @@ final class ReadRounds {
    * @return whether requests were repeated
    */
   boolean due(long now) {
+    pace.due(now);
+    if (!pending.isEmpty()) {
+      advance(now);
+    }
     if (!retry.due(now)) {
       return false;
     }

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The prepared node takes its read index: Rule R1. A majority must confirm its ballot for that,
  * or, for a read that may rely on clocks, its lease must be live: Rules R2, R3. Any other node asks
- * the prepared one, with one request for all its waiting read barriers.
+ * the prepared one, with one request for all its waiting read barriers. A member may complete the
+ * request earlier, with {@link DirectReads}.
  */
 final class Reads {
 
@@ -26,8 +27,8 @@ final class Reads {
    */
   private static final int MAX_PENDING = 10_000;
 
-  /** With this many requests open, the read barriers that arrive share the next one. */
-  private static final int MAX_OPEN = 4;
+  /** The most open requests. The leader's confirmed answer takes two round trips. */
+  private static final int MAX_OPEN = 64;
 
   /** The read barriers that one answer completes. */
   private static final class Request {
@@ -35,6 +36,9 @@ final class Reads {
     final List<Event.Read> barriers;
     final boolean majority;
     boolean sent;
+
+    /** The first answer of the leader, which is not confirmed; null if none has arrived. */
+    Message.@Nullable Leads unconfirmed;
 
     Request(long id, List<Event.Read> barriers) {
       this.id = id;
@@ -47,6 +51,9 @@ final class Reads {
   private final StepOutput out;
   private final ReadRounds rounds;
   private final RetryTimer retry;
+  private final Pace pace;
+  private final DirectLearners learners;
+  private final DirectReads direct;
 
   /** The read barriers that are not answered, with the oldest first. */
   private final Map<WaitingReads, Event.Read> barriers = new LinkedHashMap<>();
@@ -68,11 +75,22 @@ final class Reads {
   /** Whether a pause is over, so that the open requests are sent again unless they are queued. */
   private boolean isOverdue;
 
-  Reads(int self, int boot, long retryNanos, Voters voters, StepOutput out) {
+  Reads(
+      int self,
+      int boot,
+      long retryNanos,
+      Voters voters,
+      Distance distance,
+      DirectLearners learners,
+      DirectReads direct,
+      StepOutput out) {
     this.self = self;
     this.members = voters;
     this.out = out;
-    this.rounds = new ReadRounds(self, retryNanos, voters, out, this::confirmed);
+    this.rounds = new ReadRounds(self, retryNanos, voters, distance, out, this::confirmed);
+    this.pace = new Pace(distance, MAX_OPEN);
+    this.learners = learners;
+    this.direct = direct;
     this.retry =
         new RetryTimer(
             retryNanos,
@@ -145,11 +163,26 @@ final class Reads {
     if (!rounds.isActive()) {
       return;
     }
-    if (!asked.majority() && lease.coversReads(now)) {
+    rounds.settle(index, now);
+    if (!asked.majority() && lease.coversReads(now) && servesByLease(index, now)) {
       out.send(from, new Message.ReadAt(asked.id(), index));
     } else if (rounds.size() < MAX_PENDING) {
-      rounds.add(from, asked.id(), index, now);
+      if (asked.direct() && learners.asked(from, members, now)) {
+        out.send(from, new Message.Leads(rounds.ballot(), asked.id(), withShared(index)));
+      }
+      rounds.add(from, asked.id(), withShared(index), now);
     }
+  }
+
+  /** Notes a read that the lease covers. Returns whether it need not wait for an open instance. */
+  private boolean servesByLease(long index, long now) {
+    learners.readByLease(now);
+    return withShared(index) == index;
+  }
+
+  /** Adds the open instances that a learner may have acknowledged to a read index. Rule R1. */
+  private long withShared(long index) {
+    return Math.max(index, learners.sharedUpTo());
   }
 
   /** A member has confirmed a ballot, in answer to the request with this ticket. */
@@ -179,23 +212,27 @@ final class Reads {
    * @param mayLead whether this node contends if no node leads
    */
   void pump(Lease lease, long index, int leader, boolean mayLead, long now) {
+    if (rounds.isActive()) {
+      rounds.settle(index, now);
+    }
     if (barriers.isEmpty()) {
       return;
     }
     if (!rounds.isActive()) {
+      completeDirectly(now);
       ask(leader, mayLead, now);
     } else if (!waiting.isEmpty()) {
       boolean leased = lease.coversReads(now);
       List<Event.Read> unconfirmed = new ArrayList<>();
       for (Event.Read each = waiting.poll(); each != null; each = waiting.poll()) {
-        if (each.majority() || !leased) {
+        if (each.majority() || !leased || !servesByLease(index, now)) {
           unconfirmed.add(each);
         } else {
           complete(each, index);
         }
       }
       if (!unconfirmed.isEmpty()) {
-        rounds.add(self, request(unconfirmed).id, index, now);
+        rounds.add(self, request(unconfirmed).id, withShared(index), now);
       }
     }
   }
@@ -213,9 +250,10 @@ final class Reads {
     }
     boolean repeats = isOverdue && retry.mayRepeat(asked);
     isOverdue = false;
-    if (!waiting.isEmpty() && open.size() < MAX_OPEN) {
-      var unused = request(new ArrayList<>(waiting));
+    if (!waiting.isEmpty() && pace.allows(open.size(), members, now)) {
+      direct.asked(request(new ArrayList<>(waiting)).id, asked, members, now);
       waiting.clear();
+      pace.begun(now);
     }
     for (Request request : open.values()) {
       if (!request.sent || repeats) {
@@ -252,6 +290,32 @@ final class Reads {
       }
     }
     return 0;
+  }
+
+  /** The prepared node has sent a read index that this node has to confirm. */
+  void leads(Message.Leads answer) {
+    Request request = open.get(answer.id());
+    if (request != null) {
+      request.unconfirmed = answer;
+    }
+  }
+
+  /** A member has confirmed the ballot of another node, for a request of this one. */
+  void confirmedDirectly(int from, Ballot itsPromise, long id) {
+    if (id <= lastId && members.contains(from)) {
+      direct.confirmed(from, itsPromise, id);
+    }
+  }
+
+  /** Completes the oldest requests, as far as they need no further answer of the leader. */
+  private void completeDirectly(long now) {
+    while (!open.isEmpty()) {
+      Message.Leads answer = open.values().iterator().next().unconfirmed;
+      if (answer == null || !direct.completes(answer, members)) {
+        return;
+      }
+      var unused = readAt(answer.id(), answer.index(), now);
+    }
   }
 
   /**
@@ -326,7 +390,7 @@ final class Reads {
   /* Time. */
 
   long deadline() {
-    return Math.min(retry.at(), rounds.deadline());
+    return Math.min(Math.min(retry.at(), pace.deadline()), rounds.deadline());
   }
 
   /**
@@ -335,6 +399,7 @@ final class Reads {
    * @return whether members were asked again to confirm the ballot
    */
   boolean due(long now) {
+    pace.due(now);
     if (open.isEmpty()) {
       retry.stop(); // This node leads by now, and has answered its own requests.
     } else if (retry.due(now)) {

@@ -115,6 +115,7 @@ public final class Replica {
   private final FastFailover failover;
   private final Acceptor acceptor;
   private final Learner learner;
+  private final DirectVotes directVotes;
   private final Requests requests;
   private final BallotReleases releases;
   private final GroupTime time;
@@ -189,18 +190,19 @@ public final class Replica {
         new Acceptor(
             self, options.election(), promised, grants, state, instances, lease, failover, out);
     this.learner = new Learner(self, retry, grants, state, instances, disagreement, out, execution);
+    this.directVotes = new DirectVotes(self, state, learner, out);
     this.releases = new BallotReleases(retry, state, out);
     this.time = new GroupTime(self, clocks, state);
     this.electionTimer =
         new ElectionTimer(options, promised, state, instances, learner, electionLimit);
     ReplicaState shared = new ReplicaState(options, state, instances, time, shortages, out);
     Election election = new Election(electionTimer, lease, failover, releases);
-    this.requests = Requests.of(shared);
+    this.requests = Requests.of(shared, acceptor);
     this.proposer = new Proposer(shared, acceptor, learner, election, requests);
     this.executor = new ValueExecutor(shared, proposer, requests);
     this.dispatcher =
         new MessageDispatcher(
-            shared, disagreement, acceptor, learner, proposer, election, requests);
+            shared, disagreement, acceptor, learner, directVotes, proposer, election, requests);
     this.invariants = new StepInvariants(self, state, instances, acceptor, proposer);
   }
 
@@ -514,6 +516,7 @@ public final class Replica {
           out.synced(event.serial());
           if (haltReason == null) {
             proposer.synced(now);
+            directVotes.synced();
           }
         }
 

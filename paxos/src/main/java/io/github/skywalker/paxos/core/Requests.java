@@ -8,26 +8,37 @@ import io.github.skywalker.api.Status;
  * @param ownEntries the proposals of this node
  * @param forwarder sends them to the leader
  * @param entryQueues the proposals of all nodes, at the leader
+ * @param learners the members that need not wait for the count, at the leader
  */
 record Requests(
     OwnEntries ownEntries,
     EntryForwarder forwarder,
     EntryQueues entryQueues,
     Reads reads,
-    PendingChanges changes) {
+    PendingChanges changes,
+    DirectLearners learners,
+    Distance distance) {
 
-  static Requests of(ReplicaState state) {
+  static Requests of(ReplicaState state, Acceptor acceptor) {
     Replica.Options options = state.options();
     int self = options.self();
     long retry = options.retryNanos();
     StepOutput out = state.out();
     OwnEntries own = new OwnEntries(self, options.originBoot(), out);
+    Distance distance = new Distance(self, out);
+    DirectLearners learners = new DirectLearners(distance);
+    DirectReads direct =
+        new DirectReads(
+            self, acceptor::presentPromise, state.instances()::chosenUpTo, distance, out);
+    Voters voters = new Voters(state.builtIn().membership());
     return new Requests(
         own,
         new EntryForwarder(retry, own, out),
         new EntryQueues(own, state.builtIn().origins(), options.maxValueBytes()),
-        new Reads(self, options.originBoot(), retry, new Voters(state.builtIn().membership()), out),
-        new PendingChanges(self, retry, state.builtIn(), out));
+        new Reads(self, options.originBoot(), retry, voters, distance, learners, direct, out),
+        new PendingChanges(self, retry, state.builtIn(), out),
+        learners,
+        distance);
   }
 
   /** Whether a request of this node needs a leader. */

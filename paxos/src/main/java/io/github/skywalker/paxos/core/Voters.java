@@ -39,6 +39,11 @@ final class Voters {
     return isMajorityOf(Long.bitCount(bits));
   }
 
+  /** The number of members in the smallest majority. */
+  int majority() {
+    return majority;
+  }
+
   /** Whether this number of members is a majority. */
   boolean isMajorityOf(int count) {
     return nodes.length > 0 && count >= majority;

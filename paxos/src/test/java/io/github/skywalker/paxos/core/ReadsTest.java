@@ -28,7 +28,10 @@ class ReadsTest {
   private static final long DEADLINE = 1_000_000;
 
   private final StepOutput out = new StepOutput(1);
-  private final Reads reads = new Reads(1, BOOT, RETRY, voters(5), out);
+  private final Distance distance = new Distance(1, out);
+  private final DirectReads direct = new DirectReads(1, () -> Ballot.ZERO, () -> 0, distance, out);
+  private final Reads reads =
+      new Reads(1, BOOT, RETRY, voters(5), distance, new DirectLearners(distance), direct, out);
   private final Lease dead = new Lease(1, new Grants(1, 1, Long.MIN_VALUE), voters(5));
   private long now = 1_000;
 

@@ -26,6 +26,7 @@ import java.util.TreeSet;
  *
  * <pre>
  * cluster 1 2 3 [joiners=4] [election=no] [fast=1,2] [window=4] [delay=0]   starts a new group
+ * distance 30         the nodes measure a round trip of 30 ms on each link, until they restart
  * tick 1              the timer of node 1 fires, if its deadline has passed
  * pass 100            100 milliseconds pass, and no timer fires
  * deliver 1>2 [n]     delivers the oldest message from 1 to 2, or the n oldest
@@ -98,6 +99,7 @@ final class ScriptedCluster {
   private void play(String verb, List<String> words, Map<String, String> options) {
     switch (verb) {
       case "cluster" -> cluster(words, options);
+      case "distance" -> distance(number(words.get(0)) * MS);
       case "tick" -> testNode(words).step(new Event.Tick(), now);
       case "pass" -> now += number(words.get(0)) * MS;
       case "deliver" -> times(words, () -> deliver(words.get(0), false));
@@ -248,6 +250,17 @@ final class ScriptedCluster {
     testNodes.put(id, testNode);
     testNode.start(Long.MIN_VALUE);
     testNode.step(new Event.GrantsChanged(), now);
+  }
+
+  private void distance(long nanos) {
+    Deliveries far =
+        new Deliveries() {
+          @Override
+          public long roundTripNanos(int node) {
+            return nanos;
+          }
+        };
+    testNodes.values().forEach(testNode -> testNode.replica().setDeliveries(far));
   }
 
   private static Member member(int id) {

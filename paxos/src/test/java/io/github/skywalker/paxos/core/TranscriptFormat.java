@@ -200,6 +200,17 @@ final class TranscriptFormat implements Message.Handler {
   @Override
   public void accept(int from, Message.Accept it) {
     said = it.ballot() + " " + it.instance() + ": " + of(it.value()) + ", up to " + it.upTo();
+    said += it.learners() == 0 ? "" : ", learners " + Long.toBinaryString(it.learners());
+  }
+
+  @Override
+  public void voted(int from, Message.Voted it) {
+    said = it.ballot() + " up to " + it.upTo();
+  }
+
+  @Override
+  public void leads(int from, Message.Leads it) {
+    said = it.ballot() + " at " + it.index() + " #" + (it.id() & 0xFFFF);
   }
 
   @Override
@@ -244,12 +255,12 @@ final class TranscriptFormat implements Message.Handler {
 
   @Override
   public void confirm(int from, Message.Confirm it) {
-    said = it.ballot() + " #" + it.ticket();
+    said = it.ballot() + " #" + (it.ticket() & 0xFFFF);
   }
 
   @Override
   public void confirmed(int from, Message.Confirmed it) {
-    said = it.ballot() + " #" + it.ticket() + " " + of(it.stamp());
+    said = it.ballot() + " #" + (it.ticket() & 0xFFFF) + " " + of(it.stamp());
   }
 
   @Override

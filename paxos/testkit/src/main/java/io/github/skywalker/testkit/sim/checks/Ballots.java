@@ -225,6 +225,25 @@ final class Ballots {
     chosen.chosen(instance, value, ballot);
   }
 
+  /** Checks that a node has given each vote that it tells a learner of. Rule A10. */
+  void shared(Ballot ballot, long upTo, int node) {
+    BallotState state = state(ballot);
+    for (long instance = state.chosenUpTo + 1; instance <= upTo; instance++) {
+      SortedSet<Integer> votes = state.votes.get(instance);
+      if (votes == null || !votes.contains(node)) {
+        judge.fail(
+            "each vote is on disk before it is sent",
+            "group %d: node %d tells of its votes in %s up to %d, and has none at %d",
+            group,
+            node,
+            ballot,
+            upTo,
+            instance);
+        return;
+      }
+    }
+  }
+
   /** Checks the highest instance that a proposer announces as chosen. */
   void announced(Ballot ballot, long upTo) {
     BallotState state = states.get(ballot);

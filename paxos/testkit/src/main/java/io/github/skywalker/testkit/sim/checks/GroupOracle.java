@@ -598,6 +598,12 @@ public final class GroupOracle {
     } else if (message instanceof Message.Accepted accepted) {
       observed.voted(accepted.ballot(), accepted.instance());
       voted(accepted.ballot(), accepted.instance(), observed);
+    } else if (message instanceof Message.Voted votes) {
+      figures.count("votes sent directly");
+      observed.bound(votes.ballot(), votes);
+      ballots.shared(votes.ballot(), votes.upTo(), observed.nodeId());
+    } else if (message instanceof Message.Leads) {
+      figures.count("read indexes sent directly");
     } else if (message instanceof Message.Confirmed confirmed) {
       observed.bound(confirmed.ballot(), confirmed);
     } else if (message instanceof Message.Chosen announcement) {

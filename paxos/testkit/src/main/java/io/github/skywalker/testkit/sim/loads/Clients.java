@@ -188,7 +188,9 @@ public final class Clients {
     ReadConsistency consistency =
         random.nextInt(8) == 0
             ? ReadConsistency.LOCAL
-            : random.nextBoolean() ? ReadConsistency.LINEARIZABLE : ReadConsistency.LEASE;
+            : random.nextInt(swarm.readsForOneByLease()) == 0
+                ? ReadConsistency.LEASE
+                : ReadConsistency.LINEARIZABLE;
     read(host, group, consistency);
   }
 

@@ -260,6 +260,7 @@ public final class SimulatedRun {
       case REPAIRS -> new RepairsRun(script, scripted).play();
       case SIZES -> new SizesRun(script, scripted).play();
       case LINKS -> new SlowLink(script).play();
+      case SITES -> new Sites(script).play();
       case MANAGED, RETURNS, FEEDS -> managed.play();
       case RELEASES, ROLLOUTS -> releases.play();
       default -> playRandomly();

@@ -57,7 +57,7 @@ final class EarlyVotes {
   /** Returns whether a message tells others of a promise or vote of its sender. */
   private static boolean binds(Envelope message) {
     return switch (message.getMessageCase()) {
-      case PREPARE, PROMISE, ACCEPT, ACCEPTED, CONFIRMED -> true;
+      case PREPARE, PROMISE, ACCEPT, ACCEPTED, VOTED, CONFIRMED, LEADS -> true;
       default -> false;
     };
   }

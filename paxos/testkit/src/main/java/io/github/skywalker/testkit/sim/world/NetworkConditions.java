@@ -25,7 +25,7 @@ public final class NetworkConditions {
   /** The bottleneck of each direction that has one. Several directions may share it. */
   private final Map<Integer, Bottleneck> bottlenecks = new HashMap<>();
 
-  /** The delay of each direction that {@link #narrow} has set. */
+  /** The delay of each direction that {@link #narrow} or {@link #separate} has set. */
   private final long[] distances;
 
   private final SplittableRandom delays;
@@ -97,6 +97,16 @@ public final class NetworkConditions {
       bottlenecks.putIfAbsent(direction(other, node), in);
       distances[direction(node, other)] = delayNanos;
       distances[direction(other, node)] = delayNanos;
+    }
+  }
+
+  /** Puts the nodes at sites of a size, by their ids, and delays each message between two sites. */
+  public void separate(int nodesPerSite, long delayNanos) {
+    for (int from = 1; from < nodes; from++) {
+      for (int to = 1; to < nodes; to++) {
+        boolean isLocal = (from - 1) / nodesPerSite == (to - 1) / nodesPerSite;
+        distances[direction(from, to)] = isLocal ? 0 : delayNanos;
+      }
     }
   }
 

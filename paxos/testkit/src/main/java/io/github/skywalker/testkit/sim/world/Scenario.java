@@ -64,6 +64,12 @@ public enum Scenario {
   /** A member catches up over a slow link, with the default options; see {@code SlowLink}. */
   LINKS,
 
+  /** Distant members count votes and confirm reads, while masters and members change. */
+  LEARNERS,
+
+  /** Calls between distant members, with the default options; see {@code Sites}. */
+  SITES,
+
   /** Clients and nodes send requests to a managed cluster; see {@code SendersRun}. */
   SENDERS,
 
@@ -141,7 +147,12 @@ public enum Scenario {
    * Whether the run checks which nodes lead. No clock is wrong in it, since that moves masters too.
    */
   boolean placesMasters() {
-    return this == BRIDGES || this == STRAGGLERS || this == LINKS;
+    return this == BRIDGES || this == STRAGGLERS || hasDefaults();
+  }
+
+  /** Whether the periods and sizes are the defaults of the library, because the run measures. */
+  boolean hasDefaults() {
+    return this == LINKS || this == SITES;
   }
 
   /** Whether the time of day may jump. A jump ends sessions, which some scripts rely on. */
@@ -373,24 +384,31 @@ public enum Scenario {
               .no("few reads")
               .no("little unapplied")
               .yes("no checkpoints");
-      case LINKS ->
+      case LEARNERS ->
           small()
-              .without("many groups", "few", "lease", "retry", "election")
-              .part("cluster", 0, 0)
-              .part("window", 0.75, 0.75)
-              .no("few pending")
-              .no("few pending bytes")
+              .always(Fault.WANDERING_CUTS)
+              .often(Fault.PARTED_PAIRS, Fault.STALLS, Fault.LOSS, Fault.REORDERING)
+              .sometimes(Fault.POWER_CUTS, Fault.CHANGES, Fault.RETIREMENTS, Fault.LATE_REPETITION)
+              .part("cluster", 0, 0.7)
+              .part("fast failover", 0, 0.5)
               .no("no forwarding")
-              .no("long ways")
-              .no("slewed clocks")
-              .no("slow catch-up")
-              .yes("no checkpoints")
-              .no("kept instances")
-              .part("kept checkpoints", 0, 0)
-              .no("little unapplied")
-              .part("segments", 1, 1)
-              .part("timeout", 1, 1)
-              .part("delay", 0, 0.2);
+              .part("loss", 0, 0.4)
+              .part("retry", 0.5, 1)
+              .part("delay", 0.6, 1)
+              .part("disk", 0.3, 1)
+              .part("window", 0.3, 1)
+              .part("load", 0, 0.5)
+              .part("reads", 0, 0.3);
+      case LINKS -> withDefaults();
+      case SITES ->
+          withDefaults()
+              .part("cluster", 0, 0.6)
+              .part("groups", 0, 0)
+              .no("few reads")
+              .no("asymmetric")
+              .part("delay", 0, 0.05)
+              .part("hop", 0, 0.5)
+              .part("disk", 0, 0.3);
     };
   }
 
@@ -435,6 +453,26 @@ public enum Scenario {
         .part("retry", 0, 0.5)
         .part("election", 0, 0.4)
         .part("disk", 0, 0.5);
+  }
+
+  private static Bias withDefaults() {
+    return small()
+        .without("many groups", "few", "lease", "retry", "election")
+        .part("cluster", 0, 0)
+        .part("window", 0.75, 0.75)
+        .no("few pending")
+        .no("few pending bytes")
+        .no("no forwarding")
+        .no("long ways")
+        .no("slewed clocks")
+        .no("slow catch-up")
+        .yes("no checkpoints")
+        .no("kept instances")
+        .part("kept checkpoints", 0, 0)
+        .no("little unapplied")
+        .part("segments", 1, 1)
+        .part("timeout", 1, 1)
+        .part("delay", 0, 0.2);
   }
 
   private static Bias managed() {
@@ -519,6 +557,8 @@ public enum Scenario {
       case SENDERS -> List.of("steps of senders", "connections of clients");
       case CATALOGS, REPAIRS, SIZES -> List.of("steps of managed scripts");
       case FOLLOWERS -> List.of("proposals of followers executed");
+      case LEARNERS -> List.of("votes sent directly", "read indexes sent directly", "masterships");
+      case SITES -> List.of("calls between sites");
       case LINKS -> List.of("kilobytes caught up over slow links");
       case MANAGED ->
           List.of("membership changes", "replicas dropped", "routed proposal: OK", "query: OK");

@@ -135,7 +135,7 @@ public final class Swarm {
     int dice = below("cluster", 10);
     int drawnFounders = dice < 4 ? 3 : dice < 7 ? 5 : new int[] {1, 2, 4, 7}[below("odd", 4)];
     founders = experiment == null ? drawnFounders : experiment.nodes();
-    boolean hasDefaults = seed.scenario() == Scenario.LINKS;
+    boolean hasDefaults = seed.scenario().hasDefaults();
     int drawnGroups =
         1 + (hasDefaults || chance("many groups", 3) ? below("groups", 8) : below("few", 2));
     groups = experiment == null ? drawnGroups : experiment.groups();
@@ -321,6 +321,11 @@ public final class Swarm {
 
   public int allNodes() {
     return allMembers() + followers;
+  }
+
+  /** One in this many reads that are not local relies on the lease. Such reads end Rule A10. */
+  public int readsForOneByLease() {
+    return seed.scenario() == Scenario.LEARNERS ? 500 : 2;
   }
 
   public boolean followersPropose() {
