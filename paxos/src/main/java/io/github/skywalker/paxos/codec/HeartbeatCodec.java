@@ -41,13 +41,7 @@ public final class HeartbeatCodec {
             .setClockJumpMillis(clockJumpMillis)
             .setMasterPriority(beat.masterPriority())
             .setNamesAllGroups(beat.namesAllGroups())
-            .setLinks(
-                io.github.skywalker.proto.LinkReport.newBuilder()
-                    .addAllReached(beat.links().reached())
-                    .addAllCut(beat.links().cut())
-                    .putAllDelayMillis(beat.links().delayMillis())
-                    .setSlow(beat.links().isSlow())
-                    .setCatchingUp(beat.links().isCatchingUp()));
+            .setLinks(write(beat.links()));
     for (Heartbeats.GroupProgress mark : beat.progress()) {
       out.addMarks(
           GroupMark.newBuilder()
@@ -98,6 +92,19 @@ public final class HeartbeatCodec {
     return encoded.toBuilder()
         .setHeartbeat(encoded.getHeartbeat().toBuilder().putAllFetchedMebibytes(mebibytes))
         .build();
+  }
+
+  private static io.github.skywalker.proto.LinkReport.Builder write(LinkReport links) {
+    var out =
+        io.github.skywalker.proto.LinkReport.newBuilder()
+            .addAllCut(links.cut())
+            .putAllDelayMillis(links.delayMillis())
+            .setSlow(links.isSlow())
+            .setCatchingUp(links.isCatchingUp());
+    for (int peer : links.reached()) {
+      out.addReached(peer).addRoundTripMicros(links.roundTripMicros().getOrDefault(peer, 0));
+    }
+    return out;
   }
 
   private static List<MachineVersionMark> write(VersionReport versions) {
@@ -169,12 +176,18 @@ public final class HeartbeatCodec {
       throw new MalformedMessageException(
           "a heartbeat with more than " + MAX_LINKS + " links", null);
     }
+    Map<Integer, Integer> roundTrips = new TreeMap<>();
+    for (int i = 0; i < Math.min(in.getReachedCount(), in.getRoundTripMicrosCount()); i++) {
+      if (in.getRoundTripMicros(i) > 0) {
+        roundTrips.put(in.getReached(i), in.getRoundTripMicros(i));
+      }
+    }
     return new LinkReport(
         new TreeSet<>(in.getReachedList()),
         new TreeSet<>(in.getCutList()),
         new TreeMap<>(in.getDelayMillisMap()),
         in.getSlow(),
-        in.getCatchingUp());
+        in.getCatchingUp(), roundTrips);
   }
 
   private static VersionReport readVersions(List<MachineVersionMark> marks) {

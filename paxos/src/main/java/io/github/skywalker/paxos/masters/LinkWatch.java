@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds cut links and slow nodes from the reports in heartbeats, and writes the report of this
- * node. Rules N1, N2.
+ * node. Rules N1, N2, N4.
  *
  * <p>Thread: heartbeat loop, unless a method says otherwise.
  */
@@ -38,6 +38,7 @@ public final class LinkWatch {
   private final Network network;
   private final Clock clock;
   private final long leaseNanos;
+  private final SteadyRoundTrips roundTrips;
 
   /** The peers that were ever heard from. */
   private final Set<Integer> heard = new TreeSet<>();
@@ -55,6 +56,7 @@ public final class LinkWatch {
   private long holdNanos;
 
   private volatile Links links = Links.WHOLE;
+  private volatile Distances distances = Distances.NONE;
 
   /** Creates the watch of a node. */
   public LinkWatch(int self, Heartbeats heartbeats, Network network, Clock clock) {
@@ -63,11 +65,17 @@ public final class LinkWatch {
     this.heartbeats = heartbeats;
     this.clock = clock;
     this.leaseNanos = heartbeats.leaseNanos();
+    this.roundTrips = new SteadyRoundTrips(leaseNanos, heartbeats.roundTrips()::shortestTo);
   }
 
   /** Returns the result of the last check. Thread: any. */
   public Links links() {
     return links;
+  }
+
+  /** Returns the round trips at the last check. Thread: any. */
+  public Distances distances() {
+    return distances;
   }
 
   /** Examines the reports. Called after each heartbeat. */
@@ -89,11 +97,15 @@ public final class LinkWatch {
             new TreeSet<>(cutUntil.keySet()),
             heartbeats.slowPeers(),
             isHeld(now),
-            heartbeats.transfers() == Heartbeats.Transfers.RECEIVING);
+            heartbeats.transfers() == Heartbeats.Transfers.RECEIVING,
+ roundTrips.report(reached, now));
     heartbeats.setLinks(own);
     reports.put(self, own);
     running.add(self);
     links = combine(reports, running, isSlow);
+    Map<Integer, Map<Integer, Integer>> times = new TreeMap<>();
+    reports.forEach((node, report) -> times.put(node, report.roundTripMicros()));
+    distances = new Distances(times);
   }
 
   /**

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Spreads the masters of the groups evenly over the nodes. There is no coordinator: each node hands
  * over groups that it leads itself, if it leads more than its share. {@link MasterPlacement}
- * computes the share.
+ * computes the share, and {@link Candidates} chooses the members that get one.
  *
  * <p>Hand-overs begin when the same nodes have been available for some time, and only a few groups
  * move at once. The groups are examined only after a change of a master, a membership or the
@@ -98,6 +98,9 @@ public final class MasterBalancer {
 
   /** The state of the links at the last heartbeat. */
   private volatile Links links = Links.WHOLE;
+
+  /** The round trips at the last heartbeat, if they can make a member distant. */
+  private volatile Distances distances = Distances.NONE;
 
   /** Whether this node may lead groups that another member can serve better. */
   private boolean mayHaveToLeave;
@@ -171,6 +174,9 @@ public final class MasterBalancer {
       mayHaveToLeave = true;
       pauseFrom(now);
     }
+    Distances measured = linkWatch.distances().ifRelevant();
+    isDue |= !measured.equals(distances);
+    distances = measured;
     if (openGroups != groups.size()) {
       openGroups = groups.size();
       changed();
@@ -235,6 +241,7 @@ public final class MasterBalancer {
         SuccessorPlan.leaving(
             groups.stream().filter(ReadOnlyGroup::hasElection).toList(),
             others,
+            candidates(others),
             links,
             this::canLead,
             view -> links.handicap(self, links.isSelfSlow(), view));
@@ -262,10 +269,14 @@ public final class MasterBalancer {
         && !lacks.test(node, group.id());
   }
 
+  private Candidates candidates(Map<Integer, Integer> priorities) {
+    return new Candidates(priorities, distances);
+  }
+
   /** Plans to hand over all groups, if any other member can lead them. Thread: any. */
   private SuccessorPlan giveAll() {
     return SuccessorPlan.leaving(
-        List.copyOf(groups), others, links, this::canLead, view -> Long.MAX_VALUE);
+        List.copyOf(groups), others, candidates(others), links, this::canLead, view -> Long.MAX_VALUE);
   }
 
   /**
@@ -278,7 +289,7 @@ public final class MasterBalancer {
     priorities.keySet().removeAll(links.slow());
     List<ReadOnlyGroup> balanced =
         groups.stream().filter(group -> mayMove(group) && !links.divides(group.view())).toList();
-    return SuccessorPlan.of(balanced, self, priorities, this::canLead, lastMoved);
+    return SuccessorPlan.of(balanced, self, candidates(priorities), this::canLead, lastMoved);
   }
 
   /** Begins hand-overs until a number of groups moves. Returns how many have begun. */

@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.masters;
 
-import io.github.skywalker.api.Member;
 import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import java.util.ArrayList;
@@ -28,10 +27,10 @@ record SuccessorPlan(Map<ReadOnlyGroup, Integer> successors, boolean isComplete)
    * The groups with the same members: the placement of their masters, and the groups that the node
    * leads.
    */
-  private record SameMembers(MasterPlacement placement, List<ReadOnlyGroup> own) {
+  private record SameMembers(List<Integer> members, MasterPlacement placement, List<ReadOnlyGroup> own) {
 
     SameMembers(List<Integer> members) {
-      this(new MasterPlacement(members), new ArrayList<>());
+      this(members, new MasterPlacement(members), new ArrayList<>());
     }
   }
 
@@ -39,22 +38,20 @@ record SuccessorPlan(Map<ReadOnlyGroup, Integer> successors, boolean isComplete)
    * Plans the hand-overs of a node.
    *
    * @param groups the groups that are taken into account
-   * @param priorities the priorities of the available nodes, by node id; see {@link
-   *     MasterPlacement#moves}
    * @param canLead whether a node can take a group over now
    * @param after the hand-overs begin with the first group whose id is higher than this
    */
   static SuccessorPlan of(
       Iterable<ReadOnlyGroup> groups,
       int self,
-      Map<Integer, Integer> priorities,
+      Candidates candidates,
       BiPredicate<Integer, ReadOnlyGroup> canLead,
       int after) {
     Map<List<Integer>, SameMembers> byMembers = new HashMap<>();
     for (ReadOnlyGroup group : groups) {
       GroupView view = group.view();
       if (view.master().isPresent()) {
-        List<Integer> members = view.membership().members().stream().map(Member::nodeId).toList();
+        List<Integer> members = Candidates.idsOf(view.membership());
         SameMembers set = byMembers.computeIfAbsent(members, SameMembers::new);
         set.placement.add(view.master().get().member().nodeId());
         if (view.leads()) {
@@ -66,7 +63,7 @@ record SuccessorPlan(Map<ReadOnlyGroup, Integer> successors, boolean isComplete)
     boolean isComplete = true;
     for (SameMembers set : byMembers.values()) {
       Map<Integer, Integer> places = new TreeMap<>();
-      set.placement.moves(self, priorities).forEach(node -> places.merge(node, 1, Integer::sum));
+      set.placement.moves(self, candidates.ranks(set.members)).forEach(node -> places.merge(node, 1, Integer::sum));
       set.own.sort(
           Comparator.comparing((ReadOnlyGroup group) -> group.id() <= after)
               .thenComparing(ReadOnlyGroup::id));
@@ -89,7 +86,7 @@ record SuccessorPlan(Map<ReadOnlyGroup, Integer> successors, boolean isComplete)
 
   /**
    * Plans for a node that gives its groups away. Each group goes to the member with the lowest
-   * handicap, then the highest priority, and then the fewest groups, of those that can lead it.
+   * handicap, then the highest priority, then to a candidate, and then to the member with the fewest groups, of those that can lead it.
    *
    * @param priorities the priorities of the other nodes that are available, by node id
    * @param limit returns the handicap that the successor in a group must stay below
@@ -97,6 +94,7 @@ record SuccessorPlan(Map<ReadOnlyGroup, Integer> successors, boolean isComplete)
   static SuccessorPlan leaving(
       Collection<ReadOnlyGroup> groups,
       Map<Integer, Integer> priorities,
+      Candidates candidates,
       Links links,
       BiPredicate<Integer, ReadOnlyGroup> canLead,
       ToLongFunction<GroupView> limit) {
@@ -121,12 +119,14 @@ record SuccessorPlan(Map<ReadOnlyGroup, Integer> successors, boolean isComplete)
           priorities.keySet().stream()
               .filter(node -> view.membership().contains(node) && handicap.applyAsLong(node) < own)
               .toList();
+      List<Integer> first = candidates.of(Candidates.idsOf(view.membership()));
       Optional<Integer> best =
           better.stream()
               .filter(node -> canLead.test(node, group))
               .min(
                   Comparator.comparingLong(handicap)
                       .thenComparingLong(node -> -(long) priorities.getOrDefault(node, 0))
+                      .thenComparing(node -> !first.contains(node))
                       .thenComparingInt(node -> led.getOrDefault(node, 0)));
       best.ifPresent(
           node -> {

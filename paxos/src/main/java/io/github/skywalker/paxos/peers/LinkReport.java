@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The state of a node's links, as its heartbeats tell it. Rules N1, N2. Versions up to 0.2.0 send
+ * The state of a node's links, as its heartbeats tell it. Rules N1, N2, N4. Versions up to 0.2.0 send
  * {@link #NONE}.
  *
  * @param reached the peers that answer the node's heartbeats
@@ -14,16 +14,19 @@ import java.util.Set;
  *     usual round trip
  * @param isSlow whether the node's peers have found it slow, at present or a short time ago
  * @param isCatchingUp whether the node has received large amounts of missing data within a lease
+ * @param roundTripMicros the round trips to those reached peers that are measured; positive.
+ *     Version 0.3.0 reports none.
  */
 public record LinkReport(
     Set<Integer> reached,
     Set<Integer> cut,
     Map<Integer, Integer> delayMillis,
     boolean isSlow,
-    boolean isCatchingUp) {
+    boolean isCatchingUp,
+ Map<Integer, Integer> roundTripMicros) {
 
   /** A report without facts. */
   public static final LinkReport NONE =
       new LinkReport(
-          Collections.emptySet(), Collections.emptySet(), Collections.emptyMap(), false, false);
+          Collections.emptySet(), Collections.emptySet(), Collections.emptyMap(), false, false, Collections.emptyMap());
 }

@@ -57,4 +57,10 @@ public final class RoundTrips {
   public long toMajority() {
     return toMajority;
   }
+
+  /** Returns the time in which a node answers; 0 if it has not answered yet. */
+  public long shortestTo(int node) {
+    Shortest times = byNode.get(node);
+    return times == null ? 0 : times.nanos();
+  }
 }

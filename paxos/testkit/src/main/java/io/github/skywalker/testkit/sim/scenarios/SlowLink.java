@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim.scenarios;
 
+import io.github.skywalker.api.Node;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.testkit.sim.world.Host;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * A member catches up over links with limited bandwidth and endless queues. That must take little
  * more time and bytes than the data needs, and all groups must keep their masters. Then the member
- * proposes a burst of values, none of which may be sent twice. Rules A6, A9, C8 and C9.
+ * proposes a burst of values, none of which may be sent twice. Rules A6, A9, C8, C9, L10 and N5.
  */
 @NullMarked
 final class SlowLink {
@@ -29,6 +30,9 @@ final class SlowLink {
 
   /** The time that the link needs for the burst. */
   private static final long BURST_MILLIS = 600;
+
+  /** The time after which the nodes have forgotten the round trips of the former links. */
+  private static final long MEASURING_NANOS = 125 * Scheduler.SECONDS;
 
   private static final int VALUE_BYTES = 10_000;
 
@@ -51,6 +55,11 @@ final class SlowLink {
       int cell = Math.floorMod(seed - 1, 36);
       return new Setting(
           MBIT[cell / 12], ROUND_TRIP_MILLIS[cell / 4 % 3], cell % 2 == 1, cell / 2 % 2 == 1);
+    }
+
+    /** Whether the member needs much longer to reach a majority than the other two. */
+    boolean isMemberDistant() {
+      return !limitsMasters && roundTripMillis >= 50;
     }
 
     long bytesPerSecond() {
@@ -98,21 +107,48 @@ final class SlowLink {
       script.fabric.conditions().narrow(host.id(), setting.bytesPerSecond(), delay);
     }
     catchUp((long) values * groups * VALUE_BYTES);
+    script.pass(MEASURING_NANOS);
     awaitBalance();
     checkBalance();
     burst();
+    if (!script.hasFailed()) {
+ handOver();
+}
   }
 
   private void awaitBalance() {
     script.pass((4 + 2L * groups) * script.swarm.leaseNanos);
   }
 
-  /** The distant member must get its share of the groups, although the others could win sooner. */
+  /** The member leads no group if it is distant, and otherwise its share. */
   private void checkBalance() {
     long led = IntStream.range(0, groups).filter(Script.node(lagging)::isMaster).count();
-    if (led < groups / 3) {
+    boolean isShare = led >= groups / 3 && led <= (groups + 2) / 3;
+    if (setting.isMemberDistant() ? led > 0 : !isShare) {
       script.fabric.judge().fail(INVARIANT, "%s: the member leads %d groups", setting, led);
     }
+  }
+
+  /** A hand-over to the member must succeed, although the others could win sooner. */
+  private void handOver() {
+    script.pass(2 * script.swarm.leaseNanos);
+    Node node = Script.node(writer);
+    int group = groupOfAnotherMaster();
+    Master before = node.master(group).orElseThrow();
+    var unused = node.control().moveMaster(group, lagging.id());
+    script.await(
+        "another master", () -> node.master(group).filter(now -> !now.equals(before)).isPresent());
+    Optional<Master> next = node.master(group);
+    if (next.filter(now -> now.member().nodeId() == lagging.id()).isEmpty()) {
+      script.fabric.judge().fail("the successor leads", "%s: group %d has %s", setting, group, next);
+    }
+  }
+
+  private int groupOfAnotherMaster() {
+    return IntStream.range(0, groups)
+        .filter(each -> !Script.node(lagging).isMaster(each))
+        .findFirst()
+        .orElse(0);
   }
 
   private void write(Host host, int group, int count, int bytes) {
@@ -185,11 +221,7 @@ final class SlowLink {
 
   /** Each value is forwarded, and sent to each member behind a slow link. */
   private void burst() {
-    int group =
-        IntStream.range(0, groups)
-            .filter(each -> !Script.node(lagging).isMaster(each))
-            .findFirst()
-            .orElse(0);
+    int group = groupOfAnotherMaster();
     write(lagging, group, 1, Payload.MIN_BYTES);
     int acceptors = setting.limitsMasters ? 2 : 1;
     int count = (int) (BURST_MILLIS * setting.bytesPerSecond() / 1000 / VALUE_BYTES / acceptors);
