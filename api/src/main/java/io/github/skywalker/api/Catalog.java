@@ -1,5 +1,6 @@
 package io.github.skywalker.api;
 
+import java.util.Optional;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -69,6 +70,23 @@ public interface Catalog {
    * @throws IllegalArgumentException if the number is not between 1 and {@link #MAX_REPLICAS}
    */
   CompletableFuture<Void> setReplicas(String name, int replicas);
+
+  /**
+   * Names the zone in which the master of a group should be. If the group has no replica there, one
+   * moves there. The master is in another zone while no member in this one can lead, or if another
+   * member has a higher {@link NodeOptions#masterPriority}. The master of a group without {@link
+   * GroupOptions#balanceMaster} does not move.
+   *
+   * <p>The future fails with {@link Status#INVALID_NODE} if no node is in the zone, and with {@link
+   * Status#CONFLICT} if the upgrade to format 4 is not finalized.
+   *
+   * @param zone a {@link ManagedOptions#zone}; empty to end the preference
+   * @throws IllegalArgumentException if the name or the zone is invalid
+   */
+  default CompletableFuture<Void> preferZone(String name, Optional<String> zone) {
+    return CompletableFuture.failedFuture(
+        new UnsupportedOperationException(getClass().getName() + " does not implement preferZone"));
+  }
 
   /**
    * Converts a static group to a managed one. It keeps its id, members and data, and continues to

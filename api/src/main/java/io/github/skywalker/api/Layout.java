@@ -90,6 +90,7 @@ public record Layout(
    * @param bytes the approximate size of one replica: that of its newest checkpoint, or of its log
    *     before the first one. 0 if none was reported, as is usual below 1 MiB.
    * @param isPinned whether it is not moved for balance, because of {@link Catalog#moveReplica}
+   * @param preferredZone the zone for its master; see {@link Catalog#preferZone}
    */
   public record Group(
       int id,
@@ -100,13 +101,14 @@ public record Layout(
       int master,
       Optional<Move> move,
       long bytes,
-      boolean isPinned) {
+      boolean isPinned,
+ Optional<String> preferredZone) {
     /** Copies the list. */
     public Group {
       replicas = List.copyOf(replicas);
     }
 
-    /** Creates a group that has no size and is not pinned. */
+    /** Creates a group that has no size and no preferred zone, and is not pinned. */
     public Group(
         int id,
         String name,
@@ -115,7 +117,7 @@ public record Layout(
         List<Replica> replicas,
         int master,
         Optional<Move> move) {
-      this(id, name, type, wantedReplicas, replicas, master, move, 0, false);
+      this(id, name, type, wantedReplicas, replicas, master, move, 0, false, Optional.empty());
     }
 
     /** Whether fewer members vote than the group should have. */

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.codec;
 
+import io.github.skywalker.paxos.peers.MasterReport;
 import io.github.skywalker.machine.MachineVersions;
 import io.github.skywalker.machine.feed.FullTargets;
 import io.github.skywalker.paxos.codec.MessageCodec.MalformedMessageException;
@@ -42,6 +43,9 @@ public final class HeartbeatCodec {
             .setMasterPriority(beat.masterPriority())
             .setNamesAllGroups(beat.namesAllGroups())
             .setLinks(write(beat.links()));
+    if (!beat.masters().equals(MasterReport.NONE)) {
+      out.getMastersBuilder().setLed(beat.masters().led()).addAllTakers(beat.masters().takers());
+    }
     for (Heartbeats.GroupProgress mark : beat.progress()) {
       out.addMarks(
           GroupMark.newBuilder()
@@ -167,7 +171,16 @@ public final class HeartbeatCodec {
         marks,
         in.getMasterPriority(),
         in.getNamesAllGroups(),
-        read(in.getLinks()));
+        read(in.getLinks()),
+        read(in.getMasters()));
+  }
+
+  private static MasterReport read(io.github.skywalker.proto.MasterReport in)
+      throws MalformedMessageException {
+    if (in.getLed() < 0 || in.getTakersCount() > MAX_LINKS) {
+      throw new MalformedMessageException("a heartbeat with an impossible report of masters", null);
+    }
+    return new MasterReport(in.getLed(), new TreeSet<>(in.getTakersList()));
   }
 
   private static LinkReport read(io.github.skywalker.proto.LinkReport in)

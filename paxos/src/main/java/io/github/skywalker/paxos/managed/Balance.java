@@ -188,6 +188,7 @@ final class Balance {
     DiskLoad disk = route.to.disk;
     return spread.silent.isEmpty()
         && !spread.group.hasPin()
+        && !spread.losesPreferredZone(route.from, route.to)
         && (disk.hasAmpleRoomFor(spread.size()) || (isEquallyFull && disk.fitsTwice(spread.size())))
         && isSafe(spread, route.from, route.to);
   }

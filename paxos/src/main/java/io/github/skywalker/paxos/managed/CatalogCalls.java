@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.managed;
 
+import java.util.Optional;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.LostMessages;
@@ -146,6 +147,24 @@ final class CatalogCalls implements Catalog {
   }
 
   @Override
+  public CompletableFuture<Void> preferZone(String name, Optional<String> zone) {
+    CatalogGroup.Builder asked = CatalogGroup.newBuilder().setName(checkName(name));
+    zone.ifPresent(given -> asked.setPreferredZone(Catalog.checkName("the name of a zone", given)));
+    return toUser(
+        access
+            .loaded()
+            .thenRun(() -> requireFormat4("a preferred zone"))
+            .thenCompose(possible -> access.run(CatalogCommand.newBuilder().setPreferZone(asked))));
+  }
+
+  private void requireFormat4(String feature) {
+    if (!view.hasFormat4()) {
+      throw new NodeException(
+          Status.CONFLICT, feature + " needs format 4. Upgrade all nodes, and finalize the upgrade");
+    }
+  }
+
+  @Override
   public CompletableFuture<Void> adoptGroup(int id, String name, String type) {
     check(name, type);
     Group group = id < GROUP ? view.local(id) : null;
@@ -208,11 +227,7 @@ final class CatalogCalls implements Catalog {
 
   /** Checks the conditions that are not in the catalog. {@link ManualMove} checks the others. */
   private void requirePossible(MoveReplica move) {
-    if (!view.hasFormat4()) {
-      throw new NodeException(
-          Status.CONFLICT,
-          "a manual move needs format 4. Upgrade all nodes, and finalize the upgrade");
-    }
+    requireFormat4("a manual move");
     CatalogGroup group = view.catalog().group(move.getName());
     int to = move.getTo();
     if (group == null || view.catalog().node(to) == null || CatalogState.holds(group, to)) {

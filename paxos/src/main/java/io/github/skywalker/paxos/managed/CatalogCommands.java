@@ -44,6 +44,7 @@ final class CatalogCommands {
       case CREATE -> create(command.getCreate());
       case DELETE -> delete(command.getDelete());
       case SET_REPLICAS -> setReplicas(command.getSetReplicas());
+      case PREFER_ZONE -> preferZone(command.getPreferZone());
       case ADOPT -> adopt(command.getAdopt());
       case REPORT -> report(command.getReport());
       case DRAIN -> drain(command.getDrain(), CatalogNode.State.DRAINING);
@@ -281,6 +282,7 @@ final class CatalogCommands {
             .setName(lost.getName())
             .setType(lost.getType())
             .setReplicas(lost.getReplicas())
+            .setPreferredZone(lost.getPreferredZone())
             .addFounders(asked.getNode())
             .addMembers(asked.getNode())
             .setRecoveredFrom(asked.hasSource() ? asked.getSource() : lost.getId())
@@ -359,6 +361,22 @@ final class CatalogCommands {
       return refusal(Status.INVALID_NODE, noGroup(asked.getName()));
     }
     state.put(group.toBuilder().setReplicas(asked.getReplicas()).build());
+    return done(group);
+  }
+
+  private CatalogResult preferZone(CatalogGroup asked) {
+    CatalogGroup group = state.group(asked.getName());
+    if (group == null) {
+      return refusal(Status.INVALID_NODE, noGroup(asked.getName()));
+    }
+    String zone = asked.getPreferredZone();
+    List<String> zones = state.nodes().map(CatalogNode::getZone).distinct().sorted().toList();
+    if (!zone.isEmpty() && !zones.contains(zone)) {
+      return refusal(
+          Status.INVALID_NODE,
+          "the cluster has no node in the zone \"" + zone + "\"; its zones are " + zones);
+    }
+    state.put(group.toBuilder().setPreferredZone(zone).build());
     return done(group);
   }
 

@@ -146,6 +146,7 @@ public final class CatalogImages {
                 .setName(group.getName())
                 .setType(group.getType())
                 .setReplicas(group.getReplicas())
+                .setPreferredZone(group.getPreferredZone())
                 .addAllCopied(group.getCopiedList())
                 .addAllRecoveries(group.getRecoveriesList())
                 .addAllFounders(members)

@@ -98,7 +98,8 @@ final class Layouts {
                 new Layout.Move(move.getFrom(), move.getTo(), learned, Math.max(learned, chosen)))
             : Optional.empty(),
         group.getSize().getBytes(),
-        group.hasPin());
+        group.hasPin(),
+ Optional.of(group.getPreferredZone()).filter(zone -> !zone.isEmpty()));
   }
 
   /** Names the full nodes, and those that lack room for a group which needs another member. */

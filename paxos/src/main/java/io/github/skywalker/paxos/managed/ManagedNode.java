@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.managed;
 
+import io.github.skywalker.paxos.masters.MasterPreferences;
+import java.util.function.Consumer;
 import com.google.protobuf.ByteString;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
@@ -104,6 +106,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   private final Outages outages;
   private final TypeVersions typeVersions;
   private final Planner planner;
+  private final PreferenceWatch preferences;
   private final OpenFailures openFailures;
   private final LocalReplicas replicas;
   private final Joining joining;
@@ -130,6 +133,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   /**
    * Creates the stage, which does nothing before {@link #start}.
    *
+   * @param balancer receives the facts from the catalog that concern masters
    * @param isOlder whether a connected node runs a version that does not know format 4
    */
   public ManagedNode(
@@ -140,6 +144,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
       Grants grants,
       HostedGroups groups,
       NodeCheckpoints checkpoints,
+      Consumer<MasterPreferences> balancer,
       IntPredicate isOlder) {
     NodeOptions options = resources.options();
     ManagedOptions managed = options.managed().orElseThrow();
@@ -168,6 +173,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
     this.outages = new Outages(view, managed);
     this.typeVersions = new TypeVersions(view, peers);
     this.planner = new Planner(options, view, machine, outages, typeVersions, tasks, access);
+    this.preferences = new PreferenceWatch(view, options.lease().toNanos(), balancer);
     this.removal = new ReplicaRemoval(resources, groups);
     this.openFailures =
         new OpenFailures(view, new PeerReplicas(resources.nodeId(), peers, grants, clock));
@@ -326,6 +332,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
       long now = clock.nanos();
       loading.loaded();
       connect();
+      preferences.check(machine.changes(), catalog.view().newestKnown(), now);
       boolean isRegistered = registration.check(now);
       if (phase == Phase.REPLAYING) {
         catchUp(catalog);

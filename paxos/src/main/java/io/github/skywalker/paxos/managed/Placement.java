@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides where replicas belong: in different zones first, then as {@link Balance} finds best. A
- * pure function of the nodes and the groups. Rules G4, G13, G17.
+ * pure function of the nodes and the groups. Rules G4, G13, G17, N6.
  */
 final class Placement implements Balance.Moves {
 
@@ -310,7 +310,7 @@ final class Placement implements Balance.Moves {
             spread.members,
             Comparator.comparing(spread::leaves).thenComparing(dispensable(spread)));
     if (!spread.leaves(worst) && spread.members.size() == wanted) {
-      return spreadOverZones(spread, worst);
+      return spreadOverZones(spread, worst) || enterPreferredZone(spread, worst);
     }
     Spot target = target(spread, worst);
     if (target != null && spread.leaves(worst)) {
@@ -328,6 +328,7 @@ final class Placement implements Balance.Moves {
     return Comparator.<Spot, Boolean>comparing(spread.silent::contains)
         .thenComparing(spread::leaves)
         .thenComparingInt(member -> spread.in(member.site.zone))
+        .thenComparing(member -> !spread.prefers(member))
         .thenComparing(member -> member.disk.isFillingUp())
         .thenComparingLong(member -> member.disk.savingOf(spread.size()))
         .thenComparingInt(member -> member.load);
@@ -342,6 +343,20 @@ final class Placement implements Balance.Moves {
     int crowd = spread.in(member.site.zone);
     Spot target = crowd < 2 || spread.silent.contains(member) ? null : target(spread, member);
     if (target == null || spread.in(target.site.zone) + 1 >= crowd) {
+      return false;
+    }
+    move(spread, member, target);
+    return true;
+  }
+
+  /** Plans the move of a member to a preferred zone without one. Returns whether there is one. */
+  private boolean enterPreferredZone(Spread spread, Spot member) {
+    String zone = spread.group.getPreferredZone();
+    if (zone.isEmpty() || spread.in(zone) > 0 || spread.group.hasPin() || !spread.silent.isEmpty()) {
+      return false;
+    }
+    Spot target = target(spread, member);
+    if (target == null || !spread.prefers(target) || !target.disk.hasAmpleRoomFor(spread.size())) {
       return false;
     }
     move(spread, member, target);
@@ -416,6 +431,7 @@ final class Placement implements Balance.Moves {
         .min(
             safer
                 .thenComparing(spot -> !spot.disk.hasAmpleRoomFor(size))
+                .thenComparing(spot -> !spread.needsForMaster(spot))
                 .thenComparingLong(spot -> spot.disk.costOf(size))
                 .thenComparingInt(spot -> spot.load)
                 .thenComparingInt(spot -> scatter(spread.group.getId(), spot.site.id)))

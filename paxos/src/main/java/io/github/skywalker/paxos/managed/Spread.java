@@ -57,6 +57,20 @@ final class Spread {
     return count;
   }
 
+  boolean prefers(Spot spot) {
+    return !group.getPreferredZone().isEmpty() && group.getPreferredZone().equals(spot.site.zone());
+  }
+
+  /** Whether a node would become the only member in the preferred zone. Rule N6. */
+  boolean needsForMaster(Spot spot) {
+    return prefers(spot) && in(spot.site.zone()) == 0;
+  }
+
+  /** Whether a move would take the last member out of the preferred zone. Rule N6. */
+  boolean losesPreferredZone(Spot from, Spot to) {
+    return prefers(from) && !prefers(to) && in(from.site.zone()) == 1;
+  }
+
   GroupSize size() {
     return group.getSize();
   }

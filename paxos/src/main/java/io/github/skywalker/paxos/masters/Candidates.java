@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.masters;
 
+import java.util.Set;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import java.util.HashMap;
@@ -7,16 +8,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Chooses the members that should lead a group: those with the highest priority, and of them those
- * that are not distant. Rule N5.
+ * Chooses the members that should lead a group: those with the highest priority, of them those in
+ * its preferred zone, and of them those that are not distant. Rules N5, N6.
  *
  * <p>An object serves one plan. Not thread-safe.
  */
 final class Candidates {
 
+  private record Choice(List<Integer> members, Set<Integer> preferred) {}
+
   private final Map<Integer, Integer> priorities;
   private final Distances distances;
-  private final Map<List<Integer>, List<Integer>> known = new HashMap<>();
+  private final Map<Choice, List<Integer>> known = new HashMap<>();
 
   /**
    * Creates the choice.
@@ -37,16 +40,21 @@ final class Candidates {
     return priorities.containsKey(node);
   }
 
-  /** Returns the candidates among the members of a group; empty if no member is available. */
-  List<Integer> of(List<Integer> members) {
-    return known.computeIfAbsent(members, this::choose);
+  /**
+   * Returns the candidates among the members of a group; empty if no member is available.
+   *
+   * @param preferred the nodes in the preferred zone of the group
+   */
+  List<Integer> of(List<Integer> members, Set<Integer> preferred) {
+    return known.computeIfAbsent(new Choice(members, preferred), this::choose);
   }
 
-  private List<Integer> choose(List<Integer> members) {
-    List<Integer> available = members.stream().filter(this::isAvailable).toList();
+  private List<Integer> choose(Choice choice) {
+    List<Integer> available = choice.members.stream().filter(this::isAvailable).toList();
     int highest = available.stream().mapToInt(this::priority).max().orElse(0);
     List<Integer> first = available.stream().filter(node -> priority(node) == highest).toList();
-    return distances.near(first, members);
+    List<Integer> inZone = first.stream().filter(choice.preferred::contains).toList();
+    return distances.near(inZone.isEmpty() ? first : inZone, choice.members);
   }
 
   private int priority(int node) {
@@ -55,7 +63,7 @@ final class Candidates {
 
   /** Returns the priority 1 for each candidate, and 0 for the other available members. */
   Map<Integer, Integer> ranks(List<Integer> members) {
-    List<Integer> best = of(members);
+    List<Integer> best = of(members, Set.of());
     Map<Integer, Integer> ranks = new HashMap<>();
     members.stream()
         .filter(this::isAvailable)

@@ -1,5 +1,8 @@
 package io.github.skywalker.paxos.masters;
 
+import java.util.function.Function;
+import java.util.SortedMap;
+import io.github.skywalker.paxos.peers.MasterReport;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Ballot;
@@ -26,7 +29,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Spreads the masters of the groups evenly over the nodes. There is no coordinator: each node hands
  * over groups that it leads itself, if it leads more than its share. {@link MasterPlacement}
- * computes the share, and {@link Candidates} chooses the members that get one.
+ * computes the share, and {@link Candidates} chooses the members that get one. The shares of
+ * managed groups cover the whole cluster: see {@link ManagedMasters}.
  *
  * <p>Hand-overs begin when the same nodes have been available for some time, and only a few groups
  * move at once. The groups are examined only after a change of a master, a membership or the
@@ -102,6 +106,13 @@ public final class MasterBalancer {
   /** The round trips at the last heartbeat, if they can make a member distant. */
   private volatile Distances distances = Distances.NONE;
 
+  private volatile MasterPreferences preferences = MasterPreferences.NONE;
+
+  /** The last reports on the managed groups of the available nodes, including this one. */
+  private SortedMap<Integer, MasterReport> reports = new TreeMap<>();
+
+  private long reportsChangedAt;
+
   /** Whether this node may lead groups that another member can serve better. */
   private boolean mayHaveToLeave;
 
@@ -156,6 +167,12 @@ public final class MasterBalancer {
     changes.incrementAndGet();
   }
 
+  /** Called when the catalog of a managed node has other preferences. Thread: any. */
+  public void prefer(MasterPreferences present) {
+    preferences = present;
+    changed();
+  }
+
   /**
    * Begins to balance the masters at the next heartbeat, without waiting. This includes the groups
    * without automatic balancing. Thread: any.
@@ -198,10 +215,48 @@ public final class MasterBalancer {
       isDue = true;
       pausedUntil = now;
     }
-    if (moving.isEmpty() && isDue && now - pausedUntil >= 0) {
-      isDue = false;
-      handOver(now);
+    isDue |= others.keySet().stream().anyMatch(this::hasNewReport);
+    if (isDue) {
+      ManagedMasters managed = reportManaged(now);
+      if (moving.isEmpty() && now - pausedUntil >= 0) {
+        isDue = false;
+        handOver(managed, now);
+      }
     }
+  }
+
+  private boolean hasNewReport(int node) {
+    MasterReport last = reports.get(node);
+    return last != null && !last.equals(heartbeats.mastersOf(node));
+  }
+
+  /** Examines the managed groups that this node leads, and renews the reports. */
+  private ManagedMasters reportManaged(long now) {
+    MasterPreferences wanted = preferences;
+    Map<Integer, Integer> priorities = sharingPriorities();
+    Function<ReadOnlyGroup, List<Integer>> candidates = candidates(priorities);
+    ManagedMasters managed =
+        new ManagedMasters(
+            self, (node, group) -> node != wanted.of(group.id()).leaving() && canLead(node, group));
+    boolean mayGive = wanted.isCurrent() && priorities.containsKey(self);
+    groups.stream()
+        .filter(group -> wanted.covers(group.id()) && group.isBalanced() && group.view().leads())
+        .sorted(SuccessorPlan.inTurn(lastMoved))
+        .forEach(
+            group ->
+                managed.add(
+                    group,
+                    mayGive && !links.divides(group.view())
+                        ? candidates.apply(group)
+                        : List.of(self)));
+    heartbeats.setMasters(managed.report());
+    SortedMap<Integer, MasterReport> present = new TreeMap<>();
+    for (int node : priorities.keySet()) {
+      present.put(node, node == self ? managed.report() : heartbeats.mastersOf(node));
+    }
+    reportsChangedAt = present.equals(reports) ? reportsChangedAt : now;
+    reports = present;
+    return managed;
   }
 
   /**
@@ -231,8 +286,9 @@ public final class MasterBalancer {
     return answer != null && !move.group.view().masterBallot().equals(move.before);
   }
 
+  /** Whether a group is balanced among the groups with the same members. */
   private boolean mayMove(ReadOnlyGroup group) {
-    return movesOthers ? group.hasElection() && !group.isBalanced() : group.isBalanced();
+    return movesOthers ? group.hasElection() && !group.isBalanced() : group.isBalanced() && !preferences.covers(group.id());
   }
 
   /** Hands over the groups that other members can serve better. Returns whether there are any. */
@@ -269,8 +325,20 @@ public final class MasterBalancer {
         && !lacks.test(node, group.id());
   }
 
-  private Candidates candidates(Map<Integer, Integer> priorities) {
-    return new Candidates(priorities, distances);
+  /** Returns the function that finds the candidates of a group among some nodes. */
+  private Function<ReadOnlyGroup, List<Integer>> candidates(Map<Integer, Integer> priorities) {
+    Candidates candidates = new Candidates(priorities, distances);
+    MasterPreferences wanted = preferences;
+    return group ->
+        candidates.of(Candidates.idsOf(group.membership()), wanted.of(group.id()).preferred());
+  }
+
+  /** Returns the priorities of the nodes that get shares. */
+  private Map<Integer, Integer> sharingPriorities() {
+    Map<Integer, Integer> priorities = new TreeMap<>(others);
+    priorities.put(self, priority);
+    priorities.keySet().removeAll(links.slow());
+    return priorities;
   }
 
   /** Plans to hand over all groups, if any other member can lead them. Thread: any. */
@@ -283,13 +351,13 @@ public final class MasterBalancer {
    * Plans equal shares. While a link is cut, members see different nodes and would compute
    * different shares, so the groups concerned are left out.
    */
-  private SuccessorPlan share() {
-    Map<Integer, Integer> priorities = new TreeMap<>(others);
-    priorities.put(self, priority);
-    priorities.keySet().removeAll(links.slow());
+  private SuccessorPlan share(ManagedMasters managed, long now) {
     List<ReadOnlyGroup> balanced =
         groups.stream().filter(group -> mayMove(group) && !links.divides(group.view())).toList();
-    return SuccessorPlan.of(balanced, self, candidates(priorities), this::canLead, lastMoved);
+    Candidates candidates = new Candidates(sharingPriorities(), distances);
+    SuccessorPlan plan = SuccessorPlan.of(balanced, self, candidates, this::canLead, lastMoved);
+    boolean areSteady = now - reportsChangedAt >= heartbeats.leaseNanos();
+    return movesOthers ? plan : plan.and(managed.plan(reports, areSteady));
   }
 
   /** Begins hand-overs until a number of groups moves. Returns how many have begun. */
@@ -312,8 +380,8 @@ public final class MasterBalancer {
     return moving.size() - before;
   }
 
-  private void handOver(long now) {
-    SuccessorPlan plan = isFit ? share() : giveAll();
+  private void handOver(ManagedMasters managed, long now) {
+    SuccessorPlan plan = isFit ? share(managed, now) : giveAll();
     moved += begin(plan, Math.min(MAX_MOVING, 1 + plan.successors().size() / GROUPS_FOR_ONE), now);
     if (!moving.isEmpty()) {
       isDue = true;

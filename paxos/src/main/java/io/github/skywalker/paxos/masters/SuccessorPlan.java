@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.masters;
 
+import java.util.function.Function;
 import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import java.util.ArrayList;
@@ -64,9 +65,7 @@ record SuccessorPlan(Map<ReadOnlyGroup, Integer> successors, boolean isComplete)
     for (SameMembers set : byMembers.values()) {
       Map<Integer, Integer> places = new TreeMap<>();
       set.placement.moves(self, candidates.ranks(set.members)).forEach(node -> places.merge(node, 1, Integer::sum));
-      set.own.sort(
-          Comparator.comparing((ReadOnlyGroup group) -> group.id() <= after)
-              .thenComparing(ReadOnlyGroup::id));
+      set.own.sort(inTurn(after));
       for (ReadOnlyGroup group : set.own) {
         if (places.isEmpty()) {
           break;
@@ -84,6 +83,19 @@ record SuccessorPlan(Map<ReadOnlyGroup, Integer> successors, boolean isComplete)
     return new SuccessorPlan(successors, isComplete);
   }
 
+  /** Orders groups by their ids, beginning above an id, so that a refusal blocks no other group. */
+  static Comparator<ReadOnlyGroup> inTurn(int after) {
+    return Comparator.comparing((ReadOnlyGroup group) -> group.id() <= after)
+        .thenComparing(ReadOnlyGroup::id);
+  }
+
+  /** Returns the hand-overs of this plan, followed by those of a plan for other groups. */
+  SuccessorPlan and(SuccessorPlan other) {
+    Map<ReadOnlyGroup, Integer> both = new LinkedHashMap<>(successors);
+    both.putAll(other.successors);
+    return new SuccessorPlan(both, isComplete && other.isComplete);
+  }
+
   /**
    * Plans for a node that gives its groups away. Each group goes to the member with the lowest
    * handicap, then the highest priority, then to a candidate, and then to the member with the fewest groups, of those that can lead it.
@@ -94,7 +106,7 @@ record SuccessorPlan(Map<ReadOnlyGroup, Integer> successors, boolean isComplete)
   static SuccessorPlan leaving(
       Collection<ReadOnlyGroup> groups,
       Map<Integer, Integer> priorities,
-      Candidates candidates,
+      Function<ReadOnlyGroup, List<Integer>> candidates,
       Links links,
       BiPredicate<Integer, ReadOnlyGroup> canLead,
       ToLongFunction<GroupView> limit) {
@@ -119,7 +131,7 @@ record SuccessorPlan(Map<ReadOnlyGroup, Integer> successors, boolean isComplete)
           priorities.keySet().stream()
               .filter(node -> view.membership().contains(node) && handicap.applyAsLong(node) < own)
               .toList();
-      List<Integer> first = candidates.of(Candidates.idsOf(view.membership()));
+      List<Integer> first = candidates.apply(group);
       Optional<Integer> best =
           better.stream()
               .filter(node -> canLead.test(node, group))

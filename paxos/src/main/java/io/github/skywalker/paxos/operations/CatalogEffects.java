@@ -59,6 +59,14 @@ final class CatalogEffects {
     return new Row().with("name", request.text(Parameter.NAME));
   }
 
+  /** Sets or ends the preferred zone of a group, and returns a row that describes it. */
+  static CompletableFuture<Row> preferZone(Catalog catalog, Request request) {
+    Optional<String> zone = Optional.of(request.text(Parameter.ANY_ZONE)).filter(text -> !text.isEmpty());
+    Row row = named(request);
+    zone.ifPresent(name -> row.with("preferredZone", name));
+    return catalog.preferZone(request.text(Parameter.NAME), zone).thenApply(done -> row);
+  }
+
   /** Makes a call for the node with an id or an address, and returns a row that names it. */
   static CompletableFuture<Row> onNode(
       Catalog catalog, String target, IntFunction<CompletableFuture<Void>> call) {

@@ -206,6 +206,7 @@ public final class LayoutRows {
     if (group.master() != 0) {
       row.with("master", group.master());
     }
+    group.preferredZone().ifPresent(zone -> row.with("preferredZone", zone));
     group.move().ifPresent(move -> addEnds(row, move));
     return row;
   }

@@ -118,6 +118,9 @@ final class LayoutViews {
     if (group.is("pinned", true)) {
       remarks.add("pinned");
     }
+    if (group.has("preferredZone")) {
+      remarks.add("prefers " + group.text("preferredZone"));
+    }
     if (group.has("from")) {
       remarks.add("leaves " + group.text("fromAddress"));
     }
@@ -125,6 +128,12 @@ final class LayoutViews {
       remarks.add("moves to " + group.text("toAddress"));
     }
     return String.join(", ", remarks);
+  }
+
+  static String preference(Row group) {
+    String zone =
+        group.has("preferredZone") ? "the zone \"" + group.text("preferredZone") + '"' : "no zone";
+    return "Group \"" + group.text("name") + "\" prefers " + zone + " for its master.\n";
   }
 
   static String drain(List<Row> rows) {

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.operations;
 import static io.github.skywalker.paxos.operations.Operation.Scope.EACH_NODE;
 import static io.github.skywalker.paxos.operations.Operation.Scope.NAMED_NODE;
 import static io.github.skywalker.paxos.operations.Parameter.ANY_GROUP;
+import static io.github.skywalker.paxos.operations.Parameter.ANY_ZONE;
 import static io.github.skywalker.paxos.operations.Parameter.FROM;
 import static io.github.skywalker.paxos.operations.Parameter.GROUP;
 import static io.github.skywalker.paxos.operations.Parameter.ID;
@@ -372,6 +373,12 @@ public final class Operations {
                 "The number of replicas of group \"{name}\" is set to {wanted}. \"placement\" shows"
                     + " the present ones.")
             .takes(NAME, REPLICAS),
+        changesCatalog(
+                "prefer-zone",
+                "Names the zone for the master of a managed group.",
+                CatalogEffects::preferZone)
+            .shows((request, rows) -> LayoutViews.preference(rows.get(0)))
+            .takes(NAME, ANY_ZONE),
         changesCatalog(
                 "adopt-group",
                 "Converts a static group to a managed one.",

@@ -64,6 +64,13 @@ public record Parameter(
   static final Parameter NAME = name("name", "the name of a group");
   static final Parameter CONSUMER = name("consumer", "the name of a consumer");
   static final Parameter TYPE = name("type", "the type of a group");
+  static final Parameter ANY_ZONE =
+      new Parameter(
+          "zone",
+          "the name of a zone; default: no preference",
+          Kind.TEXT,
+          true,
+          word -> Catalog.checkName("the name of a zone", word));
   static final Parameter REPLICAS =
       number(
           "replicas",

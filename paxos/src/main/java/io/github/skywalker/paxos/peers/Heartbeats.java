@@ -104,12 +104,13 @@ public final class Heartbeats {
       List<GroupProgress> progress,
       int masterPriority,
       boolean namesAllGroups,
-      LinkReport links) {
+      LinkReport links,
+ MasterReport masters) {
 
     /** A heartbeat of this version. */
     public Heartbeat(
         long sentNanos, long changeNumber, List<GroupProgress> progress, int masterPriority) {
-      this(sentNanos, changeNumber, progress, masterPriority, true, LinkReport.NONE);
+      this(sentNanos, changeNumber, progress, masterPriority, true, LinkReport.NONE, MasterReport.NONE);
     }
 
     /** A heartbeat of a node with the default priority. */
@@ -162,6 +163,7 @@ public final class Heartbeats {
     long refreshAt;
     int masterPriority;
     LinkReport links = LinkReport.NONE;
+    MasterReport masters = MasterReport.NONE;
   }
 
   private final int boot;
@@ -184,6 +186,7 @@ public final class Heartbeats {
   private volatile int masterPriority;
   private final AnswerDelays delays;
   private LinkReport links = LinkReport.NONE;
+  private MasterReport masters = MasterReport.NONE;
 
   /**
    * Starts without peers.
@@ -260,6 +263,17 @@ public final class Heartbeats {
           }
         });
     return reports;
+  }
+
+  /** Sets the masters that the next heartbeats report. */
+  public void setMasters(MasterReport own) {
+    masters = own;
+  }
+
+  /** Returns the masters that a peer has last reported. */
+  public MasterReport mastersOf(int node) {
+    Peer peer = peers.get(node);
+    return peer == null ? MasterReport.NONE : peer.masters;
   }
 
   /** See {@link LinkReport#reached}. */
@@ -348,7 +362,7 @@ public final class Heartbeats {
 
   private Heartbeat beat(Peer peer, long now) {
     if (peer.manyAt != Grants.NEVER) {
-      return new Heartbeat(now, WITHHELD, List.of(), masterPriority, false, links);
+      return new Heartbeat(now, WITHHELD, List.of(), masterPriority, false, links, masters);
     }
     if (peer.refreshAt - now <= 0) {
       peer.acknowledged = 0;
@@ -367,7 +381,7 @@ public final class Heartbeats {
     if (news.size() > FEW_GROUPS) {
       peer.manyAt = now;
     }
-    return new Heartbeat(now, upTo, news, masterPriority, true, links);
+    return new Heartbeat(now, upTo, news, masterPriority, true, links, masters);
   }
 
   /**
@@ -385,6 +399,7 @@ public final class Heartbeats {
     if (peer != null) {
       peer.masterPriority = asked.masterPriority();
       peer.links = asked.links();
+      peer.masters = asked.masters();
     }
     return new Grant(
         asked.sentNanos(), fromBoot, leaseNanos, stamp, asked.changeNumber(), clocks.millis());

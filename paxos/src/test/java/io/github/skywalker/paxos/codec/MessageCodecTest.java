@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.codec;
 
+import io.github.skywalker.paxos.peers.MasterReport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -103,7 +104,8 @@ class MessageCodecTest {
                     2, 20, Participation.VOTES, Set.of(1001, 1002), -7, Hosting.LEADING, true)),
             -1,
             true,
-            new LinkReport(Set.of(2, 3), Set.of(4), Map.of(3, 450), true, true, Map.of(3, 30_000)));
+            new LinkReport(Set.of(2, 3), Set.of(4), Map.of(3, 450), true, true, Map.of(3, 30_000)),
+ new MasterReport(7, Set.of(2, 3)));
     assertEquals(beat, HeartbeatCodec.read(HeartbeatCodec.write(beat, 7, 0).getHeartbeat()));
     Heartbeats.Grant grant = new Heartbeats.Grant(5, 2, 100, MessageSamples.STAMP, 3);
     assertEquals(grant, HeartbeatCodec.read(HeartbeatCodec.write(grant).getGrant()));

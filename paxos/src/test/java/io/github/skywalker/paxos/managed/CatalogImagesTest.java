@@ -113,6 +113,19 @@ final class CatalogImagesTest {
                 .build());
   }
 
+  @Test
+  void aPreferredZoneSurvivesARecoveryAndARestore() {
+    CatalogState state = withGroups(1);
+    CatalogCommand.Builder prefer = CatalogCommand.newBuilder();
+    prefer.getPreferZoneBuilder().setName("g0").setPreferredZone("zone-2");
+    assertEquals("", new CatalogCommands(state).execute(prefer.build()).getRefusal());
+    recover(state, FIRST);
+
+    CatalogImage restored = CatalogImages.restored(state.image(), Set.of(FIRST + 1), nodes(3));
+
+    assertEquals("zone-2", new CatalogState(0, restored).group("g0").getPreferredZone());
+  }
+
   private static void reportCopy(CatalogState state, long upTo) {
     new CatalogCommands(state)
         .execute(

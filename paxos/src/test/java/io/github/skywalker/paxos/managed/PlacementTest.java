@@ -87,6 +87,37 @@ final class PlacementTest {
     return sites.keySet().stream().map(this::load).toList();
   }
 
+  private void prefer(String zone) {
+    groups.replaceAll((id, group) -> group.toBuilder().setPreferredZone(zone).build());
+  }
+
+  @Test
+  void eachGroupGetsAndKeepsAReplicaInItsPreferredZone() {
+    addNodes("abcde");
+    addGroups(20, 3);
+    prefer("e");
+    assertTrue(settle() >= 8);
+    assertEquals(List.of(10, 10, 10, 10, 20), loads());
+
+    groups.replaceAll((id, group) -> group.toBuilder().setReplicas(1).build());
+    settle();
+    assertEquals(List.of(0, 0, 0, 0, 20), loads());
+
+    prefer("");
+    settle();
+    assertEquals(List.of(4, 4, 4, 4, 4), loads());
+  }
+
+  @Test
+  void aPreferredZoneWithoutAWorkingNodeCausesNoMove() {
+    addNodes("abc");
+    addGroups(6, 2);
+    addNodes("d");
+    drain(4);
+    prefer("d");
+    assertEquals(0, settle());
+  }
+
   /** Carries out moves until none is planned, and returns their number. */
   private int settle() {
     int moves = 0;

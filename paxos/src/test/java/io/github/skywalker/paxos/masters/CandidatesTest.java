@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.masters;
 
+import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
@@ -32,7 +33,7 @@ class CandidatesTest {
       Map<Integer, Integer> priorities,
       Map<Integer, Map<Integer, Integer>> reports,
       List<Integer> members) {
-    return new Candidates(priorities, new Distances(reports)).of(members);
+    return new Candidates(priorities, new Distances(reports)).of(members, Set.of());
   }
 
   @Test
@@ -63,6 +64,20 @@ class CandidatesTest {
   void prioritiesComeBeforeDistances() {
     assertEquals(List.of(3), candidates(Map.of(1, 0, 2, 0, 3, 1), line(0, 2, 32), THREE));
     assertEquals(List.of(2), candidates(Map.of(1, -1, 2, 0, 3, 0), line(0, 2, 32), THREE));
+  }
+
+  @Test
+  void aPreferredZoneComesAfterPrioritiesAndBeforeDistances() {
+    Distances distances = new Distances(line(0, 2, 32));
+    assertEquals(List.of(3), new Candidates(EQUAL, distances).of(THREE, Set.of(3, 4)));
+    assertEquals(List.of(2), new Candidates(EQUAL, distances).of(THREE, Set.of(2, 3)));
+    assertEquals(List.of(1), new Candidates(Map.of(1, 1, 3, 0), distances).of(THREE, Set.of(3)));
+  }
+
+  @Test
+  void aPreferredZoneWithoutAnAvailableMemberHasNoEffect() {
+    Candidates candidates = new Candidates(Map.of(1, 0, 2, 0, 4, 0), Distances.NONE);
+    assertEquals(List.of(1, 2), candidates.of(THREE, Set.of(3, 4)));
   }
 
   @Test

@@ -209,6 +209,7 @@ class MainTest {
             "create-group a list 1",
             "delete-group a --yes",
             "set-replicas a 1",
+            "prefer-zone a b",
             "adopt-group 0 a list",
             "drain 1",
             "undrain 1",

@@ -259,6 +259,7 @@ public final class SimulatedRun {
       case CATALOGS -> new CatalogRun(script, scripted).play();
       case REPAIRS -> new RepairsRun(script, scripted).play();
       case SIZES -> new SizesRun(script, scripted).play();
+      case ZONES -> new ZonesRun(script, scripted).play();
       case LINKS -> new SlowLink(script).play();
       case SITES -> new Sites(script).play();
       case MANAGED, RETURNS, FEEDS -> managed.play();

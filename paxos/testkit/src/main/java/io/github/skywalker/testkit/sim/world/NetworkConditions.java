@@ -25,7 +25,7 @@ public final class NetworkConditions {
   /** The bottleneck of each direction that has one. Several directions may share it. */
   private final Map<Integer, Bottleneck> bottlenecks = new HashMap<>();
 
-  /** The delay of each direction that {@link #narrow} or {@link #separate} has set. */
+  /** The fixed delay of each direction between distant hosts. */
   private final long[] distances;
 
   private final SplittableRandom delays;
@@ -108,6 +108,12 @@ public final class NetworkConditions {
         distances[direction(from, to)] = isLocal ? 0 : delayNanos;
       }
     }
+  }
+
+  /** Adds half of a round trip to each message between two hosts. */
+  public void setRoundTrip(int one, int other, long nanos) {
+    distances[direction(one, other)] = nanos / 2;
+    distances[direction(other, one)] = nanos / 2;
   }
 
   /**

@@ -100,6 +100,9 @@ public enum Scenario {
   /** Managed groups grow, disks fill up, and an operator moves replicas; see {@code SizesRun}. */
   SIZES,
 
+  /** The zones of a managed cluster are far apart, and masters move; see {@code ZonesRun}. */
+  ZONES,
+
   /** Like {@link #MANAGED}, with transfers between groups and subscribers; see {@code FeedsRun}. */
   FEEDS;
 
@@ -140,7 +143,7 @@ public enum Scenario {
 
   /** Whether a {@code ManagedScript} runs the cluster. */
   public boolean hasManagedScript() {
-    return this == CATALOGS || this == REPAIRS || this == SIZES;
+    return this == CATALOGS || this == REPAIRS || this == SIZES || this == ZONES;
   }
 
   /**
@@ -367,7 +370,7 @@ public enum Scenario {
               .yes("followers")
               .no("no forwarding")
               .part("load", 0.2, 0.6);
-      case SENDERS, CATALOGS, REPAIRS, SIZES ->
+      case SENDERS, CATALOGS, REPAIRS, SIZES, ZONES ->
           small()
               .always(Fault.CHANGES)
               .part("cluster", 0, 0)
@@ -555,7 +558,7 @@ public enum Scenario {
       case NAMESAKES -> List.of("values in groups with one id");
       case FILES -> List.of("shared files damaged", "immutable files that were not sent");
       case SENDERS -> List.of("steps of senders", "connections of clients");
-      case CATALOGS, REPAIRS, SIZES -> List.of("steps of managed scripts");
+      case CATALOGS, REPAIRS, SIZES, ZONES -> List.of("steps of managed scripts");
       case FOLLOWERS -> List.of("proposals of followers executed");
       case LEARNERS -> List.of("votes sent directly", "read indexes sent directly", "masterships");
       case SITES -> List.of("calls between sites");
