@@ -1,5 +1,6 @@
 package io.github.skywalker.api;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,15 +15,32 @@ import java.util.Optional;
  * @param isPaused whether moves are paused
  * @param notes the reasons why the node has not joined, why replicas are not moved, and which
  *     replicas have failed
+ * @param roundTrips the round trip for each pair of zones in which it is measured, ordered by zones
  */
 public record Layout(
-    String clusterId, List<Host> nodes, List<Group> groups, boolean isPaused, List<String> notes) {
+    String clusterId, List<Host> nodes, List<Group> groups, boolean isPaused, List<String> notes, List<RoundTrip> roundTrips) {
   /** Copies the lists. */
   public Layout {
     nodes = List.copyOf(nodes);
     groups = List.copyOf(groups);
     notes = List.copyOf(notes);
+    roundTrips = List.copyOf(roundTrips);
   }
+
+  /** Creates a layout without round trips. */
+  public Layout(
+      String clusterId, List<Host> nodes, List<Group> groups, boolean isPaused, List<String> notes) {
+    this(clusterId, nodes, groups, isPaused, notes, List.of());
+  }
+
+  /**
+   * The round trip between two zones, or between the nodes of one zone.
+   *
+   * @param zone the zone whose name comes first
+   * @param time the median, over the pairs of running nodes, of their shortest round trip in the last
+   *     minutes. It follows only changes of more than a fifth.
+   */
+  public record RoundTrip(String zone, String otherZone, Duration time) {}
 
   /** Whether a node gets replicas. */
   public enum State {

@@ -254,6 +254,7 @@ public final class PaxosNode implements Node {
             peers.grants,
             new ManagedRegistry(nodeGroups, peers.hosted),
             backups,
+            nodeGroups.monitors.links,
             nodeGroups.balancer::prefer,
             this::predatesFormat4);
     peers.router.handle(

@@ -1,5 +1,10 @@
 package io.github.skywalker.paxos;
 
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.QueryMachine;
+import io.github.skywalker.api.Execution;
+import java.util.stream.Stream;
+import java.util.concurrent.atomic.AtomicInteger;
 import static io.github.skywalker.paxos.ManagedCluster.TYPE;
 import static io.github.skywalker.paxos.ManagedCluster.text;
 import static io.github.skywalker.paxos.TestCluster.await;
@@ -60,6 +65,44 @@ final class ClientTest {
 
   private Client.Builder client() {
     return Client.builder(cluster.address(0));
+  }
+
+  /** Answers each query with a number that no other replica has. */
+  private record Numbered(int number) implements QueryMachine {
+    @Override
+    public byte[] execute(Execution execution) {
+      return new byte[0];
+    }
+
+    @Override
+    public byte[] query(byte[] question) {
+      return new byte[] {(byte) number};
+    }
+  }
+
+  @Test
+  void clientsInDifferentZonesReadAtDifferentReplicas() throws Exception {
+    cluster = new ManagedCluster(directory, 3);
+    AtomicInteger replicas = new AtomicInteger();
+    cluster.managedOptions =
+        managed ->
+            managed.groupType(
+                "numbered", group -> group.machine(new Numbered(replicas.incrementAndGet())));
+    cluster.startFirst(3).catalog(0).createGroup("a", "numbered", 3).join();
+    try (Client first = client().zone("zone-0").connect();
+        Client second = client().zone("zone-1").connect();
+        Client third = client().zone("zone-2").connect()) {
+      Await.seconds(30)
+          .until(
+              () ->
+                  Stream.of(first, second, third)
+                          .map(each -> each.group("a").query(new byte[0], ReadConsistency.LOCAL))
+                          .map(answer -> answer.join()[0])
+                          .distinct()
+                          .count()
+                      == 3);
+    }
+    assertThrows(IllegalArgumentException.class, () -> client().zone(" "));
   }
 
   private static void assertRefused(Client.Builder client, String reason) {

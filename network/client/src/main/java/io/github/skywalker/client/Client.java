@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client of a managed cluster. It sends each request to the master of its group, and follows
- * elections and moves. The nodes must accept clients: see {@link
+ * elections and moves; {@link Builder#zone} sends some reads to a nearer replica. The nodes must accept clients: see {@link
  * io.github.skywalker.api.ManagedOptions#maxClients}.
  *
  * <pre>{@code
@@ -72,6 +72,7 @@ public final class Client implements AutoCloseable {
             new ClientDestinations.Options(
                 options.addresses,
                 options.clusterId,
+                options.zone,
                 new RequestRouter.Limits(options.maxPendingRequests, options.maxPendingBytes),
                 new SecureRandom().nextLong()));
     this.feeds =
@@ -208,6 +209,7 @@ public final class Client implements AutoCloseable {
     private final List<Address> addresses;
     private String clusterName = "skywalker";
     private String clusterId = "";
+    private String zone = "";
     private @Nullable TlsOptions tls;
     private Duration timeout = Duration.ofSeconds(10);
     private int maxPendingRequests = 1 << 16;
@@ -229,6 +231,18 @@ public final class Client implements AutoCloseable {
      */
     public Builder clusterId(String id) {
       this.clusterId = checkClusterId(id);
+      return this;
+    }
+
+    /**
+     * Sets the zone in which the client runs, as in {@link io.github.skywalker.api.ManagedOptions#zone}.
+     * Queries with {@link io.github.skywalker.api.ReadConsistency#LOCAL} and subscriptions then go to
+     * a replica in this zone, or else in the zone with the shortest round trip from it. Such a query
+     * may miss a proposal that this client has just completed. A zone without nodes has no effect.
+     * Default: none, so that all requests go to the master.
+     */
+    public Builder zone(String name) {
+      this.zone = Catalog.checkName("Client.zone", name.strip());
       return this;
     }
 

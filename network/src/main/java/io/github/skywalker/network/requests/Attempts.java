@@ -38,6 +38,9 @@ final class Attempts<T> {
     /** The best known node of each group that has answered. */
     final Map<GroupKey, T> preferred = new HashMap<>();
 
+    /** Like {@link #preferred}, for the queries that go to the nearest replica. Rule N8. */
+    final Map<GroupKey, T> nearest = new HashMap<>();
+
     /** The moving average of the waits for replies. */
     long waitNanos;
 
@@ -49,6 +52,9 @@ final class Attempts<T> {
 
   private final Shared<T> shared;
   private final GroupKey group;
+
+  /** One of the maps of {@link #shared}. */
+  private final Map<GroupKey, T> preferred;
 
   /** The node of the present attempt; null between two attempts. */
   private @Nullable T node;
@@ -79,7 +85,8 @@ final class Attempts<T> {
 
   private String lastTrouble = "";
 
-  Attempts(Shared<T> shared, GroupKey group, long now) {
+  Attempts(Shared<T> shared, GroupKey group, Map<GroupKey, T> preferred, long now) {
+    this.preferred = preferred;
     this.shared = shared;
     this.group = group;
     this.pausedUntil = now;
@@ -89,7 +96,7 @@ final class Attempts<T> {
   /** Begins an attempt, unless one is in progress. Returns false if none can begin now. */
   boolean begin(long now) {
     if (node == null && now - pausedUntil >= 0) {
-      node = shared.destinations.pick(group, shared.preferred.get(group), failed);
+      node = shared.destinations.pick(group, preferred.get(group), failed);
       id = shared.random.nextLong();
       progressed(now);
       waitingSince = failures == 0 ? now : waitingSince;
@@ -138,7 +145,7 @@ final class Attempts<T> {
       return false;
     }
     T better = better(reply);
-    shared.preferred.put(group, better == null ? from : better);
+    preferred.put(group, better == null ? from : better);
     return better != null && !isAt(better);
   }
 
@@ -147,7 +154,7 @@ final class Attempts<T> {
     fail(reply.getDetail(), now);
     T better = better(reply);
     if (better != null) {
-      shared.preferred.put(group, better);
+      preferred.put(group, better);
     }
   }
 
@@ -159,7 +166,7 @@ final class Attempts<T> {
   void fail(String why, long now) {
     failed = node;
     node = null;
-    shared.preferred.remove(group, failed);
+    preferred.remove(group, failed);
     lastTrouble = why;
     pausedUntil = now + Math.min(MAX_PAUSE_NANOS, PAUSE_STEP_NANOS * failures);
     failures++;

@@ -35,16 +35,18 @@ public final class ClientDestinations implements Destinations<Address> {
    *
    * @param addresses some nodes of the cluster
    * @param clusterId empty for the first cluster that the client meets
+   * @param zone the zone of the client; empty if it is unknown
    * @param seed must differ between all clients
    */
   public record Options(
-      List<Address> addresses, String clusterId, RequestRouter.Limits limits, long seed) {}
+      List<Address> addresses, String clusterId, String zone, RequestRouter.Limits limits, long seed) {}
 
   private final RunLoop loop;
   private final Clock clock;
   private final ClientTransport transport;
   private final KnownNodes nodes;
   private final ClusterChoice cluster;
+  private final String zone;
   private final long maxQueuedBytes;
   private final RequestRouter<Address> router;
   private final Watches<Address> watches;
@@ -68,6 +70,7 @@ public final class ClientDestinations implements Destinations<Address> {
     this.transport = transport;
     this.nodes = new KnownNodes(clock, options.addresses());
     this.cluster = new ClusterChoice(options.clusterId());
+    this.zone = options.zone();
     this.maxQueuedBytes = options.limits().bytes();
     this.turn = Long.hashCode(options.seed());
     this.searches = turn;
@@ -246,6 +249,11 @@ public final class ClientDestinations implements Destinations<Address> {
 
   private Connection connectionTo(Address node) {
     return connections.computeIfAbsent(node, Connection::new);
+  }
+
+  @Override
+  public String zone() {
+    return zone;
   }
 
   @Override

@@ -24,6 +24,11 @@ public interface Destinations<T> {
   /** Sends a request, which may be lost. Must not call the router before it returns. */
   void send(T node, GroupRequest request);
 
+  /** Returns the zone near which local queries and watches should be served; empty for none. */
+  default String zone() {
+    return "";
+  }
+
   /** Returns why nodes cannot be reached, for the results of requests; empty if that is unknown. */
   String trouble();
 }

@@ -19,6 +19,10 @@ final class Query<T> {
   private final int machine;
   private final byte[] question;
   private final ReadConsistency consistency;
+
+  /** The zone near which the query should be served; empty if it goes to the master. */
+  private final String zone;
+
   private final long deadline;
   private final long timeoutNanos;
   private final Attempts<T> attempts;
@@ -45,7 +49,8 @@ final class Query<T> {
     this.consistency = consistency;
     this.deadline = deadline;
     this.timeoutNanos = deadline - now;
-    this.attempts = new Attempts<>(shared, group, now);
+    this.zone = consistency == ReadConsistency.LOCAL ? shared.destinations.zone() : "";
+    this.attempts = new Attempts<>(shared, group, zone.isEmpty() ? shared.preferred : shared.nearest, now);
   }
 
   int bytes() {
@@ -72,7 +77,8 @@ final class Query<T> {
               .setAttempt(attempts.id())
               .setSession(id)
               .setValue(UnsafeByteOperations.unsafeWrap(question))
-              .setConsistency(consistency.name()));
+              .setZone(zone)
+.setConsistency(consistency.name()));
     }
   }
 

@@ -292,6 +292,7 @@ public final class RequestRouter<T> {
       sessions.values().forEach(session -> session.closeIfIdle(now));
       sessions.values().removeIf(Session::isClosed);
       shared.preferred.keySet().retainAll(sessions.keySet());
+      shared.nearest.clear();
     }
   }
 
@@ -448,5 +449,6 @@ public final class RequestRouter<T> {
     }
     queues.values().forEach(queue -> queue.fail(Status.STOPPED, why));
     shared.preferred.clear();
+    shared.nearest.clear();
   }
 }

@@ -78,7 +78,7 @@ final class Session<T> {
       Consumer<Proposal> report,
       long now) {
     this.key = key;
-    this.attempts = new Attempts<>(shared, key, now);
+    this.attempts = new Attempts<>(shared, key, shared.preferred, now);
     this.random = shared.random;
     this.byId = byId;
     this.report = report;

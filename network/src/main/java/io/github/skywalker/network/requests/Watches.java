@@ -102,7 +102,7 @@ public final class Watches<T> {
         retry(null, null);
       } else {
         line = lines.computeIfAbsent(node, Line::new);
-        line.add(watch.setId(++lastWatch).build(), this);
+        line.add(watch.setId(++lastWatch).setZone(destinations.zone()).build(), this);
       }
     }
 

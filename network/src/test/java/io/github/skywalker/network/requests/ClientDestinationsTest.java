@@ -44,7 +44,7 @@ final class ClientDestinationsTest {
             nodes,
             loop,
             new ClientDestinations.Options(
-                List.of(at(1)), clusterId, RequestRouter.Limits.NONE, 1));
+                List.of(at(1)), clusterId, "", RequestRouter.Limits.NONE, 1));
     client.start();
     CompletableFuture<Void> accepted = client.connectWithin(TIMEOUT.toNanos());
     loop.run();

@@ -101,6 +101,15 @@ final class ClusterView {
             node, hosted.participation() == Participation.VOTES && isUp(node), hosted.chosenUpTo());
   }
 
+  /** Whether a node votes in a group, and its machines have not stopped. */
+  boolean executes(int node, int group) {
+    if (node == self) {
+      return serves(group);
+    }
+    PeerGroups.Hosted hosted = peers.find(node, group);
+    return hosted != null && !hosted.machinesStopped() && replica(node, group).isVoting();
+  }
+
   /** Returns how far the target of a group's move has come, as far as it has reported. */
   MoveTimeouts.Position positionOfTarget(CatalogGroup row) {
     int target = row.getMove().getTo();

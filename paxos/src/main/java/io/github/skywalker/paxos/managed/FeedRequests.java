@@ -31,9 +31,11 @@ final class FeedRequests implements WatchedGroups {
 
   final WatchServer watches;
   private final ClusterView view;
+  private final NearestReplicas nearest;
   private final boolean allowsClients;
 
-  FeedRequests(NodeResources resources, ClusterView view) {
+  FeedRequests(NodeResources resources, ClusterView view, NearestReplicas nearest) {
+ this.nearest = nearest;
     this.view = view;
     this.allowsClients = resources.options().managed().orElseThrow().clientsMaySubscribe();
     this.watches = new WatchServer(resources, this);
@@ -128,6 +130,10 @@ final class FeedRequests implements WatchedGroups {
             && group.applier().machineFeed().isActive()
             && group.applier().blockedNanos() < BLOCKED_NANOS;
     int better = serves ? view.leader(row) : view.otherServer(row, 0, (int) watch.getId());
+    // Two near members that both refuse must not name each other.
+    if (serves || !row.getMembersList().contains(view.self())) {
+      better = nearest.find(watch.getZone(), row, better);
+    }
     CatalogNode node = better == view.self() ? null : state.node(better);
     return new Place(serves ? group : null, false, node == null ? null : node.getMember());
   }

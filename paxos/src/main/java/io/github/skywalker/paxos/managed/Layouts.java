@@ -21,7 +21,7 @@ final class Layouts {
 
   private Layouts() {}
 
-  static Layout of(String clusterId, ClusterView view, List<String> notes) {
+  static Layout of(String clusterId, ClusterView view, List<String> notes, List<Layout.RoundTrip> roundTrips) {
     CatalogState state = view.catalog();
     Map<Integer, Long> bytes = new HashMap<>();
     for (CatalogGroup group : state.groups()) {
@@ -48,7 +48,8 @@ final class Layouts {
         nodes,
         state.groups().stream().map(group -> group(view, group, zones)).toList(),
         state.isPaused(),
-        notes);
+        notes,
+ roundTrips);
   }
 
   private static Layout.Host host(ClusterView view, CatalogNode node, long groupBytes) {

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.managed;
 
+import io.github.skywalker.paxos.masters.LinkWatch;
 import io.github.skywalker.paxos.masters.MasterPreferences;
 import java.util.function.Consumer;
 import com.google.protobuf.ByteString;
@@ -90,6 +91,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   private final JoinedCluster cluster;
   private final CatalogMachine machine;
   private final ClusterView view;
+  private final NearestReplicas nearest;
   private final RequestServer server;
   private final FeedRequests feedRequests;
   private final RoutedFeeds feeds;
@@ -144,6 +146,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
       Grants grants,
       HostedGroups groups,
       NodeCheckpoints checkpoints,
+      LinkWatch links,
       Consumer<MasterPreferences> balancer,
       IntPredicate isOlder) {
     NodeOptions options = resources.options();
@@ -160,8 +163,9 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
     this.machine =
         new CatalogMachine(resources.nodeId(), resources.world().disk(), this::checkSoon);
     this.view = new ClusterView(resources, machine::state, groups, peers, grants);
-    this.feedRequests = new FeedRequests(resources, view);
-    this.server = new RequestServer(options, view, feedRequests);
+    this.nearest = new NearestReplicas(view, links);
+    this.feedRequests = new FeedRequests(resources, view, nearest);
+    this.server = new RequestServer(options, view, nearest, feedRequests);
     this.destinations = new NodeDestinations(resources, network, view, server);
     this.loading = new CatalogLoading(resources);
     CatalogAccess access = new CatalogAccess(view, destinations.catalogRouter(), loading);
@@ -455,7 +459,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
             .flatMap(part -> part)
             .filter(Objects::nonNull)
             .toList();
-    return Layouts.of(cluster.id(), view, notes);
+    return Layouts.of(cluster.id(), view, notes, nearest.zones().all());
   }
 
   /* The network. Thread: network loop. */

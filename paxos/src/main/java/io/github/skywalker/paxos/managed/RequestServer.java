@@ -45,13 +45,15 @@ final class RequestServer {
   private static final int MAX_NAMED_NODES = 32;
 
   private final ClusterView view;
+  private final NearestReplicas nearest;
   private final FeedRequests feeds;
   private final ClientCreations creations;
   private final int maxOutputBytes;
   private final AtomicInteger turn = new AtomicInteger();
   private final OpenAttempts attempts = new OpenAttempts();
 
-  RequestServer(NodeOptions options, ClusterView view, FeedRequests feeds) {
+  RequestServer(NodeOptions options, ClusterView view, NearestReplicas nearest, FeedRequests feeds) {
+ this.nearest = nearest;
     this.feeds = feeds;
     this.view = view;
     this.creations = new ClientCreations(options.managed().orElseThrow(), view);
@@ -233,7 +235,10 @@ final class RequestServer {
   private GroupReply retry(GroupRequest request, CatalogGroup row, String why) {
     GroupReply.Builder reply = Replies.to(request, GroupReply.Kind.RETRY).setDetail(why);
     boolean leads = view.leader(row) == view.self();
-    name(reply, leads ? view.self() : view.otherServer(row, 0, turn.getAndIncrement()));
+    int other = leads ? view.self() : view.otherServer(row, 0, turn.getAndIncrement());
+    // Two near members that both refuse must not name each other.
+    boolean isMember = row.getMembersList().contains(view.self());
+    name(reply, isMember ? other : nearest.find(request.getZone(), row, other));
     return reply.build();
   }
 
@@ -266,7 +271,7 @@ final class RequestServer {
             result -> {
               if (result.output() instanceof SessionResult outcome) {
                 answer(
-                    from, group, replyOf(request, outcome).setGroup(group.id()), outcome.output());
+                    from, masterOf(group), replyOf(request, outcome).setGroup(group.id()), outcome.output());
               } else {
                 failed.done(result);
               }
@@ -303,8 +308,13 @@ final class RequestServer {
     };
   }
 
+  private static int masterOf(Group group) {
+    return group.view().masterBallot().node();
+  }
+
+  /** Sends a result, and names the node to which further requests of its kind should go. */
   private void answer(
-      Requester to, Group group, GroupReply.Builder reply, @Nullable Object output) {
+      Requester to, int best, GroupReply.Builder reply, @Nullable Object output) {
     if (to instanceof LocalRequester local) {
       local.reply(reply.build(), output);
       return;
@@ -314,9 +324,8 @@ final class RequestServer {
     } else if (output != null) {
       reply.setKind(GroupReply.Kind.OUTPUT_LOST);
     }
-    int master = group.view().masterBallot().node();
-    if (master != view.self() && view.isUp(master)) {
-      name(reply, master);
+    if (best != view.self() && view.isUp(best)) {
+      name(reply, best);
     }
     to.reply(reply.build());
   }
@@ -353,7 +362,8 @@ final class RequestServer {
                       ? requireNonNull(thrown.getCause())
                       : thrown;
               if (failure == null && bytes.length <= maxOutputBytes) {
-                answer(from, group, Replies.to(request, GroupReply.Kind.DONE), bytes);
+                int best = nearest.find(request.getZone(), row, masterOf(group));
+                answer(from, best, Replies.to(request, GroupReply.Kind.DONE), bytes);
               } else if (failure == null) {
                 from.reply(
                     Replies.refusal(

@@ -40,7 +40,7 @@ public final class NodeMonitors {
 
   private static final int NAMED_TARGETS = 5;
 
-  final LinkWatch links;
+  public final LinkWatch links;
   public final ReplicaCheck replicas;
   public final HealthCheck health;
   public final ReadySignal ready;

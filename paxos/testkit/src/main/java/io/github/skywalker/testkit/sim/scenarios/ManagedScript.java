@@ -79,6 +79,7 @@ final class ManagedScript {
         .foundingDelay(Duration.ofNanos(script.swarm.leaseNanos / 2))
         .replaceAfter(Duration.ofNanos(REPLACE_LEASES * script.swarm.leaseNanos))
         .pinTime(Duration.ofNanos(PIN_LEASES * script.swarm.leaseNanos))
+        .clientsMaySubscribe(true)
         .groupType(
             TYPE,
             new GroupType() {

@@ -1,5 +1,16 @@
 package io.github.skywalker.testkit.sim.scenarios;
 
+import io.github.skywalker.testkit.sim.world.ClientProcess;
+import io.github.skywalker.network.requests.RequestRouter;
+import java.util.ArrayList;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.QueryMachine;
+import io.github.skywalker.api.FeedSubscription;
+import io.github.skywalker.api.FeedOptions;
+import io.github.skywalker.api.FeedEvent;
+import io.github.skywalker.api.Execution;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Master;
@@ -14,8 +25,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The script for the places of masters. Two zones are near each other, and a third one is far from
- * both. Each group has a replica in each zone. Rules N4 to N7.
+ * The script for the places of masters and reads. Two zones are near each other, and a third one is far from
+ * both. Each group has a replica in each zone. Rules N4 to N8.
  */
 @NullMarked
 final class ZonesRun {
@@ -31,6 +42,26 @@ final class ZonesRun {
   private static final int QUIET_LEASES = 5;
 
   private static final String PREFERRING = "group 0";
+  private static final String NEAREST = "reads at the nearest replica";
+
+  /** Emits an event for each command, and answers a query with the zone of its node. */
+  private record Announcer(String zone) implements QueryMachine {
+    @Override
+    public Optional<FeedOptions> feedOptions() {
+      return Optional.of(FeedOptions.DEFAULT);
+    }
+
+    @Override
+    public byte[] execute(Execution execution) {
+      execution.effects().emit(new byte[1], new byte[1]);
+      return new byte[0];
+    }
+
+    @Override
+    public byte[] query(byte[] question) {
+      return zone.getBytes(UTF_8);
+    }
+  }
 
   private final Script script;
   private final ManagedScript cluster;
@@ -51,11 +82,12 @@ final class ZonesRun {
   }
 
   void play() {
-    cluster.play(List.of(this::found, this::preferFarZone, this::loseFarZone, this::endPreference));
+    cluster.play(List.of(this::found, this::checkRoundTrips, this::preferFarZone, this::readNearby, this::loseFarZone, this::endPreference, this::readInNextZone));
   }
 
   /** The near nodes lead equally many groups, although the groups have different members. */
   private void found() {
+    cluster.machines = (place, group) -> group.machine(new Announcer(cluster.zone(place.host())));
     for (Host host : hosts) {
       cluster.zones.put(host, ZONES.get(hosts.indexOf(host)));
     }
@@ -79,6 +111,78 @@ final class ZonesRun {
       return 0;
     }
     return zone.equals(FAR) || other.equals(FAR) ? FAR_NANOS : NEAR_NANOS;
+  }
+
+  /** The layout has the round trips that were set, beside the random delays of all messages. */
+  private void checkRoundTrips() {
+    List<Layout.RoundTrip> all = ManagedHosts.layout(witness).roundTrips();
+    long pairs = all.stream().filter(trip -> !trip.zone().equals(trip.otherZone())).count();
+    cluster.require(pairs == 3, "round trips between zones", "%s", all);
+    for (Layout.RoundTrip trip : all) {
+      long error = trip.time().toNanos() - roundTrip(trip.zone(), trip.otherZone());
+      cluster.require(Math.abs(error) < NEAR_NANOS / 2, "round trips between zones", "%s", trip);
+    }
+  }
+
+  /** The master is in the far zone. Only a client with a zone reads elsewhere, and only locally. */
+  private void readNearby() {
+    ClientProcess client = clientIn("west");
+    ClientProcess unplaced = clientIn("");
+    for (int i = 0; i < 2; i++) {
+      expectAnswerIn("west", client, ReadConsistency.LOCAL);
+      expectAnswerIn(FAR, client, ReadConsistency.LINEARIZABLE);
+    }
+    String zone = zoneOfAnswer(client, ReadConsistency.LOCAL);
+    cluster.require(zone.equals("west"), NEAREST, "after a read at the master, %s answers", zone);
+    expectAnswerIn(FAR, unplaced, ReadConsistency.LOCAL);
+    expectAnswerIn(FAR, clientIn("a zone without nodes"), ReadConsistency.LOCAL);
+    expectEventsFrom("west", client);
+    expectEventsFrom(FAR, unplaced);
+  }
+
+  /** A client whose zone has no replica reads in the other near zone, and not at the master. */
+  private void readInNextZone() {
+    cluster.call("the end of the pause", () -> ManagedScript.catalog(witness).resumeMoves());
+    prefer(Optional.of(FAR));
+    cluster.call("the resize", () -> ManagedScript.catalog(witness).setReplicas(PREFERRING, 2));
+    awaitRest(
+        "two replicas",
+        () -> preferring().replicas().size() == 2 && preferring().master() == far.nodeId());
+    Host near = cluster.members(witness, PREFERRING).stream().filter(host -> host != far).findAny().orElseThrow();
+    ClientProcess client = clientIn(cluster.zone(near).equals("east") ? "west" : "east");
+    expectAnswerIn(cluster.zone(near), client, ReadConsistency.LOCAL);
+    near.kill();
+    expectAnswerIn(FAR, client, ReadConsistency.LOCAL);
+  }
+
+  private ClientProcess clientIn(String zone) {
+    return new ClientProcess(script, List.of(cluster.anyOf(hosts)), zone, RequestRouter.Limits.NONE);
+  }
+
+  /** The first answer may come from any replica, and names the best one. */
+  private void expectAnswerIn(String zone, ClientProcess client, ReadConsistency how) {
+    var unused = zoneOfAnswer(client, how);
+    String second = zoneOfAnswer(client, how);
+    cluster.require(second.equals(zone), NEAREST, "%s answers %s, not %s", second, how, zone);
+  }
+
+  private String zoneOfAnswer(ClientProcess client, ReadConsistency how) {
+    return new String(cluster.call("a query", () -> client.query(PREFERRING, how)), UTF_8);
+  }
+
+  private void expectEventsFrom(String zone, ClientProcess client) {
+    List<FeedEvent> events = new ArrayList<>();
+    FeedSubscription subscription =
+        client.feeds().group(PREFERRING).fromOldest().deliverOn(task -> script.fabric.scheduler().after(0, task)).listen(events::add);
+    for (int i = 0; i < 2; i++) {
+      cluster.pass(1);
+      int before = events.size();
+      cluster.write(witness, preferring().id());
+      cluster.await("an event", () -> events.size() > before);
+    }
+    String served = cluster.zone(script.hosts.get(client.transport().lastWatchHost() - 1));
+    cluster.require(served.equals(zone), NEAREST, "%s serves a subscription, not %s", served, zone);
+    subscription.close();
   }
 
   private void preferFarZone() {

@@ -38,6 +38,11 @@ public final class ClientProcess {
 
   /** Starts a client that knows the addresses of some hosts, which may be down. */
   public ClientProcess(Script script, List<Host> known, RequestRouter.Limits limits) {
+    this(script, known, "", limits);
+  }
+
+  /** Starts a client that also knows its zone. */
+  public ClientProcess(Script script, List<Host> known, String zone, RequestRouter.Limits limits) {
     this.fabric = script.fabric;
     Loop loop = new Loop();
     this.transport = new SimClientTransport(fabric, loop);
@@ -49,7 +54,7 @@ public final class ClientProcess {
             fabric.scheduler()::now,
             transport,
             loop,
-            new ClientDestinations.Options(addresses, "", limits, script.random.nextLong()));
+            new ClientDestinations.Options(addresses, "", zone, limits, script.random.nextLong()));
     this.feeds =
         new RoutedFeeds(
             loop,
@@ -80,13 +85,17 @@ public final class ClientProcess {
   }
 
   public CompletableFuture<byte[]> query(String group) {
+    return query(group, ReadConsistency.LINEARIZABLE);
+  }
+
+  public CompletableFuture<byte[]> query(String group, ReadConsistency consistency) {
     return destinations
         .router()
         .query(
             GroupKey.of(group),
             OptionalInt.empty(),
             new byte[0],
-            ReadConsistency.LINEARIZABLE,
+            consistency,
             TIMEOUT);
   }
 

@@ -23,6 +23,7 @@ public final class SimClientTransport implements ClientTransport {
   private final List<Connection> connections = new ArrayList<>();
   private final List<GroupRequest> proposals = new ArrayList<>();
   private boolean losesNextResult;
+  private int lastWatchHost;
 
   SimClientTransport(Fabric fabric, Executor loop) {
     this.fabric = fabric;
@@ -32,6 +33,11 @@ public final class SimClientTransport implements ClientTransport {
   /** Returns all proposals that the client has sent, including repetitions. */
   public List<GroupRequest> proposals() {
     return proposals;
+  }
+
+  /** Returns the host to which the client has last sent a watch for events; 0 before the first. */
+  public int lastWatchHost() {
+    return lastWatchHost;
   }
 
   public void loseNextResult() {
@@ -136,6 +142,9 @@ public final class SimClientTransport implements ClientTransport {
       requests.stream()
           .filter(request -> request.getKind() == GroupRequest.Kind.PROPOSE)
           .forEach(proposals::add);
+      if (requests.stream().anyMatch(request -> request.getPoll().getAddedCount() > 0)) {
+        lastWatchHost = host;
+      }
       toNode.carry(() -> node.run(() -> node.visitors().received(this, requests)));
     }
 
