@@ -16,6 +16,9 @@ import java.util.concurrent.CompletableFuture;
  */
 final class LayoutPage {
 
+  /** The most zones whose round trips are shown, since their number grows with the square. */
+  private static final int MAX_ZONES = 8;
+
   private LayoutPage() {}
 
   /** Answers a request with the parameters search, lacking, node (0 for all) and first. */
@@ -43,6 +46,7 @@ final class LayoutPage {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("notes", rows.notes());
     json.put("nodes", rows.nodes().stream().map(Row::fields).toList());
+    json.put("roundTrips", roundTrips(rows.layout()));
     json.put("all", all.size());
     json.put("lacking", all.stream().filter(Layout.Group::lacksReplicas).count());
     json.put("moving", all.stream().filter(group -> group.move().isPresent()).count());
@@ -61,6 +65,24 @@ final class LayoutPage {
               json.put("moves", moves.stream().map(Row::fields).toList());
               return Response.json(Json.write(json));
             });
+  }
+
+  /** Returns the first zones, and the round trips between them. */
+  private static Map<String, Object> roundTrips(Layout layout) {
+    List<String> zones =
+        layout.nodes().stream().map(Layout.Host::zone).distinct().limit(MAX_ZONES).toList();
+    List<Map<String, Object>> times =
+        layout.roundTrips().stream()
+            .filter(trip -> zones.contains(trip.zone()) && zones.contains(trip.otherZone()))
+            .map(
+                trip ->
+                    new Row()
+                        .with("zone", trip.zone())
+                        .with("otherZone", trip.otherZone())
+                        .with("micros", trip.time().toNanos() / 1_000)
+                        .fields())
+            .toList();
+    return Map.of("zones", zones, "times", times);
   }
 
   private static int urgency(Layout.Group group) {

@@ -1,6 +1,6 @@
 "use strict";
 
-/* The zones, moves and placement of a managed cluster. Uses the functions of admin.js. Names are set as text. */
+/* The zones, round trips, moves and placement of a managed cluster. Uses the functions of admin.js. Names are set as text. */
 
 const CATALOG = 1_000_000;
 
@@ -29,6 +29,7 @@ async function loadLayout() {
   $("layout").hidden = false;
   const zones = [...new Set(layout.nodes.map(node => node.zone))];
   showZones(zones, layout.nodes);
+  showRoundTrips(zones, layout.roundTrips);
   showMoves(layout);
   showPlacement(zones, layout);
 }
@@ -84,6 +85,24 @@ function selectHost(node) {
   showPlacementFrom(0);
 }
 
+/* Round trips. */
+
+function showRoundTrips(allZones, { zones, times }) {
+  $("distances").hidden = zones.length < 2;
+  text($("further-zones"), zones.length < allZones.length ? `These are the first ${zones.length} of ${allZones.length} zones.` : "");
+  const table = $("round-trips");
+  match(table.tHead.rows[0], ["", ...zones], zone => zone,
+    zone => Object.assign(element("th", zone && "number", zone || "Zone"), { scope: "col" }), () => {});
+  // The key includes the columns, so that a new zone replaces all rows.
+  match(table.tBodies[0], zones, zone => JSON.stringify([zone, zones]), () => row(table, 1 + zones.length), (line, zone) => {
+    text(line.cells[0], zone);
+    zones.forEach((other, i) => {
+      const trip = times.find(each => (each.zone === zone && each.otherZone === other) || (each.zone === other && each.otherZone === zone));
+      text(line.cells[1 + i], trip ? duration(trip.micros / 1000) : "–");
+    });
+  });
+}
+
 /* Moves. */
 
 function showMoves(layout) {
@@ -121,7 +140,7 @@ function showPlacement(zones, layout) {
 
 function showPlacedGroup(line, group, zones, hosts) {
   const [name, size, replicas, places] = line.cells;
-  fill(name, groupName(group), [group.type, group.group].filter(Boolean).join(", "));
+  fill(name, groupName(group), [group.type, group.group, group.preferredZone && `prefers ${group.preferredZone}`].filter(Boolean).join(", "));
   fill(size, group.bytes ? bytes(group.bytes) : "–", group.pinned ? "pinned" : "");
   const lacking = Math.max(0, group.wanted - group.voting);
   const dots = element("span", "dots", "", ...Array.from({ length: group.voting + lacking }, (_, i) => element("i", i < group.voting ? "" : "missing")));

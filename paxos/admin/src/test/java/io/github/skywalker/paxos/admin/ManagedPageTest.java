@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.admin;
 
+import java.time.Duration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -224,6 +225,7 @@ final class ManagedPageTest {
     awaitCount(".disk:not([hidden])", 6);
     awaitText("zones", " free\\ngroups 4.88 MiB");
     awaitText("placement", "4.88 MiB");
+    awaitText("round-trips", " ms");
 
     browser.run(
         "sessionStorage.setItem('token', '"
@@ -284,6 +286,10 @@ final class ManagedPageTest {
     awaitText("moving", "250 moves in progress");
     awaitText("problems", "33 nodes are down in zone <b>c</b>.");
     awaitText("zones", "<b>c</b>");
+    assertEquals(
+        "Zone,a,b,<b>c</b>,a,0.18 ms,31.4 ms,–,b,31.4 ms,0.21 ms,–,<b>c</b>,–,–,–",
+        browser.run(
+            "return [...$('round-trips').querySelectorAll('th, td')].map(cell => cell.textContent).join()"));
     awaitText("placement-range", "1 to 20 of 10,000");
     awaitText("charts", "highest 12 of 100 nodes");
     assertTrue(Integer.parseInt(browser.run("return $('problems').children.length")) < 10);
@@ -340,7 +346,12 @@ final class ManagedPageTest {
                 Optional.of(new Layout.Volume(100L << 30, (104L - id) << 29, 30L << 30, id > 84))));
       }
     }
-    return new Layout("large", hosts, groups, false, List.of());
+    List<Layout.RoundTrip> roundTrips =
+        List.of(
+            new Layout.RoundTrip("a", "a", Duration.ofNanos(180_000)),
+            new Layout.RoundTrip("a", "b", Duration.ofNanos(31_400_000)),
+            new Layout.RoundTrip("b", "b", Duration.ofNanos(210_000)));
+    return new Layout("large", hosts, groups, false, List.of(), roundTrips);
   }
 
   /**
