@@ -122,7 +122,8 @@ public final class GroupOptions {
   /**
    * Whether the master of this group may move to another member, so that all members lead an equal
    * number of groups. It has an effect only if {@link #useMaster} and {@link #forwardToMaster} are
-   * true. Use the same value on all nodes. {@link NodeOptions#masterPriority} prefers some members, and members that need much longer to reach a majority get no share.
+   * true. Use the same value on all nodes. {@link NodeOptions#masterPriority} prefers some members,
+   * and members that need much longer to reach a majority get no share.
    *
    * <p>Proposals wait a moment while the master changes, and none fails, except proposals that
    * require a {@link ProposeOptions#masterVersion}.

@@ -18,7 +18,12 @@ import java.util.Optional;
  * @param roundTrips the round trip for each pair of zones in which it is measured, ordered by zones
  */
 public record Layout(
-    String clusterId, List<Host> nodes, List<Group> groups, boolean isPaused, List<String> notes, List<RoundTrip> roundTrips) {
+    String clusterId,
+    List<Host> nodes,
+    List<Group> groups,
+    boolean isPaused,
+    List<String> notes,
+    List<RoundTrip> roundTrips) {
   /** Copies the lists. */
   public Layout {
     nodes = List.copyOf(nodes);
@@ -29,7 +34,11 @@ public record Layout(
 
   /** Creates a layout without round trips. */
   public Layout(
-      String clusterId, List<Host> nodes, List<Group> groups, boolean isPaused, List<String> notes) {
+      String clusterId,
+      List<Host> nodes,
+      List<Group> groups,
+      boolean isPaused,
+      List<String> notes) {
     this(clusterId, nodes, groups, isPaused, notes, List.of());
   }
 
@@ -37,8 +46,8 @@ public record Layout(
    * The round trip between two zones, or between the nodes of one zone.
    *
    * @param zone the zone whose name comes first
-   * @param time the median, over the pairs of running nodes, of their shortest round trip in the last
-   *     minutes. It follows only changes of more than a fifth.
+   * @param time the median, over the pairs of running nodes, of their shortest round trip in the
+   *     last minutes. It follows only changes of more than a fifth.
    */
   public record RoundTrip(String zone, String otherZone, Duration time) {}
 
@@ -120,7 +129,7 @@ public record Layout(
       Optional<Move> move,
       long bytes,
       boolean isPinned,
- Optional<String> preferredZone) {
+      Optional<String> preferredZone) {
     /** Copies the list. */
     public Group {
       replicas = List.copyOf(replicas);

@@ -208,7 +208,8 @@ public final class NodeOptions {
    * The priority of this node as a master. The connected members with the highest priority share
    * the masters of all groups that have {@link GroupOptions#balanceMaster}. Another member leads
    * such a group only for a short time after an election, or while no member with a higher priority
-   * is available. Among members with equal priorities, masters avoid those that need much longer to reach a majority.
+   * is available. Among members with equal priorities, masters avoid those that need much longer to
+   * reach a majority.
    *
    * <p>Default: 0 on each node. Increase it on nodes near the clients, or decrease it on nodes that
    * should not lead.

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client of a managed cluster. It sends each request to the master of its group, and follows
- * elections and moves; {@link Builder#zone} sends some reads to a nearer replica. The nodes must accept clients: see {@link
- * io.github.skywalker.api.ManagedOptions#maxClients}.
+ * elections and moves; {@link Builder#zone} sends some reads to a nearer replica. The nodes must
+ * accept clients: see {@link io.github.skywalker.api.ManagedOptions#maxClients}.
  *
  * <pre>{@code
  * try (Client client = Client.connect("db1:7001", "db2:7001")) {
@@ -235,11 +235,12 @@ public final class Client implements AutoCloseable {
     }
 
     /**
-     * Sets the zone in which the client runs, as in {@link io.github.skywalker.api.ManagedOptions#zone}.
-     * Queries with {@link io.github.skywalker.api.ReadConsistency#LOCAL} and subscriptions then go to
-     * a replica in this zone, or else in the zone with the shortest round trip from it. Such a query
-     * may miss a proposal that this client has just completed. A zone without nodes has no effect.
-     * Default: none, so that all requests go to the master.
+     * Sets the zone in which the client runs, as in {@link
+     * io.github.skywalker.api.ManagedOptions#zone}. Queries with {@link
+     * io.github.skywalker.api.ReadConsistency#LOCAL} and subscriptions then go to a replica in this
+     * zone, or else in the zone with the shortest round trip from it. Such a query may miss a
+     * proposal that this client has just completed. A zone without nodes has no effect. Default:
+     * none, so that all requests go to the master.
      */
     public Builder zone(String name) {
       this.zone = Catalog.checkName("Client.zone", name.strip());

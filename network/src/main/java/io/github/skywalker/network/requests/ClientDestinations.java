@@ -39,7 +39,11 @@ public final class ClientDestinations implements Destinations<Address> {
    * @param seed must differ between all clients
    */
   public record Options(
-      List<Address> addresses, String clusterId, String zone, RequestRouter.Limits limits, long seed) {}
+      List<Address> addresses,
+      String clusterId,
+      String zone,
+      RequestRouter.Limits limits,
+      long seed) {}
 
   private final RunLoop loop;
   private final Clock clock;

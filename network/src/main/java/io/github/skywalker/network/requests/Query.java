@@ -50,7 +50,8 @@ final class Query<T> {
     this.deadline = deadline;
     this.timeoutNanos = deadline - now;
     this.zone = consistency == ReadConsistency.LOCAL ? shared.destinations.zone() : "";
-    this.attempts = new Attempts<>(shared, group, zone.isEmpty() ? shared.preferred : shared.nearest, now);
+    this.attempts =
+        new Attempts<>(shared, group, zone.isEmpty() ? shared.preferred : shared.nearest, now);
   }
 
   int bytes() {
@@ -78,7 +79,7 @@ final class Query<T> {
               .setSession(id)
               .setValue(UnsafeByteOperations.unsafeWrap(question))
               .setZone(zone)
-.setConsistency(consistency.name()));
+              .setConsistency(consistency.name()));
     }
   }
 

@@ -1,12 +1,12 @@
 package io.github.skywalker.paxos.codec;
 
-import io.github.skywalker.paxos.peers.MasterReport;
 import io.github.skywalker.machine.MachineVersions;
 import io.github.skywalker.machine.feed.FullTargets;
 import io.github.skywalker.paxos.codec.MessageCodec.MalformedMessageException;
 import io.github.skywalker.paxos.peers.Heartbeats;
 import io.github.skywalker.paxos.peers.Hosting;
 import io.github.skywalker.paxos.peers.LinkReport;
+import io.github.skywalker.paxos.peers.MasterReport;
 import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.paxos.peers.VersionReport;
 import io.github.skywalker.proto.Envelope;
@@ -200,7 +200,8 @@ public final class HeartbeatCodec {
         new TreeSet<>(in.getCutList()),
         new TreeMap<>(in.getDelayMillisMap()),
         in.getSlow(),
-        in.getCatchingUp(), roundTrips);
+        in.getCatchingUp(),
+        roundTrips);
   }
 
   private static VersionReport readVersions(List<MachineVersionMark> marks) {

@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.managed;
 
-import java.util.Optional;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.LostMessages;
@@ -17,6 +16,7 @@ import io.github.skywalker.proto.MessageHold;
 import io.github.skywalker.proto.MoveReplica;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -160,7 +160,8 @@ final class CatalogCalls implements Catalog {
   private void requireFormat4(String feature) {
     if (!view.hasFormat4()) {
       throw new NodeException(
-          Status.CONFLICT, feature + " needs format 4. Upgrade all nodes, and finalize the upgrade");
+          Status.CONFLICT,
+          feature + " needs format 4. Upgrade all nodes, and finalize the upgrade");
     }
   }
 

@@ -35,7 +35,7 @@ final class FeedRequests implements WatchedGroups {
   private final boolean allowsClients;
 
   FeedRequests(NodeResources resources, ClusterView view, NearestReplicas nearest) {
- this.nearest = nearest;
+    this.nearest = nearest;
     this.view = view;
     this.allowsClients = resources.options().managed().orElseThrow().clientsMaySubscribe();
     this.watches = new WatchServer(resources, this);

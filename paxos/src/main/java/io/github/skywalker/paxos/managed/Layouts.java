@@ -21,7 +21,8 @@ final class Layouts {
 
   private Layouts() {}
 
-  static Layout of(String clusterId, ClusterView view, List<String> notes, List<Layout.RoundTrip> roundTrips) {
+  static Layout of(
+      String clusterId, ClusterView view, List<String> notes, List<Layout.RoundTrip> roundTrips) {
     CatalogState state = view.catalog();
     Map<Integer, Long> bytes = new HashMap<>();
     for (CatalogGroup group : state.groups()) {
@@ -49,7 +50,7 @@ final class Layouts {
         state.groups().stream().map(group -> group(view, group, zones)).toList(),
         state.isPaused(),
         notes,
- roundTrips);
+        roundTrips);
   }
 
   private static Layout.Host host(ClusterView view, CatalogNode node, long groupBytes) {
@@ -100,7 +101,7 @@ final class Layouts {
             : Optional.empty(),
         group.getSize().getBytes(),
         group.hasPin(),
- Optional.of(group.getPreferredZone()).filter(zone -> !zone.isEmpty()));
+        Optional.of(group.getPreferredZone()).filter(zone -> !zone.isEmpty()));
   }
 
   /** Names the full nodes, and those that lack room for a group which needs another member. */

@@ -1,8 +1,5 @@
 package io.github.skywalker.paxos.managed;
 
-import io.github.skywalker.paxos.masters.LinkWatch;
-import io.github.skywalker.paxos.masters.MasterPreferences;
-import java.util.function.Consumer;
 import com.google.protobuf.ByteString;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
@@ -28,6 +25,8 @@ import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.paxos.feed.StaticFeeds;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
+import io.github.skywalker.paxos.masters.LinkWatch;
+import io.github.skywalker.paxos.masters.MasterPreferences;
 import io.github.skywalker.paxos.monitoring.HealthCheck;
 import io.github.skywalker.paxos.monitoring.PeerGroups;
 import io.github.skywalker.paxos.monitoring.PeerReplicas;
@@ -54,6 +53,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

@@ -352,7 +352,10 @@ final class Placement implements Balance.Moves {
   /** Plans the move of a member to a preferred zone without one. Returns whether there is one. */
   private boolean enterPreferredZone(Spread spread, Spot member) {
     String zone = spread.group.getPreferredZone();
-    if (zone.isEmpty() || spread.in(zone) > 0 || spread.group.hasPin() || !spread.silent.isEmpty()) {
+    if (zone.isEmpty()
+        || spread.in(zone) > 0
+        || spread.group.hasPin()
+        || !spread.silent.isEmpty()) {
       return false;
     }
     Spot target = target(spread, member);

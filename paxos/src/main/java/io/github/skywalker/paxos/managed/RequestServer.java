@@ -52,8 +52,9 @@ final class RequestServer {
   private final AtomicInteger turn = new AtomicInteger();
   private final OpenAttempts attempts = new OpenAttempts();
 
-  RequestServer(NodeOptions options, ClusterView view, NearestReplicas nearest, FeedRequests feeds) {
- this.nearest = nearest;
+  RequestServer(
+      NodeOptions options, ClusterView view, NearestReplicas nearest, FeedRequests feeds) {
+    this.nearest = nearest;
     this.feeds = feeds;
     this.view = view;
     this.creations = new ClientCreations(options.managed().orElseThrow(), view);
@@ -271,7 +272,10 @@ final class RequestServer {
             result -> {
               if (result.output() instanceof SessionResult outcome) {
                 answer(
-                    from, masterOf(group), replyOf(request, outcome).setGroup(group.id()), outcome.output());
+                    from,
+                    masterOf(group),
+                    replyOf(request, outcome).setGroup(group.id()),
+                    outcome.output());
               } else {
                 failed.done(result);
               }
@@ -313,8 +317,7 @@ final class RequestServer {
   }
 
   /** Sends a result, and names the node to which further requests of its kind should go. */
-  private void answer(
-      Requester to, int best, GroupReply.Builder reply, @Nullable Object output) {
+  private void answer(Requester to, int best, GroupReply.Builder reply, @Nullable Object output) {
     if (to instanceof LocalRequester local) {
       local.reply(reply.build(), output);
       return;

@@ -41,7 +41,8 @@ final class ZoneDistances {
         Pair zones = Pair.of(node.getZone(), other.getZone());
         source
             .micros(node.getMember().getNode(), other.getMember().getNode())
-            .ifPresent(micros -> all.computeIfAbsent(zones, first -> new ArrayList<>()).add(micros));
+            .ifPresent(
+                micros -> all.computeIfAbsent(zones, first -> new ArrayList<>()).add(micros));
       }
     }
     all.forEach(
@@ -62,7 +63,8 @@ final class ZoneDistances {
     medians.forEach(
         (zones, micros) ->
             all.add(
-                new Layout.RoundTrip(zones.first, zones.second, Duration.of(micros, ChronoUnit.MICROS))));
+                new Layout.RoundTrip(
+                    zones.first, zones.second, Duration.of(micros, ChronoUnit.MICROS))));
     return all;
   }
 }

@@ -1,11 +1,11 @@
 package io.github.skywalker.paxos.masters;
 
-import java.util.Set;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Chooses the members that should lead a group: those with the highest priority, of them those in

@@ -98,7 +98,7 @@ public final class LinkWatch {
             heartbeats.slowPeers(),
             isHeld(now),
             heartbeats.transfers() == Heartbeats.Transfers.RECEIVING,
- roundTrips.report(reached, now));
+            roundTrips.report(reached, now));
     heartbeats.setLinks(own);
     reports.put(self, own);
     running.add(self);

@@ -1,8 +1,5 @@
 package io.github.skywalker.paxos.masters;
 
-import java.util.function.Function;
-import java.util.SortedMap;
-import io.github.skywalker.paxos.peers.MasterReport;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Ballot;
@@ -10,6 +7,7 @@ import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.peers.Heartbeats;
+import io.github.skywalker.paxos.peers.MasterReport;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
@@ -18,10 +16,12 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -288,7 +288,9 @@ public final class MasterBalancer {
 
   /** Whether a group is balanced among the groups with the same members. */
   private boolean mayMove(ReadOnlyGroup group) {
-    return movesOthers ? group.hasElection() && !group.isBalanced() : group.isBalanced() && !preferences.covers(group.id());
+    return movesOthers
+        ? group.hasElection() && !group.isBalanced()
+        : group.isBalanced() && !preferences.covers(group.id());
   }
 
   /** Hands over the groups that other members can serve better. Returns whether there are any. */
@@ -344,7 +346,12 @@ public final class MasterBalancer {
   /** Plans to hand over all groups, if any other member can lead them. Thread: any. */
   private SuccessorPlan giveAll() {
     return SuccessorPlan.leaving(
-        List.copyOf(groups), others, candidates(others), links, this::canLead, view -> Long.MAX_VALUE);
+        List.copyOf(groups),
+        others,
+        candidates(others),
+        links,
+        this::canLead,
+        view -> Long.MAX_VALUE);
   }
 
   /**

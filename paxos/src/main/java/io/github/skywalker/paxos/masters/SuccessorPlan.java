@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.masters;
 
-import java.util.function.Function;
 import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import java.util.ArrayList;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /**
@@ -28,7 +28,8 @@ record SuccessorPlan(Map<ReadOnlyGroup, Integer> successors, boolean isComplete)
    * The groups with the same members: the placement of their masters, and the groups that the node
    * leads.
    */
-  private record SameMembers(List<Integer> members, MasterPlacement placement, List<ReadOnlyGroup> own) {
+  private record SameMembers(
+      List<Integer> members, MasterPlacement placement, List<ReadOnlyGroup> own) {
 
     SameMembers(List<Integer> members) {
       this(members, new MasterPlacement(members), new ArrayList<>());
@@ -64,7 +65,9 @@ record SuccessorPlan(Map<ReadOnlyGroup, Integer> successors, boolean isComplete)
     boolean isComplete = true;
     for (SameMembers set : byMembers.values()) {
       Map<Integer, Integer> places = new TreeMap<>();
-      set.placement.moves(self, candidates.ranks(set.members)).forEach(node -> places.merge(node, 1, Integer::sum));
+      set.placement
+          .moves(self, candidates.ranks(set.members))
+          .forEach(node -> places.merge(node, 1, Integer::sum));
       set.own.sort(inTurn(after));
       for (ReadOnlyGroup group : set.own) {
         if (places.isEmpty()) {
@@ -98,7 +101,8 @@ record SuccessorPlan(Map<ReadOnlyGroup, Integer> successors, boolean isComplete)
 
   /**
    * Plans for a node that gives its groups away. Each group goes to the member with the lowest
-   * handicap, then the highest priority, then to a candidate, and then to the member with the fewest groups, of those that can lead it.
+   * handicap, then the highest priority, then to a candidate, and then to the member with the
+   * fewest groups, of those that can lead it.
    *
    * @param priorities the priorities of the other nodes that are available, by node id
    * @param limit returns the handicap that the successor in a group must stay below

@@ -61,7 +61,8 @@ final class CatalogEffects {
 
   /** Sets or ends the preferred zone of a group, and returns a row that describes it. */
   static CompletableFuture<Row> preferZone(Catalog catalog, Request request) {
-    Optional<String> zone = Optional.of(request.text(Parameter.ANY_ZONE)).filter(text -> !text.isEmpty());
+    Optional<String> zone =
+        Optional.of(request.text(Parameter.ANY_ZONE)).filter(text -> !text.isEmpty());
     Row row = named(request);
     zone.ifPresent(name -> row.with("preferredZone", name));
     return catalog.preferZone(request.text(Parameter.NAME), zone).thenApply(done -> row);

@@ -105,12 +105,19 @@ public final class Heartbeats {
       int masterPriority,
       boolean namesAllGroups,
       LinkReport links,
- MasterReport masters) {
+      MasterReport masters) {
 
     /** A heartbeat of this version. */
     public Heartbeat(
         long sentNanos, long changeNumber, List<GroupProgress> progress, int masterPriority) {
-      this(sentNanos, changeNumber, progress, masterPriority, true, LinkReport.NONE, MasterReport.NONE);
+      this(
+          sentNanos,
+          changeNumber,
+          progress,
+          masterPriority,
+          true,
+          LinkReport.NONE,
+          MasterReport.NONE);
     }
 
     /** A heartbeat of a node with the default priority. */

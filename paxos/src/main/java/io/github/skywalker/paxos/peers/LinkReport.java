@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The state of a node's links, as its heartbeats tell it. Rules N1, N2, N4. Versions up to 0.2.0 send
- * {@link #NONE}.
+ * The state of a node's links, as its heartbeats tell it. Rules N1, N2, N4. Versions up to 0.2.0
+ * send {@link #NONE}.
  *
  * @param reached the peers that answer the node's heartbeats
  * @param cut the peers that ran and did not answer, at present or a short time ago
@@ -23,10 +23,15 @@ public record LinkReport(
     Map<Integer, Integer> delayMillis,
     boolean isSlow,
     boolean isCatchingUp,
- Map<Integer, Integer> roundTripMicros) {
+    Map<Integer, Integer> roundTripMicros) {
 
   /** A report without facts. */
   public static final LinkReport NONE =
       new LinkReport(
-          Collections.emptySet(), Collections.emptySet(), Collections.emptyMap(), false, false, Collections.emptyMap());
+          Collections.emptySet(),
+          Collections.emptySet(),
+          Collections.emptyMap(),
+          false,
+          false,
+          Collections.emptyMap());
 }

@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.codec;
 
-import io.github.skywalker.paxos.peers.MasterReport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -12,6 +11,7 @@ import io.github.skywalker.paxos.core.Message;
 import io.github.skywalker.paxos.peers.Heartbeats;
 import io.github.skywalker.paxos.peers.Hosting;
 import io.github.skywalker.paxos.peers.LinkReport;
+import io.github.skywalker.paxos.peers.MasterReport;
 import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.proto.Accept;
 import io.github.skywalker.proto.ChangeRefused;
@@ -105,7 +105,7 @@ class MessageCodecTest {
             -1,
             true,
             new LinkReport(Set.of(2, 3), Set.of(4), Map.of(3, 450), true, true, Map.of(3, 30_000)),
- new MasterReport(7, Set.of(2, 3)));
+            new MasterReport(7, Set.of(2, 3)));
     assertEquals(beat, HeartbeatCodec.read(HeartbeatCodec.write(beat, 7, 0).getHeartbeat()));
     Heartbeats.Grant grant = new Heartbeats.Grant(5, 2, 100, MessageSamples.STAMP, 3);
     assertEquals(grant, HeartbeatCodec.read(HeartbeatCodec.write(grant).getGrant()));

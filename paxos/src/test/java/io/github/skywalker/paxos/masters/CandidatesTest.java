@@ -1,11 +1,11 @@
 package io.github.skywalker.paxos.masters;
 
-import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -98,7 +98,8 @@ class CandidatesTest {
 
   @Test
   void theLastTwoMembersAreEquallyFarFromAMajority() {
-    Map<Integer, Map<Integer, Integer>> reports = Map.of(2, Map.of(3, 30_000), 3, Map.of(2, 30_000));
+    Map<Integer, Map<Integer, Integer>> reports =
+        Map.of(2, Map.of(3, 30_000), 3, Map.of(2, 30_000));
     assertEquals(List.of(2, 3), candidates(Map.of(2, 0, 3, 0), reports, THREE));
   }
 

@@ -34,7 +34,8 @@ class ClusterSharesTest {
 
   @Test
   void twoNodesDoNotBothFillTheLastPlaceOfAThird() {
-    assertEquals(List.of(new Step(1, 3)), shares(leads(5, 2, 3), leads(5, 1, 3), leads(3)).direct());
+    assertEquals(
+        List.of(new Step(1, 3)), shares(leads(5, 2, 3), leads(5, 1, 3), leads(3)).direct());
   }
 
   @Test

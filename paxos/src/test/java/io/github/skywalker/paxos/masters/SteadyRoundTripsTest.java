@@ -12,7 +12,8 @@ class SteadyRoundTripsTest {
   private static final long LEASE = 1_000;
 
   private long measuredMicros = 30_000;
-  private final SteadyRoundTrips trips = new SteadyRoundTrips(LEASE, peer -> 1_000 * measuredMicros);
+  private final SteadyRoundTrips trips =
+      new SteadyRoundTrips(LEASE, peer -> 1_000 * measuredMicros);
 
   @Test
   void aPeerIsReportedWhenItHasBeenReachedForALease() {

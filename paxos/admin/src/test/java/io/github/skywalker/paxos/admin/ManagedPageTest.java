@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.admin;
 
-import java.time.Duration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -29,6 +28,7 @@ import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -289,7 +289,8 @@ final class ManagedPageTest {
     assertEquals(
         "Zone,a,b,<b>c</b>,a,0.18 ms,31.4 ms,–,b,31.4 ms,0.21 ms,–,<b>c</b>,–,–,–",
         browser.run(
-            "return [...$('round-trips').querySelectorAll('th, td')].map(cell => cell.textContent).join()"));
+            "return [...$('round-trips').querySelectorAll('th, td')].map(cell =>"
+                + " cell.textContent).join()"));
     awaitText("placement-range", "1 to 20 of 10,000");
     awaitText("charts", "highest 12 of 100 nodes");
     assertTrue(Integer.parseInt(browser.run("return $('problems').children.length")) < 10);

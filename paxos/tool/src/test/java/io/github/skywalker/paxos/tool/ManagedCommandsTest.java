@@ -162,7 +162,10 @@ class ManagedCommandsTest {
     expect(0, "placement nothing", "No group with this name exists.");
     assertEquals(List.of("zone-0", "zone-1", "zone-2"), column("zones", "zone"));
 
-    expect(0, "prefer-zone other zone-1", "Group \"other\" prefers the zone \"zone-1\" for its master.");
+    expect(
+        0,
+        "prefer-zone other zone-1",
+        "Group \"other\" prefers the zone \"zone-1\" for its master.");
     expect(0, "placement other", "prefers zone-1");
     expect(1, "prefer-zone other moon", "its zones are [zone-0, zone-1, zone-2]");
     expect(1, "prefer-zone lost zone-1", "no group with the name");

@@ -1,7 +1,7 @@
 package io.github.skywalker.testkit.sim.scenarios;
 
-import io.github.skywalker.api.Node;
 import io.github.skywalker.api.Master;
+import io.github.skywalker.api.Node;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Payload;
@@ -112,8 +112,8 @@ final class SlowLink {
     checkBalance();
     burst();
     if (!script.hasFailed()) {
- handOver();
-}
+      handOver();
+    }
   }
 
   private void awaitBalance() {
@@ -140,7 +140,10 @@ final class SlowLink {
         "another master", () -> node.master(group).filter(now -> !now.equals(before)).isPresent());
     Optional<Master> next = node.master(group);
     if (next.filter(now -> now.member().nodeId() == lagging.id()).isEmpty()) {
-      script.fabric.judge().fail("the successor leads", "%s: group %d has %s", setting, group, next);
+      script
+          .fabric
+          .judge()
+          .fail("the successor leads", "%s: group %d has %s", setting, group, next);
     }
   }
 

@@ -1,23 +1,23 @@
 package io.github.skywalker.testkit.sim.scenarios;
 
-import io.github.skywalker.testkit.sim.world.ClientProcess;
-import io.github.skywalker.network.requests.RequestRouter;
-import java.util.ArrayList;
-import io.github.skywalker.api.ReadConsistency;
-import io.github.skywalker.api.QueryMachine;
-import io.github.skywalker.api.FeedSubscription;
-import io.github.skywalker.api.FeedOptions;
-import io.github.skywalker.api.FeedEvent;
-import io.github.skywalker.api.Execution;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.FeedEvent;
+import io.github.skywalker.api.FeedOptions;
+import io.github.skywalker.api.FeedSubscription;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Master;
+import io.github.skywalker.api.QueryMachine;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.network.requests.RequestRouter;
+import io.github.skywalker.testkit.sim.world.ClientProcess;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.ManagedHosts;
 import io.github.skywalker.testkit.sim.world.Scheduler;
 import io.github.skywalker.testkit.sim.world.Script;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
@@ -25,8 +25,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The script for the places of masters and reads. Two zones are near each other, and a third one is far from
- * both. Each group has a replica in each zone. Rules N4 to N8.
+ * The script for the places of masters and reads. Two zones are near each other, and a third one is
+ * far from both. Each group has a replica in each zone. Rules N4 to N8.
  */
 @NullMarked
 final class ZonesRun {
@@ -82,7 +82,15 @@ final class ZonesRun {
   }
 
   void play() {
-    cluster.play(List.of(this::found, this::checkRoundTrips, this::preferFarZone, this::readNearby, this::loseFarZone, this::endPreference, this::readInNextZone));
+    cluster.play(
+        List.of(
+            this::found,
+            this::checkRoundTrips,
+            this::preferFarZone,
+            this::readNearby,
+            this::loseFarZone,
+            this::endPreference,
+            this::readInNextZone));
   }
 
   /** The near nodes lead equally many groups, although the groups have different members. */
@@ -148,7 +156,11 @@ final class ZonesRun {
     awaitRest(
         "two replicas",
         () -> preferring().replicas().size() == 2 && preferring().master() == far.nodeId());
-    Host near = cluster.members(witness, PREFERRING).stream().filter(host -> host != far).findAny().orElseThrow();
+    Host near =
+        cluster.members(witness, PREFERRING).stream()
+            .filter(host -> host != far)
+            .findAny()
+            .orElseThrow();
     ClientProcess client = clientIn(cluster.zone(near).equals("east") ? "west" : "east");
     expectAnswerIn(cluster.zone(near), client, ReadConsistency.LOCAL);
     near.kill();
@@ -156,7 +168,8 @@ final class ZonesRun {
   }
 
   private ClientProcess clientIn(String zone) {
-    return new ClientProcess(script, List.of(cluster.anyOf(hosts)), zone, RequestRouter.Limits.NONE);
+    return new ClientProcess(
+        script, List.of(cluster.anyOf(hosts)), zone, RequestRouter.Limits.NONE);
   }
 
   /** The first answer may come from any replica, and names the best one. */
@@ -173,7 +186,12 @@ final class ZonesRun {
   private void expectEventsFrom(String zone, ClientProcess client) {
     List<FeedEvent> events = new ArrayList<>();
     FeedSubscription subscription =
-        client.feeds().group(PREFERRING).fromOldest().deliverOn(task -> script.fabric.scheduler().after(0, task)).listen(events::add);
+        client
+            .feeds()
+            .group(PREFERRING)
+            .fromOldest()
+            .deliverOn(task -> script.fabric.scheduler().after(0, task))
+            .listen(events::add);
     for (int i = 0; i < 2; i++) {
       cluster.pass(1);
       int before = events.size();
@@ -205,7 +223,8 @@ final class ZonesRun {
   }
 
   private void prefer(Optional<String> zone) {
-    cluster.call("the preference", () -> ManagedScript.catalog(witness).preferZone(PREFERRING, zone));
+    cluster.call(
+        "the preference", () -> ManagedScript.catalog(witness).preferZone(PREFERRING, zone));
   }
 
   private void awaitMasterInFarZone() {

@@ -91,12 +91,7 @@ public final class ClientProcess {
   public CompletableFuture<byte[]> query(String group, ReadConsistency consistency) {
     return destinations
         .router()
-        .query(
-            GroupKey.of(group),
-            OptionalInt.empty(),
-            new byte[0],
-            consistency,
-            TIMEOUT);
+        .query(GroupKey.of(group), OptionalInt.empty(), new byte[0], consistency, TIMEOUT);
   }
 
   /** Runs each task as one event. */
