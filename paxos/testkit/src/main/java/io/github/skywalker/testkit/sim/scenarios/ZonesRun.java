@@ -127,8 +127,10 @@ final class ZonesRun {
     long pairs = all.stream().filter(trip -> !trip.zone().equals(trip.otherZone())).count();
     cluster.require(pairs == 3, "round trips between zones", "%s", all);
     for (Layout.RoundTrip trip : all) {
-      long error = trip.time().toNanos() - roundTrip(trip.zone(), trip.otherZone());
-      cluster.require(Math.abs(error) < NEAR_NANOS / 2, "round trips between zones", "%s", trip);
+      long set = roundTrip(trip.zone(), trip.otherZone());
+      long error = Math.abs(trip.time().toNanos() - set);
+      // By Rule N4, a report may be a quarter above the shortest round trip.
+      cluster.require(error < set / 4 + NEAR_NANOS / 2, "round trips between zones", "%s", trip);
     }
   }
 

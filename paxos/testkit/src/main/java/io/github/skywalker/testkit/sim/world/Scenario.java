@@ -370,7 +370,8 @@ public enum Scenario {
               .yes("followers")
               .no("no forwarding")
               .part("load", 0.2, 0.6);
-      case SENDERS, CATALOGS, REPAIRS, SIZES, ZONES ->
+      case ZONES -> SIZES.bias().no("asymmetric");
+      case SENDERS, CATALOGS, REPAIRS, SIZES ->
           small()
               .always(Fault.CHANGES)
               .part("cluster", 0, 0)
