@@ -284,7 +284,9 @@ public final class Journal implements LogStore {
             : recentGroups.ranges(0, GroupSet.NONE);
     int size = BatchWriter.size(batch, groups, earlierGroups);
     Segment segment = tail;
-    if (segment == null || size > segment.file().capacity() - end) {
+    if (segment == null
+        || size > segment.file().capacity() - end
+        || (files.isTakenForCleaning() && !records.isEmpty() && !frees(records))) {
       earlierGroups = groupsOfLastSegment();
       size = BatchWriter.size(batch, groups, earlierGroups);
       segment = roll(size, frees(records));

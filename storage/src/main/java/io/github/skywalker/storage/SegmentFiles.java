@@ -75,6 +75,8 @@ final class SegmentFiles {
   /** The file that was taken last. */
   private @Nullable SegmentFile taken;
 
+  private boolean isTakenForCleaning;
+
   /** The total length of all files. */
   private long totalBytes;
 
@@ -138,8 +140,13 @@ final class SegmentFiles {
     }
   }
 
+  /** The {@link Reclaimer} needs three segments, and the file of a short one is not reused. */
+  private int minFree() {
+    return taken != null && taken.capacity() < segmentBytes ? MIN_FREE + 1 : MIN_FREE;
+  }
+
   private boolean isWorthKeepingAnother() {
-    if (free.size() < MIN_FREE) {
+    if (free.size() < minFree()) {
       return true;
     }
     try {
@@ -176,22 +183,25 @@ final class SegmentFiles {
    * @throws IOException if the file cannot be created
    */
   SegmentFile take(int minBytes, boolean frees) throws IOException {
-    long reserve = frees ? reserveBytes / 2 : reserveBytes;
     boolean isLent = isReserveLent;
     isReserveLent = false;
     synchronized (this) {
       for (SegmentFile file : free) {
-        if (file.capacity() >= minBytes && mayBegin(file, reserve)) {
+        if (file.capacity() >= minBytes
+            && mayBegin(file, frees ? reserveBytes / 2 : reserveBytes)) {
           free.remove(file);
           taken = file;
+          isTakenForCleaning = false;
           return file;
         }
       }
     }
     int bytes = Math.max(segmentBytes, minBytes);
     long usable = usableBytes();
-    if (usable - bytes < reserve && (frees || isLent)) {
-      // Files of the machines may have used the reserve. The last part of it is kept for cleaning.
+    long reserve = reserveBytes;
+    boolean usesReserve = usable - bytes < reserve;
+    if (usesReserve && (frees || isLent)) {
+      // Checkpoints need the reserve too. The last part of it is kept for cleaning.
       bytes = Math.max(segmentBytes / SHORT_SEGMENT_SHARE / Long.BYTES * Long.BYTES, minBytes);
       reserve = frees ? reserveBytes / 8 : reserveBytes / 4;
     }
@@ -211,8 +221,17 @@ final class SegmentFiles {
     SegmentFile file = make(bytes);
     synchronized (this) {
       taken = file;
+      isTakenForCleaning = usesReserve && frees;
     }
     return file;
+  }
+
+  /**
+   * Returns whether the last file was made from the reserve for batches that free segments. Other
+   * batches must stay out of it, or each cleaning would pass a further part of the reserve to them.
+   */
+  synchronized boolean isTakenForCleaning() {
+    return isTakenForCleaning;
   }
 
   /**
@@ -287,7 +306,7 @@ final class SegmentFiles {
 
   /** Deletes all free files except the minimum. */
   synchronized void releaseUnused() throws IOException {
-    while (free.size() > MIN_FREE) {
+    while (free.size() > minFree()) {
       SegmentFile file = free.removeLast();
       file.close();
       background.execute(() -> delete(file));

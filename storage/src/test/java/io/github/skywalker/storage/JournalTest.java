@@ -616,6 +616,49 @@ class JournalTest {
     assertTrue(fixture.disk.usableBytes(JournalFixture.DIRECTORY) >= 10_000);
   }
 
+  @Test
+  void valuesDoNotGetTheSpaceThatCleaningHasTakenFromTheReserve() throws IOException {
+    Journal journal = openWithASegmentFromTheReserve();
+
+    assertThrows(NoSpaceException.class, () -> write(journal, value(2, 1, "small")));
+
+    fixture.disk.setCapacity(2 << 20);
+    write(journal, value(2, 1, "small"));
+    assertEquals("\7small", text(fixture.crashAndOpen().read(2, 1)));
+  }
+
+  @Test
+  void aCleanedLogKeepsThreeFilesBesideAShortSegment() throws IOException {
+    Journal journal = openWithASegmentFromTheReserve();
+
+    write(journal, clean(0, 1_000_000));
+    fixture.upkeep(journal);
+    journal.releaseUnusedFiles();
+    fixture.background.runAll();
+
+    assertEquals(4, fixture.segments().size(), fixture.segments()::toString);
+  }
+
+  /** Fills the disk with values of group 0, and cleans group 1 until that needs a segment. */
+  private Journal openWithASegmentFromTheReserve() throws IOException {
+    fixture.segmentBytes = 64 << 10;
+    fixture.reserveBytes = 256 << 10;
+    fixture.disk.setCapacity(1 << 20);
+    Journal journal = fixture.open();
+    assertThrows(
+        NoSpaceException.class,
+        () -> {
+          for (int instance = 1; ; instance++) {
+            write(journal, value(0, instance, "x".repeat(1_000)));
+          }
+        });
+    int files = fixture.segments().size();
+    for (int instance = 1; fixture.segments().size() == files; instance++) {
+      write(journal, clean(1, instance));
+    }
+    return journal;
+  }
+
   /** The last free space suffices for the records, but not for zeros behind them. */
   @Test
   void cleaningUsesTheLastFreeSpaceWithoutWritingZeros() throws IOException {
