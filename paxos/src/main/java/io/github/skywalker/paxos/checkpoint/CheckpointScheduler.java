@@ -224,7 +224,9 @@ public final class CheckpointScheduler {
   public void takeForSpace() {
     // A fast load may have used the margin of the room, and only a checkpoint frees space.
     long copied = hasTried ? kept.copiedBytes() : 0;
-    if (!running && !pauses() && (space.linkedBytes() > copied || cleaner.hasRoomFor(copied))) {
+    if (!running
+        && !pauses()
+        && (space.copiesLittle() || space.linkedBytes() > copied || cleaner.hasRoomFor(copied))) {
       spaceNeeded = true;
       consider();
     }
@@ -525,6 +527,11 @@ public final class CheckpointScheduler {
   public void end(Runnable then) {
     closed = true;
     refuseAll("the group was closed");
+    afterRunning(then);
+  }
+
+  /** Runs a task when the checkpoint in progress has ended; at once if there is none. */
+  public void afterRunning(Runnable then) {
     if (running) {
       whenEnded.add(then);
     } else {

@@ -16,6 +16,8 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: any, unless a method says otherwise.
  */
 public final class CheckpointSpace {
+  private static final long SMALL_COPY_BYTES = 64 << 10;
+
   private static final Logger log = LoggerFactory.getLogger(CheckpointSpace.class);
 
   private final GroupCheckpoints kept;
@@ -63,6 +65,16 @@ public final class CheckpointSpace {
   public long roomBytes() {
     long copied = kept.copiedBytes();
     return copied + copied / 4 + (long) (growthRate * loggedBytes.getAsLong());
+  }
+
+  /**
+   * Returns whether the next checkpoint probably copies so little that it may use the last free
+   * space. The first checkpoint of a machine with its own files is expected to link them.
+   */
+  boolean copiesLittle() {
+    return storesOwnState
+        ? kept.copiedBytes() <= SMALL_COPY_BYTES
+        : kept.newestBytes() > 0 && roomBytes() <= SMALL_COPY_BYTES;
   }
 
   /**

@@ -27,6 +27,19 @@ record SpaceHolder(
     return all;
   }
 
+  /** Returns the request for a turn in which the loop runs a call that may take a checkpoint. */
+  CheckpointTurns.Request turnFor(Runnable call) {
+    return new CheckpointTurns.Request(
+        group.id(),
+        space().roomBytes(),
+        end ->
+            loop.execute(
+                () -> {
+                  call.run();
+                  checkpoints.afterRunning(end);
+                }));
+  }
+
   CheckpointSpace space() {
     return checkpoints.space();
   }

@@ -11,8 +11,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,13 +24,10 @@ final class SpaceSurvey {
   /** No checkpoints are deleted or taken to free less than this in all. */
   static final long MIN_BYTES = 1 << 20;
 
-  /** The limit for concurrent checkpoints that each free less than {@link #MIN_BYTES}. */
-  private static final int MAX_SMALL_CHECKPOINTS = 32;
-
   /** Obsolete files are freed when the spare space is less than this multiple of their size. */
   private static final int OBSOLETE_SHARE = 8;
 
-  /** The pause after a survey, as a multiple of its duration. */
+  /** The pause after a look at all groups, as a multiple of its duration. */
   private static final int PAUSE_FACTOR = 4;
 
   private static final Logger log = LoggerFactory.getLogger(SpaceSurvey.class);
@@ -43,8 +38,8 @@ final class SpaceSurvey {
       return bytes < MIN_BYTES;
     }
 
-    void send() {
-      holder.loop().execute(call);
+    CheckpointTurns.Request turn() {
+      return holder.turnFor(call);
     }
   }
 
@@ -52,6 +47,7 @@ final class SpaceSurvey {
   private final LogStore store;
   private final Collection<Group> groups;
   private final FullDisks fullDisks;
+  private final CheckpointTurns turns;
   private final Loops loops;
   private final Clock clock;
 
@@ -60,7 +56,9 @@ final class SpaceSurvey {
 
   private volatile long headroom;
   private volatile boolean isRunning;
-  private volatile long dueAt;
+
+  /** The earliest time of the next look at all groups. */
+  private long dueAt;
 
   /** The sum of the instances of all newest checkpoints at the last survey. */
   private long instanceSum;
@@ -71,14 +69,16 @@ final class SpaceSurvey {
   /** Whether the last survey has found too little space. */
   private boolean wasShort;
 
-  /** The group that has received the last small request. */
-  private int lastAsked;
-
-  SpaceSurvey(NodeResources resources, Collection<Group> groups, FullDisks fullDisks) {
+  SpaceSurvey(
+      NodeResources resources,
+      Collection<Group> groups,
+      FullDisks fullDisks,
+      CheckpointTurns turns) {
     this.self = resources.options().self();
     this.store = resources.storage().log();
     this.groups = groups;
     this.fullDisks = fullDisks;
+    this.turns = turns;
     this.loops = resources.loops();
     this.clock = resources.clock();
     this.recoveryBytes = resources.options().diskReserveBytes() / 8;
@@ -95,37 +95,52 @@ final class SpaceSurvey {
     return fullDisks.contains(self.nodeId());
   }
 
-  /** Thread: heartbeat loop. */
-  void startIfDue(boolean hasStateFiles) {
-    if (!isRunning && clock.nanos() - dueAt >= 0) {
+  /** Starts a survey, unless one is running. Thread: heartbeat loop. */
+  void start(boolean hasStateFiles) {
+    if (!isRunning) {
       isRunning = true;
       loops.slowTasks().execute(() -> survey(hasStateFiles));
     }
   }
 
   private void survey(boolean hasStateFiles) {
-    long began = clock.nanos();
     try {
       headroom = store.measureHeadroom();
       if (store.isDiskNearlyFull()) {
-        if (hasStateFiles) {
-          store.releaseUnusedFiles();
-        }
-        surveyGroups(SpaceHolder.allOf(groups, loops));
+        surveyNearlyFullDisk(hasStateFiles);
       } else {
         wasShort = false;
         setFull(false);
+        turns.setRoom(Long.MAX_VALUE);
+        turns.request(CheckpointTurns.Purpose.STATE, List.of());
       }
     } catch (IOException unknown) {
       // A lasting error also fails the next write of the log, which reports it.
       log.debug("Node {}: the free disk space is unknown.", self, unknown);
     } finally {
-      dueAt = clock.nanos() + PAUSE_FACTOR * (clock.nanos() - began);
       isRunning = false;
     }
   }
 
-  private void surveyGroups(List<SpaceHolder> all) throws IOException {
+  private void surveyNearlyFullDisk(boolean hasStateFiles) throws IOException {
+    if (hasStateFiles) {
+      store.releaseUnusedFiles();
+    }
+    long spareBytes = store.spareBytes();
+    turns.setRoom(spareBytes / 2);
+    // Checkpoints need free space to free more. Files that keep growing would take the last of it.
+    boolean lacksRoom = hasStateFiles && spareBytes < (isFull() ? recoveryBytes : 0);
+    if (lacksRoom) {
+      setFull(true);
+    }
+    long began = clock.nanos();
+    if (began - dueAt >= 0) {
+      surveyGroups(SpaceHolder.allOf(groups, loops), spareBytes, lacksRoom);
+      dueAt = clock.nanos() + PAUSE_FACTOR * (clock.nanos() - began);
+    }
+  }
+
+  private void surveyGroups(List<SpaceHolder> all, long spareBytes, boolean lacksRoom) {
     boolean isAccurate = noteCheckpoints(all);
     List<Request> obsolete = worthwhile(all.stream().map(SpaceSurvey::toFreeObsolete).toList());
     long obsoleteBytes = obsolete.stream().mapToLong(Request::bytes).sum();
@@ -136,18 +151,24 @@ final class SpaceSurvey {
           each.space().oldBytes() + (each.checkpoints().isRunning() ? each.space().roomBytes() : 0);
     }
     // A single survey can be wrong, because checkpoints begin and end during it.
-    setFull(isFull() ? certain < recoveryBytes : possible < 0 && wasShort);
+    setFull(lacksRoom || (isFull() ? certain < recoveryBytes : possible < 0 && wasShort));
     wasShort = possible < 0 && isAccurate;
 
-    long spareBytes = store.spareBytes();
     List<Request> requests = new ArrayList<>();
     if (obsoleteBytes > spareBytes / OBSOLETE_SHARE) {
       requests.addAll(obsolete);
     }
     if (isFull()) {
-      requests.addAll(worthwhile(all.stream().map(SpaceSurvey::toMeasureState).toList()));
+      // Groups with linked files leave their turns to the checkpoints that free space.
+      boolean isFreeing = !requests.isEmpty();
+      requests.addAll(
+          worthwhile(
+              all.stream()
+                  .filter(each -> !isFreeing || each.space().linkedBytes() == 0)
+                  .map(SpaceSurvey::toMeasureState)
+                  .toList()));
     }
-    send(requests, running(all), spareBytes);
+    turns.request(CheckpointTurns.Purpose.STATE, requests.stream().map(Request::turn).toList());
   }
 
   /**
@@ -184,31 +205,6 @@ final class SpaceSurvey {
     long smallBytes = requests.stream().filter(Request::isSmall).mapToLong(Request::bytes).sum();
     long least = smallBytes >= MIN_BYTES ? 1 : MIN_BYTES;
     return requests.stream().filter(each -> each.bytes() >= least).toList();
-  }
-
-  /** Small requests take turns, because thousands of checkpoints at once would fill the disk. */
-  private void send(List<Request> requests, List<SpaceHolder> running, long spareBytes) {
-    NavigableMap<Integer, Request> small = new TreeMap<>();
-    for (Request each : requests) {
-      if (each.isSmall()) {
-        small.putIfAbsent(each.holder().group().id(), each);
-      } else {
-        each.send();
-      }
-    }
-    List<Request> turns = new ArrayList<>(small.tailMap(lastAsked, false).values());
-    turns.addAll(small.headMap(lastAsked, true).values());
-    int count = running.size();
-    long room = spareBytes / 2 - running.stream().mapToLong(each -> each.space().roomBytes()).sum();
-    for (Request each : turns) {
-      room -= each.holder().space().roomBytes();
-      if (count >= MAX_SMALL_CHECKPOINTS || (count > 0 && room < 0)) {
-        return;
-      }
-      count++;
-      lastAsked = each.holder().group().id();
-      each.send();
-    }
   }
 
   private void setFull(boolean full) {

@@ -41,6 +41,7 @@ final class SpaceWatch {
   private final SlowMembers slowMembers;
   private final Loops loops;
   private final Clock clock;
+  private final CheckpointTurns turns;
   private final SpaceSurvey survey;
 
   /** The newest batch of the log when the room for checkpoints was last set. */
@@ -60,7 +61,8 @@ final class SpaceWatch {
     this.slowMembers = new SlowMembers(peers.hosted, peers.grants, store);
     this.loops = resources.loops();
     this.clock = resources.clock();
-    this.survey = new SpaceSurvey(resources, groups, peers.fullDisks);
+    this.turns = new CheckpointTurns(clock);
+    this.survey = new SpaceSurvey(resources, groups, peers.fullDisks, turns);
   }
 
   /** Called periodically. An idle node with enough space does not visit its groups. */
@@ -75,13 +77,24 @@ final class SpaceWatch {
         dropOld(all);
       }
       cleanLogs(all, toClean);
-      if (logLacksSpace && all.stream().anyMatch(each -> each.checkpoints().waitsForLog())) {
+      if (logLacksSpace && needsOnlyTheLog(all, toClean)) {
         store.lendReserve();
       }
     }
     if (isNearlyFull || hasStateFiles) {
-      survey.startIfDue(hasStateFiles);
+      survey.start(hasStateFiles);
     }
+  }
+
+  /**
+   * Returns whether a checkpoint waits for the log, and no group waits for its turn. A loan for
+   * each turn would use up the reserve. Without a loan, the wait ends when the groups pause.
+   */
+  private static boolean needsOnlyTheLog(List<SpaceHolder> all, Set<Integer> toClean) {
+    return all.stream().anyMatch(each -> each.checkpoints().waitsForLog())
+        && all.stream()
+            .filter(each -> toClean.contains(each.group().id()))
+            .allMatch(each -> each.checkpoints().isRunning());
   }
 
   private void keepRoom(List<SpaceHolder> all) {
@@ -126,12 +139,15 @@ final class SpaceWatch {
 
   /** Asks the groups that keep the most log space in use to clean their logs. */
   private void cleanLogs(List<SpaceHolder> all, Set<Integer> toClean) {
-    for (SpaceHolder each : all) {
-      if (toClean.contains(each.group().id())) {
-        logCleaning();
-        each.loop().execute(each.checkpoints()::freeSpace);
-      }
+    List<CheckpointTurns.Request> requests =
+        all.stream()
+            .filter(each -> toClean.contains(each.group().id()))
+            .map(each -> each.turnFor(each.checkpoints()::freeSpace))
+            .toList();
+    if (!requests.isEmpty()) {
+      logCleaning();
     }
+    turns.request(CheckpointTurns.Purpose.LOG, requests);
   }
 
   private void logCleaning() {
