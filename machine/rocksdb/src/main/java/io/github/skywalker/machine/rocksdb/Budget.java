@@ -8,7 +8,6 @@ import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -24,6 +23,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
@@ -106,7 +106,12 @@ final class Budget {
   private final Filter filter = new BloomFilter(10);
   private final WriteBufferManager buffers;
   private final Set<RocksFiles> databases = ConcurrentHashMap.newKeySet();
+  private final Map<Object, SharedVolume> volumes = new ConcurrentHashMap<>();
   private final AtomicLong writtenSinceCheck = new AtomicLong();
+
+  /** The size from which write buffers are flushed. It is less while a volume is nearly full. */
+  private volatile long bufferLimit;
+
   private volatile int filesPerDatabase;
   private volatile boolean isStopping;
 
@@ -121,6 +126,7 @@ final class Budget {
     this.cache = new LRUCache(memoryBytes, 2, false, 0.5);
     // It must not stall writes: with several databases, a stall can last forever.
     this.buffers = new WriteBufferManager(memoryBytes / 2, cache, false);
+    this.bufferLimit = maxBufferBytes();
     this.filesPerDatabase = shareOfFiles(1);
     this.commits = new CommitBudget(Math.min(MAX_DEFERRED_BYTES, memoryBytes / 8));
     repeat("check the free space", SPACE_CHECK_MILLIS, this::checkSpace);
@@ -144,15 +150,33 @@ final class Budget {
     var unused = timer.scheduleWithFixedDelay(guarded, millis, millis, TimeUnit.MILLISECONDS);
   }
 
-  /** Databases with the same parent directory share one look at the free space. */
+  /** Returns the volume of an existing directory. */
+  SharedVolume volumeOf(Path directory) throws IOException {
+    VolumeLimits limits = VolumeLimits.of(directory);
+    return volumes.computeIfAbsent(SharedVolume.idOf(directory), id -> new SharedVolume(limits));
+  }
+
   private void checkSpace() {
-    Map<Path, Long> free = new HashMap<>();
-    for (RocksFiles database : databases) {
-      database.adaptToSpace(
-          directory ->
-              free.computeIfAbsent(
-                  directory.resolveSibling("."), parent -> parent.toFile().getUsableSpace()));
+    long limit = Long.MAX_VALUE;
+    for (Map.Entry<SharedVolume, List<RocksFiles>> each :
+        databases.stream().collect(Collectors.groupingBy(database -> database.volume)).entrySet()) {
+      List<RocksFiles> onVolume = each.getValue();
+      // The directory of a database may just have been deleted.
+      long free =
+          onVolume.stream()
+              .mapToLong(RocksFiles::freeBytes)
+              .filter(bytes -> bytes > 0)
+              .findFirst()
+              .orElse(0);
+      each.getKey().check(onVolume, free);
+      limit = Math.min(limit, each.getKey().bufferLimit(free));
     }
+    bufferLimit = Math.min(maxBufferBytes(), limit);
+    commits.limitTo(limit / 2);
+  }
+
+  private long maxBufferBytes() {
+    return memoryBytes / 16 * 5;
   }
 
   private static ThreadFactory daemons(String names) {
@@ -188,7 +212,8 @@ final class Budget {
         .setAllowFAllocate(false)
         .setAvoidFlushDuringShutdown(true) // That flush would wait for compactions.
         .setInfoLogLevel(InfoLogLevel.ERROR_LEVEL)
-        .setMaxManifestFileSize(4 << 20) // Each checkpoint copies this file.
+        // Each checkpoint copies this file. RocksDB raises the limit for a large database.
+        .setMaxManifestFileSize(32 << 10)
         .setKeepLogFileNum(1)
         .setMaxLogFileSize(1 << 20)
         .setStatsDumpPeriodSec(0)
@@ -239,10 +264,10 @@ final class Budget {
     return filesPerDatabase;
   }
 
-  /** Counts a write, and checks the write buffers after each sixteenth of the memory. */
+  /** Counts a write, and checks the write buffers after each fifth of their limit. */
   void onWritten(long bytes) {
     long written = writtenSinceCheck.addAndGet(Math.max(bytes, SMALL_BLOCK_BYTES));
-    if (written > memoryBytes / 16 && writtenSinceCheck.compareAndSet(written, 0)) {
+    if (written > bufferLimit / 5 && writtenSinceCheck.compareAndSet(written, 0)) {
       flushLargestBuffers();
     }
   }
@@ -258,7 +283,7 @@ final class Budget {
             .map(database -> new Buffer(database, database.bufferBytes()))
             .sorted(Comparator.comparingLong(Buffer::bytes).reversed())
             .toList();
-    long excess = largestFirst.stream().mapToLong(Buffer::bytes).sum() - memoryBytes / 16 * 5;
+    long excess = largestFirst.stream().mapToLong(Buffer::bytes).sum() - bufferLimit;
     for (int i = 0; excess > 0; i++) {
       largestFirst.get(i).database().releaseBuffer();
       excess -= largestFirst.get(i).bytes();

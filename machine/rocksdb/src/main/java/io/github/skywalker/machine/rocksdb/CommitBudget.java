@@ -6,21 +6,30 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** The heap that all {@link DeferredCommits} of an engine share. Thread: any. */
 final class CommitBudget {
-  private final AtomicLong freeBytes;
+  private final long maxBytes;
+  private final AtomicLong usedBytes = new AtomicLong();
+  private volatile long limit;
 
   /** The machines that have instances without a commit. */
   private final Set<DeferredCommits> waiting = ConcurrentHashMap.newKeySet();
 
   CommitBudget(long bytes) {
-    this.freeBytes = new AtomicLong(bytes);
+    this.maxBytes = bytes;
+    this.limit = bytes;
+  }
+
+  /** Sets a further limit for new reservations, because their changes need disk space later. */
+  void limitTo(long bytes) {
+    limit = Math.min(maxBytes, bytes);
   }
 
   boolean tryReserve(long bytes) {
-    return freeBytes.getAndUpdate(free -> free >= bytes ? free - bytes : free) >= bytes;
+    long most = limit - bytes;
+    return usedBytes.getAndUpdate(used -> used <= most ? used + bytes : used) <= most;
   }
 
   void release(long bytes) {
-    freeBytes.addAndGet(bytes);
+    usedBytes.addAndGet(-bytes);
   }
 
   void add(DeferredCommits machine) {

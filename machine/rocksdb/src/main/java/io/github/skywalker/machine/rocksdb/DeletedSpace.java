@@ -3,7 +3,6 @@ package io.github.skywalker.machine.rocksdb;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.LiveFileMetaData;
@@ -18,18 +17,16 @@ import org.rocksdb.RocksDBException;
  * release the old tables in between. Thread: any.
  */
 final class DeletedSpace {
-  /** The first deletions can end the shortage. Further ones are handled for this long. */
-  private static final long WANTED_NANOS = TimeUnit.MINUTES.toNanos(1);
-
   private final RocksDB db;
-  private final long sliceBytes;
+  private final SharedVolume volume;
   private final CompactRangeOptions how =
       new CompactRangeOptions()
           .setExclusiveManualCompaction(false)
           .setAllowWriteStall(true)
           .setCanceled(false);
 
-  private volatile long wantedUntil = System.nanoTime();
+  /** Whether a pass waits for its turn, or is in progress. */
+  private volatile boolean isDue;
 
   /** Whether a further pass is necessary. The files of an earlier process may have deletions. */
   private volatile boolean hasDeletions = true;
@@ -37,21 +34,20 @@ final class DeletedSpace {
   /** The first key of the next slice; null between two passes. */
   private volatile byte @Nullable [] next;
 
-  DeletedSpace(RocksDB db, VolumeLimits volume) {
+  DeletedSpace(RocksDB db, SharedVolume volume) {
     this.db = db;
-    this.sliceBytes = volume.compactionBytes();
+    this.volume = volume;
   }
 
   void onDeletion() {
     hasDeletions = true;
   }
 
-  void want() {
-    wantedUntil = System.nanoTime() + WANTED_NANOS;
-  }
-
   boolean isDue() {
-    return next != null || (hasDeletions && wantedUntil - System.nanoTime() > 0);
+    if (hasDeletions && volume.isDeletedSpaceWanted()) {
+      isDue = true;
+    }
+    return isDue;
   }
 
   /** Compacts the next tables. After a failure, the next call tries the same ones. */
@@ -67,6 +63,7 @@ final class DeletedSpace {
       db.compactRange(db.getDefaultColumnFamily(), from, to, how);
     }
     next = to == null ? null : Keys.after(to);
+    isDue = to != null;
   }
 
   /** Returns null if no table has further keys. */
@@ -78,7 +75,7 @@ final class DeletedSpace {
             .toList();
     byte[] end = null;
     long bytes = 0;
-    for (int i = 0; i < tables.size() && bytes < sliceBytes; i++) {
+    for (int i = 0; i < tables.size() && bytes < volume.limits.compactionBytes(); i++) {
       bytes += tables.get(i).size();
       end = tables.get(i).largestKey();
     }

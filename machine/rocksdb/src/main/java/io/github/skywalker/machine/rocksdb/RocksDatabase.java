@@ -144,11 +144,11 @@ public final class RocksDatabase implements AutoCloseable {
 
   /**
    * Frees the space of deleted records in the background, for all deletions that are committed up
-   * to a minute from now. Call it for an execution with a {@linkplain
-   * io.github.skywalker.api.Execution#isDiskFull full disk}.
+   * to a minute from now, in all databases of the engine on this volume. Call it for an execution
+   * with a {@linkplain io.github.skywalker.api.Execution#isDiskFull full disk}.
    */
   public void freeDeletedSpace() {
-    db.space.deleted.want();
+    db.volume.wantDeletedSpace();
   }
 
   /* Commits. */

@@ -15,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
@@ -66,6 +65,7 @@ final class RocksFiles {
   private final RocksDB db;
   private final Tombstones tombstones;
   private final CompactRangeOptions compacting;
+  final SharedVolume volume;
   final SpaceControl space;
 
   /** Each use of RocksDB holds the read lock. */
@@ -80,8 +80,9 @@ final class RocksFiles {
     this.directory = directory;
     this.budget = budget;
     this.tombstones = new Tombstones(budget.compactions);
-    VolumeLimits volume = VolumeLimits.of(directory);
-    this.options = volume.applyTo(budget.options());
+    this.volume = budget.volumeOf(directory);
+    boolean isAmple = freeBytes() >= volume.limits.ampleBytes();
+    this.options = volume.limits.applyTo(budget.options()).setDisableAutoCompactions(!isAmple);
     this.fileLimit = options.maxOpenFiles();
     try {
       this.nativePath = NativePath.of(directory);
@@ -96,7 +97,7 @@ final class RocksFiles {
       nativePath.close();
       throw RocksFailure.translate(failure);
     }
-    this.space = new SpaceControl(db, directory, volume);
+    this.space = new SpaceControl(db, volume, isAmple);
     this.compacting =
         new CompactRangeOptions()
             .setExclusiveManualCompaction(false)
@@ -233,6 +234,9 @@ final class RocksFiles {
   }
 
   private void compact(byte[] from, byte[] to) throws IOException {
+    if (space.waitsForCheckpoints()) {
+      return; // Further slow reads ask again.
+    }
     call(
         () -> {
           requireNoBackgroundError(); // The compaction begins with a flush.
@@ -250,6 +254,7 @@ final class RocksFiles {
       if (changes.hasDeletions()) {
         space.deleted.onDeletion();
       }
+      volume.onWritten(changes.bytes());
       budget.onWritten(changes.bytes());
     } catch (RocksDBException failure) {
       throw RocksFailure.translate(failure);
@@ -325,12 +330,21 @@ final class RocksFiles {
             false);
   }
 
+  /** Returns the free space of the volume; 0 if it is unknown. */
+  long freeBytes() {
+    return directory.toFile().getUsableSpace();
+  }
+
+  /** Returns nothing if the database is closed. Thread: the timer of the budget. */
+  Optional<SpaceControl.Demand> spaceDemand() {
+    return forBudget("measure its tables", () -> Optional.of(space.demand()), Optional.empty());
+  }
+
   /** Pauses, continues or starts compactions. Thread: the timer of the budget. */
-  void adaptToSpace(ToLongFunction<Path> freeBytes) {
-    long free = freeBytes.applyAsLong(directory);
+  void adaptToSpace(SpaceControl.Permit permit, long free) {
     forBudget(
             "control its compactions",
-            () -> space.update(free),
+            () -> space.update(permit, free),
             Optional.<SpaceControl.Work>empty())
         .ifPresent(work -> budget.compactions.execute(() -> compactForSpace(work)));
   }

@@ -1,8 +1,6 @@
 package io.github.skywalker.machine.rocksdb;
 
 import io.github.skywalker.machine.rocksdb.TableFiles.Table;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
@@ -13,25 +11,13 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Keeps the compactions of one database within the free space.
- *
- * <ul>
- *   <li>Writes are delayed while compactions are behind.
- *   <li>Compactions pause until the next checkpoint, if the last one holds much space by its links
- *       to their inputs. They would otherwise use the space that the flush for that checkpoint
- *       needs.
- *   <li>If the compaction of the top levels does not fit, it runs in steps.
- * </ul>
+ * Keeps the compactions of one database within the space that its {@link SharedVolume} permits.
+ * Writes are delayed while compactions are behind. If the compaction of the top levels does not
+ * fit, it runs in steps.
  *
  * <p>Thread: the timer of the budget, unless a method says otherwise.
  */
 final class SpaceControl {
-  /** The library takes no checkpoint to free much less than this. */
-  private static final long MIN_OBSOLETE_BYTES = 2 << 20;
-
-  /** With this multiple of its size free, a database needs no control. */
-  private static final int AMPLE_FACTOR = 4;
-
   private static final long DELAY_STEP_NANOS = 10_000_000;
   private static final int MAX_DELAY_STEPS = 50;
 
@@ -40,21 +26,78 @@ final class SpaceControl {
     void run() throws RocksDBException;
   }
 
+  /** Whether a database may begin compactions. */
+  enum Permit {
+    /** The volume has ample space. */
+    UNLIMITED,
+    GRANTED,
+    /** It waits for the compactions of other databases. */
+    AFTER_OTHERS,
+    /** It waits until checkpoints have released obsolete tables. */
+    AFTER_CHECKPOINTS
+  }
+
+  /** The state of the compactions of a database. */
+  enum Activity {
+    /** None is due, and none can begin without a permit. */
+    STOPPED,
+    /** None is due, but RocksDB would begin one after a flush. */
+    READY,
+    DUE,
+    RUNNING
+  }
+
+  /**
+   * The space that a database uses and needs.
+   *
+   * @param obsoleteBytes the size of the tables that only its checkpoints still have
+   * @param compactionBytes the most that its next compaction writes
+   * @param comfortableBytes the free space for several compactions and the flushes beside them
+   */
+  record Demand(
+      Activity activity,
+      long liveBytes,
+      long obsoleteBytes,
+      long compactionBytes,
+      long comfortableBytes) {
+    boolean isDue() {
+      return activity == Activity.DUE || activity == Activity.RUNNING;
+    }
+
+    long runningBytes() {
+      return activity == Activity.RUNNING ? compactionBytes : 0;
+    }
+
+    /** Returns the space that the database may use if it has a permit. */
+    long claimedBytes() {
+      return activity == Activity.STOPPED ? 0 : compactionBytes;
+    }
+  }
+
   final DeletedSpace deleted;
   final VolumeLimits volume;
+  private final SharedVolume shared;
   private final RocksDB db;
-  private final Path directory;
   private volatile List<Table> linked = List.of();
   private volatile List<Table> captured = List.of();
   private volatile boolean isBehind;
   private volatile boolean isWorking;
-  private boolean isAutomatic = true;
+  private volatile boolean waitsForCheckpoints;
+  private boolean isAutomatic;
+  private Activity activity = Activity.STOPPED;
 
-  SpaceControl(RocksDB db, Path directory, VolumeLimits volume) {
+  /** The tables at the last {@link #demand}, and RocksDB's number for that state. */
+  private TopLevels top;
+
+  private long topVersion = -1;
+
+  SpaceControl(RocksDB db, SharedVolume shared, boolean isAutomatic) {
     this.db = db;
-    this.directory = directory;
-    this.volume = volume;
-    this.deleted = new DeletedSpace(db, volume);
+    this.shared = shared;
+    this.volume = shared.limits;
+    this.deleted = new DeletedSpace(db, shared);
+    this.isAutomatic = isAutomatic;
+    this.top = new TopLevels(db);
   }
 
   /** Notes the tables that the newest checkpoint shares with the database. Thread: any. */
@@ -67,37 +110,65 @@ final class SpaceControl {
     captured = tables;
   }
 
-  /** Delays a write while compactions are behind. Thread: any. */
+  /** Delays a write while compactions are behind, or the volume fills too fast. Thread: any. */
   void delayWrite() {
-    for (int step = 0; isBehind && step < MAX_DELAY_STEPS; step++) {
+    for (int step = 0; (isBehind || shared.isWrittenTooFast()) && step < MAX_DELAY_STEPS; step++) {
       LockSupport.parkNanos(DELAY_STEP_NANOS);
     }
   }
 
+  /** Thread: any. */
+  boolean waitsForCheckpoints() {
+    return waitsForCheckpoints;
+  }
+
+  Demand demand() throws RocksDBException {
+    boolean isRunning = isWorking || db.getLongProperty("rocksdb.num-running-compactions") > 0;
+    long version = db.getLongProperty("rocksdb.current-super-version-number");
+    if (version != topVersion) {
+      topVersion = version;
+      top = new TopLevels(db);
+    }
+    boolean isDue = deleted.isDue() || isCompactionPending();
+    Activity idle = isAutomatic ? Activity.READY : Activity.STOPPED;
+    activity = isRunning ? Activity.RUNNING : isDue ? Activity.DUE : idle;
+    return new Demand(
+        activity,
+        top.liveBytes(),
+        obsoleteBytes(),
+        Math.min(top.liveBytes(), top.bytes() + volume.compactionBytes()),
+        top.bytes() + 3 * volume.compactionBytes() + volume.baseLevelBytes());
+  }
+
+  private boolean isCompactionPending() throws RocksDBException {
+    return db.getLongProperty("rocksdb.compaction-pending") > 0;
+  }
+
   /**
-   * Adapts to the free space. The caller runs the returned work, and then calls {@link #endWork}.
+   * Applies a permit. The caller runs the returned work, and then calls {@link #endWork}.
+   *
+   * @param free the free space that other databases have not claimed
    */
-  Optional<Work> update(long free) throws RocksDBException {
-    if (free >= volume.ampleBytes()
-        || free >= AMPLE_FACTOR * db.getLongProperty("rocksdb.live-sst-files-size")) {
+  Optional<Work> update(Permit permit, long free) throws RocksDBException {
+    waitsForCheckpoints = permit == Permit.AFTER_CHECKPOINTS;
+    if (permit == Permit.UNLIMITED) {
       isBehind = false;
-      setAutomatic(true);
+      setAutomatic(isAutomatic || isCompactionPending()); // Each change writes a file.
       return begin(deleted.isDue() ? deleted::compactSlice : null);
     }
-    TopLevels top = new TopLevels(db);
-    boolean isRunning = isWorking || top.isAnyCompactionRunning();
+    boolean isRunning = activity == Activity.RUNNING;
+    boolean waitsForTurn = activity == Activity.DUE && permit == Permit.AFTER_OTHERS;
     isBehind =
-        (isRunning || !captured.isEmpty()) && top.backlogBytes() > 2 * volume.compactionBytes();
-
-    long room = free - volume.baseLevelBytes(); // Flushes continue during a compaction.
-    if (room < top.bytes() + 3 * volume.compactionBytes()
-        && obsoleteBytes() > Math.max(MIN_OBSOLETE_BYTES, free / 4)) {
+        (isRunning || waitsForTurn || !captured.isEmpty())
+            && top.backlogBytes() > 2 * volume.compactionBytes();
+    if (permit != Permit.GRANTED || activity == Activity.STOPPED) {
       setAutomatic(false);
       return Optional.empty();
     }
+    long room = free - volume.baseLevelBytes(); // Flushes continue during a compaction.
     Optional<TopLevels.Step> step =
         top.bytes() > room ? top.nextStep(volume, room) : Optional.empty();
-    setAutomatic(step.isEmpty());
+    setAutomatic(step.isEmpty() && (isAutomatic || isCompactionPending()));
     if (step.isPresent()) {
       return begin(isRunning ? null : () -> step.get().run(db, volume));
     }
@@ -129,7 +200,7 @@ final class SpaceControl {
   private long obsoleteBytes() {
     return Stream.concat(linked.stream(), captured.stream())
         .distinct()
-        .filter(table -> Files.notExists(directory.resolve(table.name())))
+        .filter(table -> !top.has(table.name()))
         .mapToLong(Table::bytes)
         .sum();
   }

@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.rocksdb.CompactionOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.LiveFileMetaData;
@@ -35,7 +37,11 @@ final class TopLevels {
   }
 
   private final List<LiveFileMetaData> all;
+  private final Set<String> names;
   private final int base;
+  private final long bytes;
+  private final long liveBytes;
+  private final long lastLevelBytes;
 
   TopLevels(RocksDB db) {
     this.all = db.getLiveFilesMetaData();
@@ -44,20 +50,30 @@ final class TopLevels {
             .mapToInt(LiveFileMetaData::level)
             .filter(level -> level > 0)
             .reduce(LAST_LEVEL - 1, Math::min);
+    this.names =
+        all.stream().map(table -> table.fileName().substring(1)).collect(Collectors.toSet());
+    this.bytes = size(level(0)) + size(level(base));
+    this.liveBytes = size(all);
+    this.lastLevelBytes = size(level(LAST_LEVEL));
   }
 
   long bytes() {
-    return size(level(0)) + size(level(base));
+    return bytes;
   }
 
   /** Like {@link #bytes}, or the excess of all levels above the last one if that is more. */
   long backlogBytes() {
-    long last = size(level(LAST_LEVEL));
-    return Math.max(bytes(), size(all) - last - last / 8);
+    return Math.max(bytes, liveBytes - lastLevelBytes - lastLevelBytes / 8);
   }
 
-  boolean isAnyCompactionRunning() {
-    return all.stream().anyMatch(LiveFileMetaData::beingCompacted);
+  /** Returns the size of all levels. */
+  long liveBytes() {
+    return liveBytes;
+  }
+
+  /** Returns whether any level has a table. */
+  boolean has(String name) {
+    return names.contains(name);
   }
 
   /** Returns a step that fits into some space. The base level comes first, if it is too large. */

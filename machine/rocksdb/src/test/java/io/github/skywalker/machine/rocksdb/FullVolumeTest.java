@@ -80,7 +80,12 @@ class FullVolumeTest {
   private final Closer volumes = Closer.create();
   private final List<Member> members = new ArrayList<>();
   private final List<Node> nodes = new ArrayList<>();
+  private final RocksEngine.Builder engines = RocksEngine.builder();
   private Closer running = Closer.create();
+  private int groups = 1;
+
+  /** The load ends after this many refused batches. */
+  private int refusals = 1;
 
   private Path volume(Member member) {
     return directory.resolve("volume-" + member.nodeId());
@@ -100,18 +105,20 @@ class FullVolumeTest {
     running = Closer.create();
     nodes.clear();
     for (Member member : members) {
-      RocksEngine engine = RocksEngine.builder().build();
+      RocksEngine engine = engines.build();
       running.register(engine::close);
-      Blobs machine = new Blobs(engine.open(volume(member).resolve("state")));
-      Node node =
-          PaxosNode.start(
-              NodeOptions.builder()
-                  .self(member)
-                  .dataDirectory(volume(member).resolve("node"))
-                  .segmentBytes(8 << 20)
-                  .diskReserveBytes(32 << 20)
-                  .group(GroupOptions.builder(0).foundingMembers(members).machine(machine).build())
-                  .build());
+      NodeOptions.Builder options =
+          NodeOptions.builder()
+              .self(member)
+              .dataDirectory(volume(member).resolve("node"))
+              .segmentBytes(8 << 20)
+              .diskReserveBytes(32 << 20);
+      for (int group = 0; group < groups; group++) {
+        Blobs machine = new Blobs(engine.open(volume(member).resolve("state/" + group)));
+        options.group(
+            GroupOptions.builder(group).foundingMembers(members).machine(machine).build());
+      }
+      Node node = PaxosNode.start(options.build());
       running.register(node::close);
       running.register(engine::beginStop);
       nodes.add(node);
@@ -136,7 +143,7 @@ class FullVolumeTest {
                             each ->
                                 nodes
                                     .get(0)
-                                    .propose(0, CODECS.command(each))
+                                    .propose(groupOf(each), CODECS.command(each))
                                     .orTimeout(60, TimeUnit.SECONDS))
                         .toList()
                         .stream()
@@ -150,6 +157,11 @@ class FullVolumeTest {
       assertTrue(refused.getMessage().contains("are full; delete data"), refused::getMessage);
       return false;
     }
+  }
+
+  private int groupOf(String command) {
+    String[] words = command.split(" ", 3);
+    return words.length == 1 ? 0 : Integer.parseInt(words[1]) % groups;
   }
 
   private boolean put(int first) {
@@ -171,14 +183,31 @@ class FullVolumeTest {
     fillAndDelete(3, true);
   }
 
+  @Test
+  void manySmallGroupsThatFillTheVolumeCanBeDeleted() throws Exception {
+    groups = 251;
+    engines.memoryBytes(16 << 20);
+    fillAndDelete(1, false);
+  }
+
+  /** The write buffers are larger than the reserve, and refused commands keep filling the log. */
+  @Test
+  void manySmallGroupsCanBeDeletedAfterALoadThatIgnoresRefusals() throws Exception {
+    groups = 251;
+    refusals = 48;
+    fillAndDelete(1, false);
+  }
+
   private void fillAndDelete(int count, boolean byRange) throws Exception {
     create(count);
     int keys = 0;
     for (; keys < VOLUME_KEYS / 2; keys += IN_FLIGHT) {
       putWhenPossible(keys);
     }
-    while (put(keys)) {
-      keys += IN_FLIGHT;
+    for (int refused = 0; refused < refusals; refused++) {
+      while (put(keys)) {
+        keys += IN_FLIGHT;
+      }
     }
     restart();
 
@@ -201,13 +230,14 @@ class FullVolumeTest {
                     .allMatch(
                         node -> node.health().isReady() && node.health().warnings().isEmpty()));
     for (Node node : nodes) {
-      assertEquals("absent", ask(node, "14"));
-      assertEquals("present", ask(node, "15"));
+      assertEquals("absent", ask(node, 14));
+      assertEquals("present", ask(node, 15));
     }
   }
 
-  private static String ask(Node node, String key) {
-    return CODECS.result(node.query(0, CODECS.query(key), ReadConsistency.LINEARIZABLE).join());
+  private String ask(Node node, int key) {
+    byte[] query = CODECS.query(Integer.toString(key));
+    return CODECS.result(node.query(key % groups, query, ReadConsistency.LINEARIZABLE).join());
   }
 
   @Test

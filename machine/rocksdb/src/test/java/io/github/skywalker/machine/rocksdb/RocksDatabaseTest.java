@@ -73,6 +73,22 @@ class RocksDatabaseTest {
         .toList();
   }
 
+  /** The group that has deleted data may get no further command while the disk is full. */
+  @Test
+  void aFullDiskFreesTheDeletedSpaceOfAllDatabases() throws IOException {
+    RocksDatabase idle = open(0);
+    idle.put(bytes("large"), noise(1 << 20));
+    idle.commit(1);
+    idle.flush();
+    idle.delete(bytes("large"));
+    idle.commit(2);
+
+    open(1).freeDeletedSpace();
+
+    Await.slowly(30, "the compaction")
+        .until(() -> tables(0).stream().allMatch(table -> table.toFile().length() < 1 << 20));
+  }
+
   @Test
   void onlyCommittedChangesAreKeptAndTheInstanceIsNoRecord() throws IOException {
     try (RocksDatabase database = open(0)) {

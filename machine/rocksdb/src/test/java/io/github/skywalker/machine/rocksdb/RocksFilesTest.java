@@ -272,6 +272,7 @@ class RocksFilesTest {
       RocksFiles db = new RocksFiles(database(), budget); // The timer of the budget ignores it.
 
       try {
+        db.adaptToSpace(SpaceControl.Permit.UNLIMITED, LITTLE_SPACE);
         awaitFailedCompaction();
         scenario.run(db);
         long instance = db.storedInstance();
