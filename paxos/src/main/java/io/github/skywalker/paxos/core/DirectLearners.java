@@ -56,6 +56,11 @@ final class DirectLearners {
     return gains;
   }
 
+  /** A node was connected. Its process may be a new one, of version 0.3.0. */
+  void connected(int node) {
+    askedAt.remove(node);
+  }
+
   /** A read has relied on the lease, or could have. */
   void readByLease(long now) {
     hasLeaseReads = true;

@@ -345,6 +345,7 @@ final class Phase2 {
    * accepted.
    */
   void connected(int node) {
+    learners.connected(node);
     sendCount(node);
     resend(node, Long.MAX_VALUE);
   }
