@@ -210,7 +210,7 @@ public final class ReleaseOperator {
       if (!isManaged || random.nextInt(4) == 0) { // Otherwise the cluster may replace the replica.
         deploy(random, host, newest);
       }
-    } else if (command != null && command.skippedAt == 0 && !needsNewMachines(host, id)) {
+    } else if (command != null && lacksSkip(host, id, command) && !needsNewMachines(host, id)) {
       call(
           host,
           group,
@@ -220,6 +220,15 @@ public final class ReleaseOperator {
     } else if (!isManaged) {
       deploy(random, host, newest);
     }
+  }
+
+  /**
+   * Whether a host knows of no skip of the command. It may be chosen all the same: in a group
+   * without a master, only a further call then completes it.
+   */
+  private static boolean lacksSkip(Host host, int group, Command command) {
+    return command.skippedAt == 0
+        || Script.node(host).report(group).chosenUpTo() < command.skippedAt;
   }
 
   /** Whether a skip has outdated the machines, which may have thrown at another command. */

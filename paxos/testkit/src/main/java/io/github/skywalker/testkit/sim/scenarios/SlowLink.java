@@ -135,7 +135,9 @@ final class SlowLink {
     Node node = Script.node(writer);
     int group = groupOfAnotherMaster();
     Master before = node.master(group).orElseThrow();
-    var unused = node.control().moveMaster(group, lagging.id());
+    // The call for the cluster would continue on a real thread.
+    Host master = script.hosts.get(before.member().nodeId() - 1);
+    var unused = Script.node(master).control().local().moveMaster(group, lagging.id());
     script.await(
         "another master", () -> node.master(group).filter(now -> !now.equals(before)).isPresent());
     Optional<Master> next = node.master(group);
