@@ -33,6 +33,7 @@ public final class BacklogBudget {
   private final AtomicLong growth = new AtomicLong();
 
   private volatile List<String> fullNames = List.of();
+  private volatile FullTargets full = FullTargets.NONE;
 
   /**
    * Creates an unused budget.
@@ -81,7 +82,13 @@ public final class BacklogBudget {
             .map(Map.Entry::getKey)
             .toList();
     fullNames = names;
-    report.accept(isUsedUp ? FullTargets.ALL : FullTargets.of(names));
+    full = isUsedUp ? FullTargets.ALL : FullTargets.of(names);
+    report.accept(full);
+  }
+
+  /** Whether each target is full, also one without messages. Thread: any. */
+  public boolean isUsedUp() {
+    return full.isAll();
   }
 
   /** Returns the full targets that have messages, the largest backlog first. Thread: any. */

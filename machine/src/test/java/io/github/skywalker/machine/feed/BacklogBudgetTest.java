@@ -73,6 +73,7 @@ final class BacklogBudgetTest {
     }
     assertTrue(sent < BUDGET * 1.1, sent + " bytes");
     assertEquals(FullTargets.ALL, marked);
+    assertTrue(budget.isUsedUp());
     assertEquals(100, send("healthy", 1, 100));
 
     groups.clear();

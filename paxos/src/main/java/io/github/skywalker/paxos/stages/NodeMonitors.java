@@ -107,9 +107,14 @@ public final class NodeMonitors {
         Health.Problem.ofNode(
             "the unanswered messages to "
                 + largest.replaceAll("\\p{Cc}", "?")
-                + (full.size() > NAMED_TARGETS ? " and others" : "")
+                + (full.size() > NAMED_TARGETS
+                    ? " and " + (full.size() - NAMED_TARGETS) + " more"
+                    : "")
                 + " have used up their part of NodeOptions.maxBacklogBytes, so the groups of this"
-                + " node refuse further ones. Repair or delete the targets"));
+                + " node refuse further ones"
+                + (backlogs.isUsedUp() ? ", also to all other targets" : "")
+                + ". Check the health of the targets, and repair those that have failed. If"
+                + " messages are only held or slow, wait"));
   }
 
   private List<Health.Problem> groupWarnings(Function<ReadOnlyGroup, @Nullable String> check) {
