@@ -8,6 +8,7 @@ import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.examples.torture.node.Json;
 import io.github.skywalker.examples.torture.node.NodeStatus;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +53,8 @@ class PlacementCheckTest {
                     nodes.stream().map(node -> new Layout.Replica(node, votes, 0)).toList(),
                     master,
                     move)));
-    Layout layout = new Layout("id", hosts, groups, false, List.of());
+    var roundTrip = new Layout.RoundTrip("a", "b", Duration.ofMillis(30));
+    Layout layout = new Layout("id", hosts, groups, false, List.of(), List.of(roundTrip));
     assertEquals(layout, Json.GSON.fromJson(Json.GSON.toJson(layout), Layout.class));
     return layout;
   }
