@@ -5,7 +5,6 @@ import io.github.skywalker.examples.benchmark.meter.Figures;
 import io.github.skywalker.examples.benchmark.store.FeedLoads.Kind;
 import io.github.skywalker.examples.benchmark.system.ChildProcess;
 import io.github.skywalker.examples.benchmark.system.Endpoints;
-import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -93,7 +92,7 @@ public record FeedComparison(
       }
       report(all, out);
     } finally {
-      Endpoints.close(workers.stream().<Closeable>map(worker -> worker::close).toList());
+      Endpoints.close(workers);
     }
   }
 
