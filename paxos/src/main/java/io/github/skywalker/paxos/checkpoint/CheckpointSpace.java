@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class CheckpointSpace {
   private static final long SMALL_COPY_BYTES = 64 << 10;
+  private static final long FEW_LINKED_BYTES = 1 << 20;
 
   private static final Logger log = LoggerFactory.getLogger(CheckpointSpace.class);
 
@@ -87,6 +88,14 @@ public final class CheckpointSpace {
   /** Returns the size of the files that the newest checkpoint has linked. */
   public long linkedBytes() {
     return Math.max(0, kept.newestBytes() - kept.copiedBytes());
+  }
+
+  /**
+   * Returns whether the newest checkpoint links more than 1 MiB. The disk keeps no room for a
+   * second copy of linked files, so a checkpoint of another node may not fit.
+   */
+  public boolean linksMuch() {
+    return linkedBytes() > FEW_LINKED_BYTES;
   }
 
   /** Returns the approximate size of the checkpoints that {@link #dropOld} deletes. */

@@ -269,8 +269,12 @@ public sealed interface Event {
     }
   }
 
-  /** The node stops, and the group releases its ballot. */
-  record Stop() implements Event {
+  /**
+   * The node stops, and the group releases its ballot.
+   *
+   * @param writesHint whether the log gets the present {@code chosenUpTo} as a hint: Rule C13
+   */
+  record Stop(boolean writesHint) implements Event {
     @Override
     public void to(Handler handler) {
       handler.stop(this);

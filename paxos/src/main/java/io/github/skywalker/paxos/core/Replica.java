@@ -656,6 +656,9 @@ public final class Replica {
 
         @Override
         public void stop(Event.Stop event) {
+          if (event.writesHint() && haltReason == null && !disagreement.isOpen()) {
+            acceptor.keepPromise(); // The record of the promise holds the hint.
+          }
           Replica.this.stop();
         }
       };

@@ -96,7 +96,7 @@ public final class GroupShutdown {
     loop.execute(
         () -> {
           group.takeProposals();
-          groupLoop.step(new Event.Stop());
+          groupLoop.step(new Event.Stop(needsHint()));
           endRequests(why);
           if (checkpointing == null) {
             then.run();
@@ -105,6 +105,19 @@ public final class GroupShutdown {
           }
         });
     return stopped;
+  }
+
+  /**
+   * Returns whether the next start must know all values that are known to be chosen now. Without
+   * the hint, it would delete the log below a checkpoint of the last instances (Rule C4), and ask
+   * for these instances although the other members may have deleted them. Rule C13.
+   *
+   * <p>A group that was not started writes nothing: its promise may be unreadable.
+   */
+  private boolean needsHint() {
+    return groupLoop.takesPart()
+        && checkpointing != null
+        && checkpointing.checkpoints().space().linksMuch();
   }
 
   /**

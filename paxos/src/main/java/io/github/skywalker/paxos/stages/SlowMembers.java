@@ -1,17 +1,16 @@
 package io.github.skywalker.paxos.stages;
 
 import io.github.skywalker.api.Member;
-import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.api.Membership;
 import io.github.skywalker.paxos.monitoring.PeerGroups;
-import io.github.skywalker.paxos.peers.Grants;
-import io.github.skywalker.storage.LogStore;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds the part of a log that running members still need. If a state takes more than half of a
- * disk, a member has no room for the checkpoint that would replace that part. Rule C13.
+ * Finds the part of a log that other members still need, including members that are stopped. If a
+ * state takes more than half of a disk, a member has no room for the checkpoint that would replace
+ * that part. Rule C13.
  *
  * <p>Thread: heartbeat loop.
  */
@@ -23,16 +22,14 @@ final class SlowMembers {
 
   private record Position(long instance, long since) {}
 
+  private final int self;
   private final PeerGroups peers;
-  private final Grants grants;
-  private final LogStore log;
   private Map<Replica, Position> before = new HashMap<>();
   private Map<Replica, Position> lagging = new HashMap<>();
 
-  SlowMembers(PeerGroups peers, Grants grants, LogStore log) {
+  SlowMembers(int self, PeerGroups peers) {
+    this.self = self;
     this.peers = peers;
-    this.grants = grants;
-    this.log = log;
   }
 
   /** Forgets the members that did not lag in the last round over the groups. */
@@ -42,24 +39,26 @@ final class SlowMembers {
   }
 
   /**
-   * Returns the last instance that all such members have; {@link Long#MAX_VALUE} without members.
+   * Returns the last instance that all such members have; {@link Long#MAX_VALUE} without members. A
+   * member that has not reported the group counts as having no instance.
+   *
+   * @param cleanedUpTo the last instance that this node has deleted from its log
+   * @param chosenUpTo the last instance that this node knows to be chosen
    */
-  long leastInstance(Group group, long now) {
+  long leastInstance(
+      int group, Membership membership, long cleanedUpTo, long chosenUpTo, long now) {
     long least = Long.MAX_VALUE;
-    for (Member member : group.view().membership().members()) {
-      PeerGroups.Hosted hosted = peers.find(member.nodeId(), group.id());
-      if (hosted == null
-          || !grants.hears(member.nodeId(), now)
-          || hosted.chosenUpTo() < log.cleanedUpTo(group.id())) {
+    for (Member member : membership.members()) {
+      PeerGroups.Hosted hosted = peers.find(member.nodeId(), group);
+      if (member.nodeId() == self || (hosted != null && hosted.chosenUpTo() < cleanedUpTo)) {
         continue;
       }
-      Replica replica = new Replica(group.id(), member.nodeId());
+      long instance = hosted == null ? 0 : hosted.chosenUpTo();
+      Replica replica = new Replica(group, member.nodeId());
       Position known = before.get(replica);
       Position position =
-          known != null && known.instance == hosted.chosenUpTo()
-              ? known
-              : new Position(hosted.chosenUpTo(), now);
-      if (position.instance < group.view().chosenUpTo()) {
+          known != null && known.instance == instance ? known : new Position(instance, now);
+      if (position.instance < chosenUpTo) {
         lagging.put(replica, position);
       }
       if (now - position.since < MAX_STALL_NANOS) {

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.stages;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.paxos.checkpoint.CheckpointSpace;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogStore;
@@ -58,7 +59,7 @@ final class SpaceWatch {
     this.self = resources.options().self();
     this.store = resources.storage().log();
     this.groups = groups;
-    this.slowMembers = new SlowMembers(peers.hosted, peers.grants, store);
+    this.slowMembers = new SlowMembers(self.nodeId(), peers.hosted);
     this.loops = resources.loops();
     this.clock = resources.clock();
     this.turns = new CheckpointTurns(clock);
@@ -72,7 +73,7 @@ final class SpaceWatch {
     if (isNearlyFull || !toClean.isEmpty() || store.newestBatch() != roomSetAtBatch) {
       List<SpaceHolder> all = SpaceHolder.allOf(groups, loops);
       keepRoom(all);
-      keepLogs(all, isNearlyFull);
+      keepLogs(all);
       if (isNearlyFull) {
         dropOld(all);
       }
@@ -115,16 +116,26 @@ final class SpaceWatch {
     store.keepRoom(copied + rewritten + Math.min(rewritten, MAX_EXTRA_BYTES), lead);
   }
 
-  private void keepLogs(List<SpaceHolder> all, boolean isNearlyFull) {
+  /**
+   * Sets the part of each log that stays for other members. It is also set while the disk is not
+   * nearly full, because the survey may ask for a checkpoint before the next check.
+   */
+  private void keepLogs(List<SpaceHolder> all) {
     slowMembers.beginRound();
     for (SpaceHolder each : all) {
-      boolean isLarge =
-          isNearlyFull
-              && each.space().linkedBytes() > Math.max(SpaceSurvey.MIN_BYTES, survey.headroom());
-      each.cleaner()
-          .keepAfter(
-              isLarge ? slowMembers.leastInstance(each.group(), clock.nanos()) : Long.MAX_VALUE);
+      boolean isLarge = each.space().linksMuch() && each.space().linkedBytes() > survey.headroom();
+      each.cleaner().keepAfter(isLarge ? leastInstance(each.group()) : Long.MAX_VALUE);
     }
+  }
+
+  private long leastInstance(Group group) {
+    GroupView view = group.view();
+    return slowMembers.leastInstance(
+        group.id(),
+        view.membership(),
+        store.cleanedUpTo(group.id()),
+        view.chosenUpTo(),
+        clock.nanos());
   }
 
   private void dropOld(List<SpaceHolder> all) {

@@ -187,7 +187,7 @@ final class ScriptedCluster {
             .step(new Event.Install((int) number(words.get(1)), image, OptionalInt.empty()), now);
       }
       case "halt" -> testNode(words).step(new Event.Halt("as the script says"), now);
-      case "stop" -> testNode(words).step(new Event.Stop(), now);
+      case "stop" -> testNode(words).step(new Event.Stop(false), now);
       case "stall" -> testNode(words).step(new Event.LogStalled("there is no space"), now);
       case "go-on" -> testNode(words).step(new Event.LogStalled(null), now);
       case "from" -> {
