@@ -50,6 +50,7 @@ final class RepairsRun {
                 this::repeatedDeletion));
     Collections.rotate(steps, (int) (1 - script.swarm.seed.number() % steps.size()));
     steps.add(0, () -> cluster.start(script.hosts.subList(0, 5)));
+    steps.add(this::slowTarget);
     steps.add(this::deletionDuringDrain);
     cluster.play(steps);
   }
@@ -323,6 +324,28 @@ final class RepairsRun {
         sick.id());
     cluster.write(sick, group);
     release(sick, group);
+    cluster.delete(NAME);
+  }
+
+  /** The target of a move learns all values, but its machine is late. Rule G2. */
+  private void slowTarget() {
+    int group = cluster.create(NAME, 1);
+    Host from = members().get(0);
+    Host to = cluster.anyOf(cluster.runningExcept(List.of(from)));
+    cluster.write(from, group);
+    cluster.call(
+        "the move",
+        () -> {
+          to.occupyMachines(8 * script.swarm.leaseNanos);
+          return ManagedScript.catalog(from).moveReplica(NAME, from.nodeId(), to.nodeId());
+        });
+    cluster.pass(5);
+    cluster.require(
+        cluster.members(from, NAME).equals(List.of(from)),
+        "a new member has caught up",
+        "host %d is a member before its machine has executed a value",
+        to.id());
+    cluster.await("the end of the move", () -> cluster.members(from, NAME).equals(List.of(to)));
     cluster.delete(NAME);
   }
 
