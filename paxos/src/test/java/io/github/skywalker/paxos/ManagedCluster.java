@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -130,7 +131,7 @@ public final class ManagedCluster implements AutoCloseable {
     return node(place);
   }
 
-  /** Starts the first places, and waits until all know each other. */
+  /** Starts the first places, and waits until all are ready and know each other. */
   public ManagedCluster startFirst(int count) throws IOException {
     for (int place = 0; place < count; place++) {
       start(place);
@@ -138,6 +139,8 @@ public final class ManagedCluster implements AutoCloseable {
     for (int place = 0; place < count; place++) {
       awaitLayout(
           place, layout -> layout.nodes().stream().filter(Layout.Host::isUp).count() == count);
+      // The layout shows a founder before it has opened its groups.
+      node(place).ready().orTimeout(45, TimeUnit.SECONDS).join();
     }
     return this;
   }
