@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeOptions {
 
   private static final int DEFAULT_CATCH_UP_PIECE_BYTES = 256 << 10;
+  private static final long WITNESS_LOG_BYTES = 4L << 30;
 
   /** Where a node stores its log. */
   public enum Storage {
@@ -139,6 +140,19 @@ public final class NodeOptions {
    */
   public List<GroupOptions> groups() {
     return values.groups;
+  }
+
+  /**
+   * Whether this node is a witness. A witness votes like any member, but has no state machines,
+   * never leads, and serves neither proposals nor reads. It keeps only the values that a full
+   * replica still lacks, up to {@link #maxLogBytes}. It needs no {@link #groups} and no group
+   * types: it opens the static groups of its {@link #seeds}, or the managed groups that the cluster
+   * places on it. The data directory of a node keeps its role for good.
+   *
+   * <p>Default: false. Set it on a small third site, beside two sites with full replicas.
+   */
+  public boolean witness() {
+    return values.witness;
   }
 
   /**
@@ -310,11 +324,14 @@ public final class NodeOptions {
    * checkpoint instead of log entries. The log becomes larger than this if a checkpoint takes too
    * long, or if a state machine does not support checkpoints.
    *
-   * <p>Default: no limit except for the free space above {@link #diskReserveBytes}. Set it if the
-   * disk also stores other data.
+   * <p>Default: no limit except for the free space above {@link #diskReserveBytes}; on a {@link
+   * #witness}, 4 GiB or 8 journal files. Set it if the disk also stores other data.
    */
   public long maxLogBytes() {
-    return values.maxLogBytes;
+    if (values.maxLogBytes != 0) {
+      return values.maxLogBytes;
+    }
+    return values.witness ? Math.max(WITNESS_LOG_BYTES, 8L * values.segmentBytes) : Long.MAX_VALUE;
   }
 
   /**
@@ -534,6 +551,7 @@ public final class NodeOptions {
     private List<Member> seeds = List.of();
     private IntPredicate knownFollowers = node -> false;
     private List<GroupOptions> groups = new ArrayList<>();
+    private boolean witness;
     private Storage storage = Storage.JOURNAL;
     private Duration lease = Duration.ofSeconds(2);
     private @Nullable Duration heartbeatPeriod;
@@ -547,7 +565,7 @@ public final class NodeOptions {
     private @Nullable Executor callbackExecutor;
     private int segmentBytes = 64 << 20;
     private long diskReserveBytes = 256L << 20;
-    private long maxLogBytes = Long.MAX_VALUE;
+    private long maxLogBytes; // 0 means the default.
     private int maxFrameBytes = 32 << 20;
     private long maxOutgoingBytes = HeapShare.of(16, 64L << 20);
     private long maxIncomingBytes = HeapShare.of(16, 64L << 20);
@@ -623,6 +641,12 @@ public final class NodeOptions {
     /** Adds several groups to {@link NodeOptions#groups}. */
     public Builder groups(Collection<GroupOptions> more) {
       groups.addAll(List.copyOf(more));
+      return this;
+    }
+
+    /** Sets {@link NodeOptions#witness}. */
+    public Builder witness(boolean isWitness) {
+      this.witness = isWitness;
       return this;
     }
 

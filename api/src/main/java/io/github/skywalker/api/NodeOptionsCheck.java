@@ -28,6 +28,9 @@ final class NodeOptionsCheck {
     if (managed != null) {
       checkManaged(managed, self);
     }
+    if (options.witness()) {
+      checkWitness(managed);
+    }
     Checks.that(
         options.catchUpPieceBytes() <= options.maxFrameBytes() / 2,
         "NodeOptions.catchUpPieceBytes must be at most half of maxFrameBytes, "
@@ -53,6 +56,18 @@ final class NodeOptionsCheck {
         checkGroup(self, group);
       }
     }
+  }
+
+  private void checkWitness(@Nullable ManagedOptions managed) {
+    Checks.that(
+        options.groups().isEmpty() && (managed == null || managed.groupTypes().isEmpty()),
+        "A witness has no state machines; remove NodeOptions.group and ManagedOptions.groupType");
+    Checks.that(
+        managed != null || !options.seeds().isEmpty(),
+        "A witness needs NodeOptions.seeds or NodeOptions.managed, to find its groups");
+    Checks.that(
+        options.storage() == NodeOptions.Storage.JOURNAL,
+        "A witness needs NodeOptions.Storage.JOURNAL, because it deletes its log by checkpoints");
   }
 
   private void checkManaged(ManagedOptions managed, @Nullable Member self) {

@@ -144,6 +144,7 @@ public final class PeerAdmission implements Admission {
             .setMadeForFormat(directory.madeForFormat())
             .setId(directory.start())
             .setClusterId(cluster.id())
+            .setWitness(directory.isWitness())
             .setRecoveredBatch(recoveredBatch);
     int named = Math.min(starts.size(), MAX_EARLIER);
     for (int i = 1; i <= named; i++) {
@@ -359,6 +360,9 @@ public final class PeerAdmission implements Admission {
     directory.notePeers(
         Map.of(node, new PeerRecord(hello.getDataId().toByteArray(), id, isKept ? batch : 0)));
     running.put(node, new Running(start));
+    if (start.getWitness()) {
+      grants.addWitness(node);
+    }
   }
 
   /** Returns the present start of a connected peer; null if it is not connected. Thread: any. */

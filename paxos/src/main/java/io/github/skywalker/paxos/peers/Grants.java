@@ -82,6 +82,8 @@ public final class Grants {
   /** See {@link #isExcluded}. */
   private final Set<Integer> excluded = new HashSet<>();
 
+  private final Set<Integer> witnesses = new HashSet<>();
+
   /**
    * Starts without grants.
    *
@@ -318,6 +320,16 @@ public final class Grants {
   /** Whether this node or another one has refused a peer since this node last admitted it. */
   public synchronized boolean isExcluded(int peer) {
     return excluded.contains(peer);
+  }
+
+  /** Notes that this node or a peer is a witness. A node never changes its role. Rule W1. */
+  public synchronized void addWitness(int node) {
+    witnesses.add(node);
+  }
+
+  /** Whether a node is a witness. False for a peer that was not connected since this start. */
+  public synchronized boolean isWitness(int node) {
+    return witnesses.contains(node);
   }
 
   /** Whether the connection to a peer has ended and no new one was made. */

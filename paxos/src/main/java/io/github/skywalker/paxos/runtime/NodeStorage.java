@@ -74,6 +74,7 @@ public final class NodeStorage implements Closeable {
           "The node was started %d times, more than %d",
           directory.bootCount(),
           Integer.MAX_VALUE);
+      directory.requireRole(options.witness());
       LogStore store = openLog(options, world, directory, background);
       try {
         directory.noteLog();

@@ -82,6 +82,9 @@ public final class NodePeers {
     this.clocks = new WallClocks(steadyClock, storage::allowsTime);
     this.storedLease = new StoredLease(options, storage, clock);
     this.grants = storedLease.grants();
+    if (options.witness()) {
+      grants.addWitness(resources.nodeId());
+    }
     this.shortages =
         new Shortages(
             node -> node == resources.nodeId() || grants.hears(node, clock.nanos()),

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -46,6 +47,9 @@ public final class NodeDirectory implements Closeable {
 
   /** The file of a node that has joined a managed cluster; see {@link #noteCluster}. */
   public static final String CLUSTER = "cluster";
+
+  /** The empty file that marks the directory of a witness. */
+  public static final String WITNESS = "witness";
 
   /** The directory of the log. */
   public static final String LOG = "log";
@@ -81,6 +85,7 @@ public final class NodeDirectory implements Closeable {
   private volatile @Nullable Object written;
 
   private volatile NodeMeta meta;
+  private volatile boolean isWitness;
 
   private NodeDirectory(
       @Nullable Disk disk,
@@ -427,6 +432,43 @@ public final class NodeDirectory implements Closeable {
     if (finalized > 1 && disk != null && disk.exists(directory.resolve(MADE_FOR))) {
       disk.delete(directory.resolve(MADE_FOR));
     }
+  }
+
+  /**
+   * Stores the role of a new node, or compares it with the stored one. Must be called before {@link
+   * #noteLog}. Rule W1.
+   *
+   * @throws DamagedException if the directory belongs to a node with the other role
+   */
+  public void requireRole(boolean witness) throws IOException {
+    Disk files = Objects.requireNonNull(disk);
+    isWitness = files.exists(directory.resolve(WITNESS));
+    if (isWitness && !witness) {
+      throw new DamagedException(
+          directory
+              + " belongs to a witness, and holds no state. Start it as a witness, or add a full"
+              + " node with a new id and an empty data directory.");
+    }
+    if (witness && !isWitness) {
+      if (hasLog()) {
+        throw new DamagedException(
+            directory
+                + " belongs to a full node, whose state a witness would discard. Start the witness"
+                + " with a new id and an empty data directory.");
+      }
+      markWitness(files, directory);
+      isWitness = true;
+    }
+  }
+
+  /** Marks the directory of a node that does not run as that of a witness. */
+  public static void markWitness(Disk disk, Path directory) throws IOException {
+    DurableFiles.write(disk, directory.resolve(WITNESS), new byte[0]);
+  }
+
+  /** Returns the role that {@link #requireRole} has found. */
+  public boolean isWitness() {
+    return isWitness;
   }
 
   /** Returns the path of the log. */
