@@ -68,6 +68,7 @@ public record Layout(
    * @param replicas the number of groups that it is a member of or gets at present, with the
    *     catalog
    * @param volume its disk; empty if it has not reported one
+   * @param isWitness whether it only votes; see {@link NodeOptions#witness}
    */
   public record Host(
       Member member,
@@ -75,8 +76,20 @@ public record Layout(
       State state,
       boolean isUp,
       int replicas,
-      Optional<Volume> volume) {
-    /** Creates a node that has not reported a disk. */
+      Optional<Volume> volume,
+      boolean isWitness) {
+    /** Creates a full node. */
+    public Host(
+        Member member,
+        String zone,
+        State state,
+        boolean isUp,
+        int replicas,
+        Optional<Volume> volume) {
+      this(member, zone, state, isUp, replicas, volume, false);
+    }
+
+    /** Creates a full node that has not reported a disk. */
     public Host(Member member, String zone, State state, boolean isUp, int replicas) {
       this(member, zone, state, isUp, replicas, Optional.empty());
     }
@@ -86,7 +99,8 @@ public record Layout(
    * The volume of a node's data directory.
    *
    * @param freeBytes the free space, to within 1 % of the capacity
-   * @param groupBytes the sum of the sizes of the groups that the node is a member of
+   * @param groupBytes the sum of the sizes of the groups that the node is a member of; 0 on a
+   *     witness
    * @param isFillingUp whether so little is free that groups leave for nodes with room
    */
   public record Volume(long capacityBytes, long freeBytes, long groupBytes, boolean isFillingUp) {}
@@ -161,6 +175,11 @@ public record Layout(
     public boolean hasMember(int nodeId) {
       return replicas.stream().anyMatch(replica -> replica.nodeId() == nodeId);
     }
+  }
+
+  /** Whether a node is a witness. False for an unknown id. */
+  public boolean isWitness(int nodeId) {
+    return nodes.stream().anyMatch(host -> host.isWitness && host.member.nodeId() == nodeId);
   }
 
   /** Returns the group with a name. */

@@ -103,6 +103,7 @@ final class CatalogCommands {
         CatalogNode.newBuilder()
             .setMember(node.getMember())
             .setZone(node.getZone())
+            .setWitness(node.getWitness())
             .setState(drains ? CatalogNode.State.DRAINING : CatalogNode.State.ACTIVE)
             .build());
     return DONE;

@@ -69,7 +69,10 @@ final class CatalogState {
     CatalogGroup.Builder catalog = CatalogGroup.newBuilder().setId(Catalog.GROUP);
     for (PlacedNode founder : founders) {
       image.addNodes(
-          CatalogNode.newBuilder().setMember(founder.getMember()).setZone(founder.getZone()));
+          CatalogNode.newBuilder()
+              .setMember(founder.getMember())
+              .setZone(founder.getZone())
+              .setWitness(founder.getWitness()));
       catalog.addFounders(founder.getMember().getNode()).addMembers(founder.getMember().getNode());
     }
     return image.addGroups(catalog).build();
@@ -100,6 +103,11 @@ final class CatalogState {
 
   Collection<CatalogNode> allNodes() {
     return nodes.values();
+  }
+
+  boolean isWitness(int id) {
+    CatalogNode node = nodes.get(id);
+    return node != null && node.getWitness();
   }
 
   int replicasOn(int node) {

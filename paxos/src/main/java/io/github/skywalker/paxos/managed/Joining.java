@@ -112,6 +112,7 @@ final class Joining {
         PlacedNode.newBuilder()
             .setMember(MessageCodec.write(resources.options().self()))
             .setZone(options.zone())
+            .setWitness(resources.options().witness())
             .build();
     this.cluster = cluster;
     this.network = network;

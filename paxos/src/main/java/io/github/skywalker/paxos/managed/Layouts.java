@@ -67,7 +67,8 @@ final class Layouts {
         state,
         view.isUp(id),
         view.catalog().replicasOn(id),
-        volume(node.getDisk(), groupBytes));
+        volume(node.getDisk(), node.getWitness() ? 0 : groupBytes),
+        node.getWitness());
   }
 
   private static Optional<Layout.Volume> volume(DiskUse disk, long groupBytes) {
