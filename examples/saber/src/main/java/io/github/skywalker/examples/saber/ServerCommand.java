@@ -130,6 +130,11 @@ final class ServerCommand implements Callable<Integer> {
     if (files != null && settings.quorumTls().isPresent()) {
       throw new IllegalArgumentException("Give either sslQuorum=true or --tls-cert, not both");
     }
+    if (files != null && settings.unifiesPort()) {
+      System.out.println(
+          "client.portUnification has no effect with --tls-cert: clientPort serves only clients"
+              + " with TLS.");
+    }
     Stream.concat(
             config.warnings().stream(),
             settings

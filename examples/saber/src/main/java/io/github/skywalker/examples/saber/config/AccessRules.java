@@ -49,13 +49,13 @@ public record AccessRules(
           PROVIDERS + "SASLAuthenticationProvider", "sasl",
           PROVIDERS + "X509AuthenticationProvider", "x509");
 
-  static AccessRules of(ConfigFile file, boolean hasSecurePort) throws IOException {
+  static AccessRules of(ConfigFile file, boolean hasClientTls) throws IOException {
     Optional<Map<String, String>> saslPasswords = JaasFile.passwords(file);
     Set<String> schemes = providedSchemes(file);
     if (saslPasswords.isPresent()) {
       schemes.add("sasl");
     }
-    if (hasSecurePort) {
+    if (hasClientTls) {
       schemes.add("x509");
     }
     Set<String> required = requiredSchemes(file, schemes);
@@ -111,7 +111,8 @@ public record AccessRules(
               + ", but this server has "
               + known
               + ". Name some of these in enforce.auth.schemes. The scheme sasl needs"
-              + " java.security.auth.login.config, and x509 needs secureClientPort");
+              + " java.security.auth.login.config, and x509 needs secureClientPort or"
+              + " client.portUnification");
     }
     return required;
   }

@@ -31,6 +31,7 @@ public final class KeyStores implements TlsProvider {
   private static final Logger LOG = LoggerFactory.getLogger(KeyStores.class);
   private static final Splitter LIST = Splitter.on(',').trimResults().omitEmptyStrings();
 
+  private static final String CLIENT_PREFIX = "ssl.";
   private static final String KEY_STORE = "keyStore.location";
   private static final String TRUST_STORE = "trustStore.location";
 
@@ -99,9 +100,23 @@ public final class KeyStores implements TlsProvider {
     context = read();
   }
 
-  /** Reads the stores of {@code secureClientPort}. */
-  static KeyStores forClients(ConfigFile file) throws IOException {
-    return open(file, "secureClientPort", "ssl.", ClientX509Util::new);
+  /**
+   * Reads the stores for clients.
+   *
+   * @param user the setting that needs them
+   */
+  static KeyStores forClients(ConfigFile file, String user) throws IOException {
+    return open(file, user, CLIENT_PREFIX, ClientX509Util::new);
+  }
+
+  /** Whether the file names a key for the connections of clients. */
+  static boolean hasKeyForClients(ConfigFile file) {
+    return hasKey(file, CLIENT_PREFIX);
+  }
+
+  private static boolean hasKey(ConfigFile file, String prefix) {
+    return !file.text(prefix + KEY_STORE, "").isEmpty()
+        || !file.text(prefix + "context.supplier.class", "").isEmpty();
   }
 
   /** Reads the stores of {@code sslQuorum}. */
@@ -111,8 +126,7 @@ public final class KeyStores implements TlsProvider {
 
   private static KeyStores open(
       ConfigFile file, String user, String prefix, Supplier<X509Util> reader) throws IOException {
-    if (file.text(prefix + KEY_STORE, "").isEmpty()
-        && file.text(prefix + "context.supplier.class", "").isEmpty()) {
+    if (!hasKey(file, prefix)) {
       throw new IllegalArgumentException(user + " needs the setting " + prefix + KEY_STORE);
     }
     if (file.text(prefix + TRUST_STORE, "").isEmpty()) {

@@ -37,7 +37,7 @@ public record ServerLine(
               + HOST
               + ":\\d{1,5})(?::(\\d{1,5}))?(?::(participant|observer))?(?:\\s*;\\s*(?:("
               + HOST
-              + "):)?(\\d{1,5}))?",
+              + "):)?(\\d{1,5}))?;*",
           Pattern.CASE_INSENSITIVE);
 
   /** Parses a line, or throws an {@link IllegalArgumentException} that names the format. */

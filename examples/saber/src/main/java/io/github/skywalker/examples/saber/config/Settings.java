@@ -20,7 +20,8 @@ import java.util.stream.Stream;
  * @param published the content of {@code /zookeeper/config} by this file; empty for a standalone
  *     server
  * @param listen the address on which the server listens for other servers
- * @param clientTls the stores of the secure client port, if that port is open
+ * @param clientTls the stores for clients, if the secure port is open or {@code unifiesPort} is set
+ * @param unifiesPort whether {@code clientPort} serves clients with and without TLS
  * @param quorumTls the stores for connections between servers, if {@code sslQuorum} is set
  * @param maxConnectionsPerHost 0 for no limit
  * @param readOnlyMode whether the server answers reads while it has no contact with a majority
@@ -38,6 +39,7 @@ public record Settings(
     InetSocketAddress listen,
     ClientAddresses clientAddresses,
     Optional<KeyStores> clientTls,
+    boolean unifiesPort,
     Optional<KeyStores> quorumTls,
     AccessRules access,
     int masterLease,
@@ -62,6 +64,10 @@ public record Settings(
 
   static final String READ_ONLY_MODE = "readonlymode.enabled";
 
+  private static final String PORT_UNIFICATION = "client.portUnification";
+  private static final String MAX_BUFFER = "jute.maxbuffer";
+  private static final int DEFAULT_REQUEST_BYTES = 0xfffff;
+
   /** The directory of the node within {@code dataDir}. */
   private static final String SUBDIRECTORY = "saber";
 
@@ -83,6 +89,12 @@ public record Settings(
     file.text("peerType", ""); // As in ZooKeeper, the role in the server's line takes precedence.
     ClientAddresses clients = ClientAddresses.of(file, self);
     boolean hasSecurePort = clients.securePort() != 0;
+    boolean unifiesPort = unifiesPort(file);
+    Optional<KeyStores> clientTls =
+        hasSecurePort || unifiesPort
+            ? Optional.of(
+                KeyStores.forClients(file, hasSecurePort ? "secureClientPort" : PORT_UNIFICATION))
+            : Optional.empty();
     int tick = file.number("tickTime", 2000, 10, 600_000);
     int minTimeout = file.number("minSessionTimeout", 2 * tick, 1, DAY);
     int maxTimeout =
@@ -100,9 +112,10 @@ public record Settings(
         file.text("clusterName", "saber"),
         listenAddress(file, own),
         clients,
-        hasSecurePort ? Optional.of(KeyStores.forClients(file)) : Optional.empty(),
+        clientTls,
+        unifiesPort,
         file.flag("sslQuorum") ? Optional.of(KeyStores.forServers(file)) : Optional.empty(),
-        AccessRules.of(file, hasSecurePort),
+        AccessRules.of(file, clientTls.isPresent()),
         file.number("masterLease", 1000, 200, 60_000),
         file.number("masterPriority", 0, -100, 100),
         minTimeout,
@@ -150,8 +163,29 @@ public record Settings(
     return ListenAddress.parse(file.text("quorumListenAddress", host), own.port());
   }
 
+  private static boolean unifiesPort(ConfigFile file) {
+    boolean isWanted = file.flag(PORT_UNIFICATION);
+    if (isWanted && !KeyStores.hasKeyForClients(file)) {
+      file.warn(PORT_UNIFICATION + " has no effect without ssl.keyStore.location.");
+      return false;
+    }
+    return isWanted;
+  }
+
   private static int maxRequestBytes(ConfigFile file) {
-    int wanted = file.number("jute.maxbuffer", 0xfffff, 1024, Integer.MAX_VALUE);
+    String text = file.text(MAX_BUFFER, Integer.toString(DEFAULT_REQUEST_BYTES));
+    try {
+      file.set(MAX_BUFFER, Integer.decode(text).toString()); // As Integer.getInteger in ZooKeeper.
+    } catch (NumberFormatException ignoredByZooKeeper) {
+      file.warn(
+          "jute.maxbuffer="
+              + text
+              + " has no effect, as in ZooKeeper: the limit stays at "
+              + DEFAULT_REQUEST_BYTES
+              + " bytes. Give a number of bytes without a unit, such as 4194304.");
+      return DEFAULT_REQUEST_BYTES;
+    }
+    int wanted = file.number(MAX_BUFFER, DEFAULT_REQUEST_BYTES, 1024, Integer.MAX_VALUE);
     if (wanted > MAX_REQUEST_BYTES) {
       file.warn(
           "jute.maxbuffer is "

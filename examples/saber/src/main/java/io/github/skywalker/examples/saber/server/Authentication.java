@@ -74,7 +74,7 @@ final class Authentication {
     return isSufficient || type == OpCode.auth || type == OpCode.sasl;
   }
 
-  /** Adds the subject of the certificate that the client has shown on the secure port. */
+  /** Adds the subject of the certificate that the client has shown in its handshake. */
   void certify(X500Principal subject) {
     String name = subject.getName();
     certificate = new Id("x509", name);

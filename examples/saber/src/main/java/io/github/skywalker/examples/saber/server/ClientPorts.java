@@ -14,16 +14,19 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The ports {@code clientPort} and {@code secureClientPort} of a server. Thread: any. */
 public final class ClientPorts implements AutoCloseable {
 
-  /** The name of the TLS handler in the pipelines of the secure port. */
+  /** The name of the TLS handler that uses the key stores for clients. */
   static final String SECURE = "secure";
 
+  /** The protocol of {@code clientPort}. */
   private final ClientPort.Protocol protocol;
+
   private final @Nullable ClientTls tls;
 
   // Guarded by this.
@@ -49,9 +52,13 @@ public final class ClientPorts implements AutoCloseable {
   public static ClientPorts open(
       Settings settings, @Nullable TlsOptions tls, ClientPort.Protocol protocol)
       throws IOException {
-    ClientPorts ports = new ClientPorts(protocol, tls == null ? null : ClientTls.start(tls));
+    ClientPort.Protocol ofPlainPort =
+        tls == null && settings.unifiesPort()
+            ? new Secured(protocol, settings.clientTls().orElseThrow(), /* isOptional= */ true)
+            : protocol;
+    ClientPorts ports = new ClientPorts(ofPlainPort, tls == null ? null : ClientTls.start(tls));
     try {
-      ports.listen(settings);
+      ports.listen(settings, protocol);
       return ports;
     } catch (IOException | RuntimeException failure) {
       ports.close();
@@ -59,14 +66,15 @@ public final class ClientPorts implements AutoCloseable {
     }
   }
 
-  private synchronized void listen(Settings settings) throws IOException {
+  private synchronized void listen(Settings settings, ClientPort.Protocol inner) throws IOException {
     InetSocketAddress address = settings.clientAddresses().plain().orElse(null);
     if (address != null) {
       plain = ClientPort.open(address, protocol, tls);
     }
     InetSocketAddress secureAddress = settings.clientAddresses().secure().orElse(null);
     if (secureAddress != null) {
-      Secured secured = new Secured(protocol, settings.clientTls().orElseThrow());
+      Secured secured =
+          new Secured(inner, settings.clientTls().orElseThrow(), /* isOptional= */ false);
       secure = ClientPort.open(secureAddress, secured, null);
     }
   }
@@ -128,7 +136,7 @@ public final class ClientPorts implements AutoCloseable {
     }
   }
 
-  private record Secured(ClientPort.Protocol inner, KeyStores stores)
+  private record Secured(ClientPort.Protocol inner, KeyStores stores, boolean isOptional)
       implements ClientPort.Protocol {
 
     @Override
@@ -139,7 +147,12 @@ public final class ClientPorts implements AutoCloseable {
     @Override
     public void accept(Channel client) {
       InetSocketAddress peer = (InetSocketAddress) client.remoteAddress();
-      client.pipeline().addLast(SECURE, new SslHandler(stores.engine(false, peer)));
+      Supplier<SslHandler> handler = () -> new SslHandler(stores.engine(false, peer));
+      if (isOptional) {
+        client.pipeline().addLast(new TlsDetector(handler));
+      } else {
+        client.pipeline().addLast(SECURE, handler.get());
+      }
       inner.accept(client);
     }
   }

@@ -353,6 +353,43 @@ abstract class ZooCfgScenarios {
   }
 
   @Test
+  void aUnifiedPortServesClientsWithAndWithoutTls() throws Exception {
+    TestAuthority authority = new TestAuthority("clients");
+    String text =
+        """
+        serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory
+        authProvider.x509=org.apache.zookeeper.server.auth.X509AuthenticationProvider
+        client.portUnification=true
+        """
+            + TestStores.settings("ssl.", authority, directory.resolve("a"), "PKCS12");
+    TlsOptions client = authority.issue(directory.resolve("b"), List.of());
+    TlsOptions other = new TestAuthority("other").issue(directory.resolve("c"), List.of());
+    try (ConfiguredServers servers = servers(text).start(1);
+        RawClient secure = new RawClient(handshake(client, servers.address(1)));
+        RawClient plain = RawClient.open(servers.address(1))) {
+      secure.requestSession(30_000).awaitSession();
+      assertEquals(List.of("ip:127.0.0.1", "x509:CN=somebody"), whoIs(secure));
+      assertEquals(List.of("ip:127.0.0.1"), whoIs(plain));
+      secure.succeed(Call.createFor("/own", "auth", ""));
+      secure.succeed(Call.get("/own"));
+      assertEquals(Code.NOAUTH, plain.call(Call.get("/own")).code());
+
+      var stranger = new TlsOptions(other.certificate(), other.key(), client.authority());
+      assertThrows(IOException.class, () -> handshake(stranger, servers.address(1)));
+    }
+  }
+
+  @Test
+  void aLineMayEndInASemicolonAndABufferSizeWithAUnitIsIgnored() throws Exception {
+    String text = "server.1=127.0.0.1:{peer}:{election};\n-Djute.maxbuffer=4M";
+    try (ConfiguredServers servers = servers(text).start(1);
+        RawClient client = RawClient.open(servers.address(1))) {
+      client.succeed(Call.create("/a", new byte[1_000_000]));
+      assertThrows(IOException.class, () -> client.call(Call.set("/a", new byte[1 << 20])));
+    }
+  }
+
+  @Test
   void anObserverServesClientsAndIsNotNeededForAMajority() throws Exception {
     String text =
         """

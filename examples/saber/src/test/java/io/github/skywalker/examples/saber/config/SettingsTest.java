@@ -72,6 +72,26 @@ class SettingsTest {
         2999, read("myid=7\ndynamicConfigFile=" + dynamic, UTF_8).clientAddresses().port());
   }
 
+  @ParameterizedTest
+  @CsvSource({";, 2181", ":participant;, 2181", ";2999;, 2999"})
+  void aServerLineMayEndInASemicolon(String end, int clientPort) throws IOException {
+    Settings settings = read("myid=1\nserver.1=127.0.0.1:2888:3888" + end, UTF_8);
+    assertEquals(clientPort, settings.clientAddresses().port());
+  }
+
+  @Test
+  void aBufferSizeWithAUnitAndAUnifiedPortWithoutAKeyGiveWarnings() throws IOException {
+    Settings settings = read("jute.maxbuffer=4M\nclient.portUnification=true", UTF_8);
+    assertEquals(0xfffff, settings.maxRequestBytes());
+    assertFalse(settings.unifiesPort());
+    assertEquals(
+        List.of(
+            "client.portUnification has no effect without ssl.keyStore.location.",
+            "jute.maxbuffer=4M has no effect, as in ZooKeeper: the limit stays at 1048575 bytes."
+                + " Give a number of bytes without a unit, such as 4194304."),
+        file.warnings());
+  }
+
   @Test
   void aFileWithoutServersDescribesASingleServer() throws IOException {
     assertEquals("[1=127.0.0.1:1181]", read("", UTF_8).members().toString());
