@@ -54,6 +54,17 @@ public interface ClusterControl {
   SortedSet<Member> nodes();
 
   /**
+   * Whether this node or another one is a {@link NodeOptions#witness}. A service uses it to keep
+   * witnesses out of the lists of servers for its clients. Returns at once.
+   *
+   * @return false for a node that was not connected to this one since its start. In a managed
+   *     cluster, {@link Catalog#layout} has the roles of all nodes.
+   */
+  default boolean isWitness(int nodeId) {
+    return false;
+  }
+
+  /**
    * Returns the state of a node.
    *
    * @param nodeId the id of any node of the cluster

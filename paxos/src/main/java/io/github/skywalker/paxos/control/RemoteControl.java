@@ -26,6 +26,7 @@ import io.github.skywalker.paxos.monitoring.ReplicaCheck;
 import io.github.skywalker.paxos.monitoring.ReportCodec;
 import io.github.skywalker.paxos.operations.Operations;
 import io.github.skywalker.paxos.operations.Request;
+import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.stages.NodePeers;
 import io.github.skywalker.proto.CheckStop;
 import io.github.skywalker.proto.ControlAnswer;
@@ -67,6 +68,7 @@ final class RemoteControl implements ClusterControl {
   private final NodeReporter reporter;
   private final ReplicaCheck replicas;
   private final Supplier<SortedSet<Member>> known;
+  private final Grants grants;
   private final MasterBalancer balancer;
   private final ControlChannel channel;
   private final Executor thread;
@@ -93,6 +95,7 @@ final class RemoteControl implements ClusterControl {
     this.reporter = reporter;
     this.replicas = replicas;
     this.known = known;
+    this.grants = peers.grants;
     this.balancer = balancer;
     this.channel = new ControlChannel(peers, threadName);
     this.thread = channel.thread();
@@ -185,6 +188,11 @@ final class RemoteControl implements ClusterControl {
     }
     nodes.add(node.self());
     return nodes;
+  }
+
+  @Override
+  public boolean isWitness(int nodeId) {
+    return grants.isWitness(nodeId);
   }
 
   @Override
