@@ -63,12 +63,12 @@ if ! user_sets '-Xshare|SharedArchive|ArchiveClasses|-XX:AOT'; then
 fi
 
 # A server also exits by itself after an OutOfMemoryError, but only the JVM sees an error that code catches and discards.
-if [[ "${1:-}" =~ ^(server|cluster)$ ]] && ! user_sets '(Exit|Crash)OnOutOfMemoryError'; then
+if [[ "${1:-}" =~ ^(server|cluster|witness)$ ]] && ! user_sets '(Exit|Crash)OnOutOfMemoryError'; then
   common+=(-XX:+ExitOnOutOfMemoryError)
 fi
 
 # The container file sets this variable. The JVM takes the percentage of the container's memory limit.
-if [[ "${1:-}" == server && -n "${SERVICE_HEAP_PERCENT:-}" ]] && ! user_sets '-Xm[sx]|HeapSize|RAMPercentage'; then
+if [[ "${1:-}" =~ ^(server|witness)$ && -n "${SERVICE_HEAP_PERCENT:-}" ]] && ! user_sets '-Xm[sx]|HeapSize|RAMPercentage'; then
   common+=("-XX:InitialRAMPercentage=$SERVICE_HEAP_PERCENT" "-XX:MaxRAMPercentage=$SERVICE_HEAP_PERCENT")
 fi
 
@@ -85,6 +85,7 @@ fi
 
 options=("${common[@]}")
 case "$name:${1:-}" in
+  skywalker:witness) ;;
   skywalker:* | *:cluster | *:shell | *:help | *:-* | *:) # These commands do little work.
     options+=(-XX:TieredStopAtLevel=1)
     user_sets '-XX:\+Use[A-Za-z0-9]*GC[[:space:]]' || options+=(-XX:+UseSerialGC)

@@ -46,6 +46,12 @@
     <dependency>
       <groupId>io.github.skywalker</groupId>
       <artifactId>skywalker-admin</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.github.skywalker</groupId>
+      <artifactId>skywalker-storage</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -3,11 +3,13 @@ module io.github.skywalker.paxos.tool {
   requires transitive info.picocli;
   requires transitive io.github.skywalker.api;
   requires transitive io.github.skywalker.paxos;
+  requires transitive io.github.skywalker.paxos.admin;
   requires ch.qos.logback.classic;
   requires ch.qos.logback.core;
   requires com.google.gson;
   requires io.github.skywalker.storage;
   requires java.net.http;
+  requires org.slf4j;
   requires static org.jspecify;
 
   exports io.github.skywalker.paxos.tool;

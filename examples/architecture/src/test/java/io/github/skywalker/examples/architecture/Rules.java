@@ -60,7 +60,8 @@ final class Rules {
           entry("api.metrics", "api io.micrometer io.prometheus"),
           entry("api.typed", "api" + PROTOBUF),
           entry("paxos.admin", "api api.metrics paxos io.micrometer" + NETTY),
-          entry("paxos.tool", "api storage paxos picocli com.google.gson ch.qos.logback"),
+          entry(
+              "paxos.tool", "api storage paxos paxos.admin picocli com.google.gson ch.qos.logback"),
           entry("util", GUAVA),
           entry("proto", PROTOBUF),
           entry("storage", "util" + LEVELDB),

@@ -5,7 +5,7 @@ import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.examples.journey.client.RedisClient;
 import io.github.skywalker.examples.journey.client.Servers;
-import io.github.skywalker.examples.service.cli.TlsFlags;
+import io.github.skywalker.paxos.tool.TlsFlags;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;

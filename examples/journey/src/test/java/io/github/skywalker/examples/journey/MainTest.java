@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.github.skywalker.examples.service.cli.ServerLifetime;
 import io.github.skywalker.examples.service.shell.Words;
 import io.github.skywalker.paxos.PaxosNode;
+import io.github.skywalker.paxos.tool.ServerLifetime;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;

@@ -20,7 +20,7 @@ import io.github.skywalker.examples.journey.server.FakeNode;
 import io.github.skywalker.examples.journey.server.Server;
 import io.github.skywalker.examples.journey.server.ServerOptions;
 import io.github.skywalker.examples.service.cli.LaunchCommand;
-import io.github.skywalker.examples.service.cli.TlsFlags;
+import io.github.skywalker.paxos.tool.TlsFlags;
 import io.github.skywalker.util.Await;
 import io.github.skywalker.util.FreePorts;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.github.skywalker.examples.journey;
 
 import io.github.skywalker.api.Member;
-import io.github.skywalker.examples.service.cli.ServerLifetime;
 import io.github.skywalker.examples.service.net.Addresses;
+import io.github.skywalker.paxos.tool.ServerLifetime;
 import io.github.skywalker.util.Await;
 import io.github.skywalker.util.FreePorts;
 import io.github.skywalker.util.Jvm;

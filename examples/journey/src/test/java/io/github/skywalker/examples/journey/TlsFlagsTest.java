@@ -8,12 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.examples.service.cli.LaunchCommand;
-import io.github.skywalker.examples.service.cli.TlsFlags;
+import io.github.skywalker.paxos.tool.TlsFlags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.ResourceBundle;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -35,7 +36,11 @@ class TlsFlagsTest {
   @TempDir Path directory;
 
   private static TlsOptions parse(List<String> words) {
-    return CommandLine.populateCommand(new TlsFlags(), words.toArray(String[]::new)).options();
+    TlsFlags flags = new TlsFlags();
+    new CommandLine(flags)
+        .setResourceBundle(ResourceBundle.getBundle("service"))
+        .parseArgs(words.toArray(String[]::new));
+    return flags.options();
   }
 
   @Test

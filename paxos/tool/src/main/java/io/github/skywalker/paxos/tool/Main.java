@@ -48,7 +48,9 @@ public final class Main {
   /** Runs a command, and ends the process with its exit code. */
   @SuppressWarnings("SystemConsoleNull") // null is handled
   public static void main(String[] arguments) {
-    if (System.getenv("LOG_LEVEL") == null) {
+    if (arguments.length > 0 && arguments[0].equals(WitnessCommand.NAME)) {
+      ServerLifetime.prepareProcess();
+    } else if (System.getenv("LOG_LEVEL") == null) {
       System.getProperties().putIfAbsent("LOG_LEVEL", "WARN");
     }
     Console console = System.console();
@@ -82,6 +84,7 @@ public final class Main {
         .addSubcommand(new ExportCatalogCommand())
         .addSubcommand(new RecoverCatalogCommand())
         .addSubcommand(new LogCommand())
+        .addSubcommand(new WitnessCommand())
         .addSubcommand(new CommandLine.HelpCommand());
     String version = "skywalker " + PaxosNode.version();
     program.getCommandSpec().version(version);

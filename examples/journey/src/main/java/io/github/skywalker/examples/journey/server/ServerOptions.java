@@ -7,7 +7,7 @@ import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.examples.journey.keyspace.SlotPlan;
 import io.github.skywalker.examples.journey.protocol.ClusterName;
 import io.github.skywalker.examples.service.net.Addresses;
-import io.github.skywalker.examples.service.net.ListenAddress;
+import io.github.skywalker.paxos.tool.ListenAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;

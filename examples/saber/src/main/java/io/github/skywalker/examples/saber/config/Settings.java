@@ -1,8 +1,8 @@
 package io.github.skywalker.examples.saber.config;
 
 import io.github.skywalker.api.Member;
-import io.github.skywalker.examples.service.net.ListenAddress;
 import io.github.skywalker.paxos.DataPaths;
+import io.github.skywalker.paxos.tool.ListenAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

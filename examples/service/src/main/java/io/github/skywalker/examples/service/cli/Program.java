@@ -3,7 +3,7 @@ package io.github.skywalker.examples.service.cli;
 import io.github.skywalker.paxos.OutOfMemoryWatch;
 import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.paxos.tool.Failures;
-import java.security.Security;
+import io.github.skywalker.paxos.tool.ServerLifetime;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.ResourceBundle;
@@ -67,8 +67,7 @@ public final class Program {
     program.setExecutionStrategy(
         parsed -> {
           if (parsed.hasSubcommand() && parsed.subcommand().commandSpec().name().equals("server")) {
-            OutOfMemoryExit.install();
-            shortenNameCache();
+            ServerLifetime.prepareProcess();
           }
           return usual.execute(parsed);
         });
@@ -81,18 +80,6 @@ public final class Program {
       program.getErr().flush();
     } finally {
       System.exit(status); // Threads that the command has started would keep the process alive.
-    }
-  }
-
-  /**
-   * Lets a server see new addresses soon, also those of names with few letters, unless the user has
-   * chosen the times.
-   */
-  private static void shortenNameCache() {
-    if (Security.getProperty("networkaddress.cache.ttl") == null
-        && System.getProperty("sun.net.inetaddr.ttl") == null) {
-      Security.setProperty("networkaddress.cache.ttl", "2");
-      Security.setProperty("networkaddress.cache.negative.ttl", "0");
     }
   }
 

@@ -1,7 +1,7 @@
 package io.github.skywalker.examples.service.cluster;
 
-import io.github.skywalker.examples.service.cli.AdminFlags;
 import io.github.skywalker.examples.service.net.Addresses;
+import io.github.skywalker.paxos.tool.AdminFlags;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

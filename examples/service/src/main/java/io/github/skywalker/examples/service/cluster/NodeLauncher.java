@@ -1,7 +1,7 @@
 package io.github.skywalker.examples.service.cluster;
 
 import io.github.skywalker.examples.service.cli.LaunchCommand;
-import io.github.skywalker.examples.service.cli.ServerLifetime;
+import io.github.skywalker.paxos.tool.ServerLifetime;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -5,6 +5,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.PaxosNode;
+import io.github.skywalker.paxos.tool.ServerLifetime;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.github.skywalker.examples.service.cli.FaultyServer.Fault;
+import io.github.skywalker.paxos.tool.ServerLifetime;
 import io.github.skywalker.util.FreePorts;
 import io.github.skywalker.util.Jvm;
 import java.io.IOException;

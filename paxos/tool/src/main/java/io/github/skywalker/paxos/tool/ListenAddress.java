@@ -1,4 +1,4 @@
-package io.github.skywalker.examples.service.net;
+package io.github.skywalker.paxos.tool;
 
 import java.net.InetSocketAddress;
 import java.util.regex.Matcher;

@@ -1,4 +1,4 @@
-package io.github.skywalker.examples.service.net;
+package io.github.skywalker.paxos.tool;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

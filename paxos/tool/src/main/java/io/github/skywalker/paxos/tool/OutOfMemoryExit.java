@@ -1,4 +1,4 @@
-package io.github.skywalker.examples.service.cli;
+package io.github.skywalker.paxos.tool;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

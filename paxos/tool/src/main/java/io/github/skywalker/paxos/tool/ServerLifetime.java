@@ -1,19 +1,20 @@
-package io.github.skywalker.examples.service.cli;
+package io.github.skywalker.paxos.tool;
 
-import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
-import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.paxos.admin.AdminOptions;
 import io.github.skywalker.paxos.admin.AdminServer;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
+import java.security.Security;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -47,6 +48,30 @@ public final class ServerLifetime {
   @Option(names = STOP_AT_END_OF_INPUT, hidden = true)
   private boolean stopAtEndOfInput;
 
+  /** Creates the mixin. */
+  public ServerLifetime() {}
+
+  /**
+   * Prepares the process for a server, before its node starts. From then on, an {@code
+   * OutOfMemoryError} ends the process with the status 3, and host names are cached for 2 s.
+   */
+  public static void prepareProcess() {
+    OutOfMemoryExit.install();
+    shortenNameCache();
+  }
+
+  /**
+   * Lets a server see new addresses soon, also those of names with few letters, unless the user has
+   * chosen the times.
+   */
+  private static void shortenNameCache() {
+    if (Security.getProperty("networkaddress.cache.ttl") == null
+        && System.getProperty("sun.net.inetaddr.ttl") == null) {
+      Security.setProperty("networkaddress.cache.ttl", "2");
+      Security.setProperty("networkaddress.cache.negative.ttl", "0");
+    }
+  }
+
   /**
    * Opens the admin page, prints the addresses, and waits.
    *
@@ -77,12 +102,23 @@ public final class ServerLifetime {
       AutoCloseable server,
       UnaryOperator<String> advice)
       throws IOException, InterruptedException {
+    return run(node, id, "listens for clients on " + show(clients), page, server, advice);
+  }
+
+  /** Like the public {@code run}. The first printed line ends with {@code activity}. */
+  int run(
+      Node node,
+      int id,
+      String activity,
+      @Nullable AdminOptions page,
+      AutoCloseable server,
+      UnaryOperator<String> advice)
+      throws IOException, InterruptedException {
     Runtime.getRuntime().addShutdownHook(new Thread(() -> closeAtExit(server), "close"));
-    System.out.println("node " + id + " listens for clients on " + Addresses.show(clients));
+    System.out.println("node " + id + " " + activity);
     if (page != null) {
       AdminServer opened = AdminServer.start(node, page);
-      System.out.println(
-          "node " + id + " has an admin page on " + Addresses.show(opened.address()));
+      System.out.println("node " + id + " has an admin page on " + show(opened.address()));
     }
     if (stopAtEndOfInput) {
       startDaemon("input", this::readInput);
@@ -97,6 +133,10 @@ public final class ServerLifetime {
       new CountDownLatch(1).await(); // The JVM exits with the status of its signal.
     }
     return CommandLine.ExitCode.OK;
+  }
+
+  private static Address show(InetSocketAddress address) {
+    return new Address(address.getHostString(), address.getPort());
   }
 
   /**
@@ -160,13 +200,12 @@ public final class ServerLifetime {
         "The server exits, because "
             + failure.replaceFirst("\\.$", "")
             + ". Remove the cause, and start the server again.";
-    startDaemon(
-        "exit",
-        () -> {
-          Uninterruptibles.sleepUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
-          System.err.println(line);
-          Runtime.getRuntime().halt(NODE_FAILED);
-        });
+    CompletableFuture.delayedExecutor(CLOSE_SECONDS, TimeUnit.SECONDS, Runnable::run)
+        .execute(
+            () -> {
+              System.err.println(line);
+              Runtime.getRuntime().halt(NODE_FAILED);
+            });
     close(server);
     System.err.println(line);
     return NODE_FAILED;

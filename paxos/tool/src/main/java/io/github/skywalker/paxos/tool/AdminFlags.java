@@ -1,7 +1,7 @@
-package io.github.skywalker.examples.service.cli;
+package io.github.skywalker.paxos.tool;
 
+import io.github.skywalker.api.Address;
 import io.github.skywalker.api.TlsOptions;
-import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.paxos.admin.AdminOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -39,6 +39,9 @@ public final class AdminFlags {
       description = "the admin port uses HTTPS, with the certificate of --tls-cert")
   private boolean usesTls;
 
+  /** Creates the options with their defaults. */
+  public AdminFlags() {}
+
   /**
    * Checks the options of the page, and returns their source, which is empty if no port was given.
    *
@@ -61,11 +64,11 @@ public final class AdminFlags {
       }
       return Optional::empty;
     }
-    InetSocketAddress address = parse(port);
+    Address address = parse(port);
     Supplier<InetSocketAddress> resolved =
-        () -> new InetSocketAddress(address.getHostString(), address.getPort());
+        () -> new InetSocketAddress(address.host(), address.port());
     AdminOptions plain =
-        address.getHostString().equals(ownHost)
+        address.host().equals(ownHost)
             ? AdminOptions.onLoopback(0)
             : AdminOptions.at(resolved.get());
     AdminOptions checked = tokenFile == null ? plain : plain.withTokenFile(tokenFile);
@@ -75,9 +78,9 @@ public final class AdminFlags {
                 resolved.get(), checked.token(), checked.hostNames(), usesTls ? tls : null));
   }
 
-  private static InetSocketAddress parse(String text) {
+  private static Address parse(String text) {
     try {
-      return Addresses.parse(text.contains(":") ? text : "127.0.0.1:" + text);
+      return Address.parse(text.contains(":") ? text : "127.0.0.1:" + text);
     } catch (IllegalArgumentException malformed) {
       throw new IllegalArgumentException(
           PORT

@@ -1,6 +1,6 @@
-package io.github.skywalker.examples.service.cli;
+package io.github.skywalker.paxos.tool;
 
-import static io.github.skywalker.examples.service.cli.ServerLifetime.findFailure;
+import static io.github.skywalker.paxos.tool.ServerLifetime.findFailure;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

@@ -1,4 +1,4 @@
-package io.github.skywalker.examples.service.cli;
+package io.github.skywalker.paxos.tool;
 
 import io.github.skywalker.api.PasswordFile;
 import io.github.skywalker.api.TlsOptions;
@@ -9,20 +9,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The command line options for TLS. Either all of them are given, or none. */
+/**
+ * The command line options for TLS. Either all of them are given, or none. The resource bundle of
+ * the command line can set the {@code clusterName} in the help, and the {@code
+ * keyPasswordVariable}.
+ */
 public final class TlsFlags {
 
   private static final String PASSWORD_FILE = "--tls-key-password-file";
 
-  /** The environment variable with the password of the key. Child processes inherit it. */
-  private static final String PASSWORD_VARIABLE = Program.property("keyPasswordVariable");
+  private static final String PASSWORD_VARIABLE =
+      "${bundle:keyPasswordVariable:-SKYWALKER_TLS_KEY_PASSWORD}";
 
   @Option(
       names = "--tls-cert",
       paramLabel = "FILE",
       description =
           "certificate in PEM; that of a server contains the URI"
-              + " skywalker://${bundle:clusterName}/node/ID")
+              + " skywalker://${bundle:clusterName:-CLUSTER}/node/ID")
   private @Nullable Path certificate;
 
   @Option(
@@ -36,7 +40,8 @@ public final class TlsFlags {
       paramLabel = "FILE",
       description =
           "file with the password of the private key in its first line; default: the environment"
-              + " variable ${bundle:keyPasswordVariable}")
+              + " variable "
+              + PASSWORD_VARIABLE)
   private @Nullable Path passwordFile;
 
   @Option(
@@ -44,6 +49,13 @@ public final class TlsFlags {
       paramLabel = "FILE",
       description = "authorities that issue the certificates of servers and clients, in PEM")
   private @Nullable Path authority;
+
+  /** The environment variable with the password of the key. Child processes inherit it. */
+  @Option(names = "--tls-key-password-variable", hidden = true, defaultValue = PASSWORD_VARIABLE)
+  private String variable = "";
+
+  /** Creates the options with their defaults. */
+  public TlsFlags() {}
 
   /**
    * Returns the files; null if no option was given.
@@ -66,15 +78,15 @@ public final class TlsFlags {
                 : new PasswordFile(passwordFile.toAbsolutePath()));
   }
 
-  private static char[] passwordVariable(Path keyFile) throws IOException {
-    String password = System.getenv(PASSWORD_VARIABLE);
+  private char[] passwordVariable(Path keyFile) throws IOException {
+    String password = System.getenv(variable);
     if (password == null) {
       throw new IOException(
           keyFile
               + " is encrypted. Give its password with "
               + PASSWORD_FILE
               + " or in the environment variable "
-              + PASSWORD_VARIABLE);
+              + variable);
     }
     return password.toCharArray();
   }
