@@ -215,23 +215,34 @@ public final class TestCluster implements AutoCloseable {
   /** Starts a node with a given machine. */
   public Node start(int id, Recorder machine) throws IOException {
     machines.put(id, machine);
-    NodeOptions.Builder options =
-        NodeOptions.builder()
-            .self(member(id))
-            .dataDirectory(dataDirectory(id))
-            .lease(Duration.ofMillis(600))
-            .segmentBytes(4 << 20)
-            .diskReserveBytes(0)
-            .groupLoops(GROUP_LOOPS)
-            .seeds(List.copyOf(founding().members()))
-            .group(group(0, id, machines.get(id)));
+    NodeOptions.Builder options = optionsOf(id).group(group(0, id, machines.get(id)));
     for (int group = 1; group < groups; group++) {
       Recorder another = new Recorder();
       othersMachines.put(List.of(id, group), another);
       options.group(group(group, id, another));
     }
+    return start(id, options);
+  }
+
+  /** Starts a node as a witness. */
+  public Node startWitness(int id) throws IOException {
+    return start(id, optionsOf(id).witness(true));
+  }
+
+  private Node start(int id, NodeOptions.Builder options) throws IOException {
     nodes.put(id, new PaxosNode(nodeOptions.apply(options).build(), world(id), probe));
     return node(id);
+  }
+
+  private NodeOptions.Builder optionsOf(int id) {
+    return NodeOptions.builder()
+        .self(member(id))
+        .dataDirectory(dataDirectory(id))
+        .lease(Duration.ofMillis(600))
+        .segmentBytes(4 << 20)
+        .diskReserveBytes(0)
+        .groupLoops(GROUP_LOOPS)
+        .seeds(List.copyOf(founding().members()));
   }
 
   /**

@@ -31,6 +31,17 @@ final class CleaningCandidates {
     return found;
   }
 
+  /** Returns the highest instance of a group in the examined segments; 0 if there is none. */
+  static long lastInstance(JournalIndex index, int group) {
+    long last = 0;
+    Segment[] sealed = index.sealed();
+    for (int i = 0; i < Math.min(SEGMENTS, sealed.length); i++) {
+      int at = sealed[i].find(group);
+      last = at < 0 ? last : Math.max(last, sealed[i].holding(at).last());
+    }
+    return last;
+  }
+
   /** Adds the groups with the most needed bytes, until the other groups need only a small part. */
   private static void addLargest(JournalIndex index, Segment segment, Set<Integer> found) {
     int[] groups = segment.groups();

@@ -541,6 +541,11 @@ public final class Journal implements LogStore {
   }
 
   @Override
+  public long lastInTheWay(int group) {
+    return nearLimit && damage.isEmpty() ? CleaningCandidates.lastInstance(index, group) : 0;
+  }
+
+  @Override
   public void keepRoom(long bytes, long leadBytes) {
     files.keepRoom(bytes, leadBytes);
   }

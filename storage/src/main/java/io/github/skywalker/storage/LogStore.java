@@ -119,6 +119,14 @@ public interface LogStore extends Closeable {
   }
 
   /**
+   * Returns the last instance of a group in the segments that the {@link #groupsToClean} should
+   * free; 0 if there is enough space.
+   */
+  default long lastInTheWay(int group) {
+    return 0;
+  }
+
+  /**
    * Sets the space that the next checkpoint needs. The disk counts as nearly full before the log
    * grows into that space. Thread: any.
    *

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.checkpoint;
 
+import io.github.skywalker.paxos.runtime.NoMachine;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeObserver;
@@ -46,7 +47,11 @@ public final class CheckpointScheduler {
 
   private static final Logger log = LoggerFactory.getLogger(CheckpointScheduler.class);
 
+  /** The built-in state at one instance. */
+  private record Point(GroupImage image, OptionalInt lastChecksum) {}
+
   private final GroupOptions options;
+  private final LogHint hint;
   private final GroupCheckpoints kept;
   private final Replica replica;
   private final Applier applier;
@@ -79,6 +84,9 @@ public final class CheckpointScheduler {
 
   /** Whether a checkpoint is being taken. */
   private volatile boolean running;
+
+  /** The state of a witness's next checkpoint, while it waits for the log. */
+  private volatile @Nullable Point awaitsHint;
 
   /** Whether the log must free space, so that the next checkpoint is due at once. */
   private volatile boolean spaceNeeded;
@@ -117,7 +125,9 @@ public final class CheckpointScheduler {
       NewMachines newMachines,
       LogCleaner cleaner,
       CheckpointPins inUse,
+      LogHint hint,
       long seed) {
+    this.hint = hint;
     this.options = context.options();
     this.kept = kept;
     this.replica = replica;
@@ -161,6 +171,7 @@ public final class CheckpointScheduler {
     }
     String reason = whyNot();
     if (reason != null) {
+      awaitsHint = null;
       refuseAll(reason);
       return;
     }
@@ -174,8 +185,30 @@ public final class CheckpointScheduler {
             || bytes >= share * options.checkpointBytesAfter(copied)
             || spaceNeeded;
     if (due || !asked.isEmpty()) {
-      take(replica.state().image());
+      Point point = NoMachine.isIn(options) ? storedPoint() : presentPoint();
+      if (point != null) {
+        take(point.image, point.lastChecksum);
+      }
     }
+  }
+
+  private Point presentPoint() {
+    return new Point(replica.state().image(), replica.lastChecksum());
+  }
+
+  /**
+   * Returns the state for a witness's checkpoint; null until the hint on disk has reached it. A
+   * start deletes the log below a checkpoint above the hint, and full members may need it. Rule W3.
+   */
+  private @Nullable Point storedPoint() {
+    Point point = awaitsHint;
+    if (point == null) {
+      point = presentPoint();
+      hint.writeSoon();
+    }
+    boolean isStored = hint.storedUpTo() >= point.image.instance();
+    awaitsHint = isStored ? null : point;
+    return isStored ? point : null;
   }
 
   /** Takes a checkpoint now; completes with its instance. Thread: any. */
@@ -248,12 +281,12 @@ public final class CheckpointScheduler {
 
   /** Returns whether a checkpoint is being taken. Thread: any. */
   public boolean isRunning() {
-    return running;
+    return running || awaitsHint != null;
   }
 
   /** Returns whether the capture waits until the log has written its values. Thread: any. */
   public boolean waitsForLog() {
-    return running && applier.waitsForLog(countsFrom);
+    return awaitsHint != null || (running && applier.waitsForLog(countsFrom));
   }
 
   private boolean mayReplace(long instance) {
@@ -298,7 +331,7 @@ public final class CheckpointScheduler {
    */
   private record Start(long nanos, long copiedBytes, long loggedBytes) {}
 
-  private void take(GroupImage image) {
+  private void take(GroupImage image, OptionalInt lastChecksum) {
     List<CompletableFuture<Long>> waiting = asked;
     asked = new ArrayList<>();
     Start began = new Start(clock.nanos(), kept.copiedBytes(), bytes);
@@ -311,14 +344,13 @@ public final class CheckpointScheduler {
       return;
     }
     NewMachines.Completion marks = newMachines.completion(kept, disk);
-    OptionalInt lastChecksum = replica.lastChecksum();
     NewMachines.Completion completion =
         directory -> {
           marks.complete(directory);
           LastValueMark.write(disk, directory, lastChecksum);
         };
     applier.capture(
-        image.instance(),
+        replica.chosenUpTo(), // Later than the image only on a witness, which captures nothing.
         new Applier.CaptureCallback() {
           @Override
           public void captured(Capture capture) {
@@ -460,13 +492,14 @@ public final class CheckpointScheduler {
    */
   public void load(long instance, long time, boolean trusted) {
     loaded = instance;
+    awaitsHint = null;
     countsFrom = instance;
     bytes = 0;
     inUse.hold(instance);
     applier.restore(
         instance,
         time,
-        new LoadedCheckpoint(kept, instance, newMachines, applier::skips, disk),
+        new LoadedCheckpoint(kept, instance, newMachines, applier::skips, disk, NoMachine.isIn(options)),
         trusted);
     applier.inOrder(() -> inUse.release(instance));
   }

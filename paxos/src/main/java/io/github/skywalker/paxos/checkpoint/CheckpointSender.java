@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.checkpoint;
 
+import java.util.function.IntPredicate;
 import com.google.protobuf.UnsafeByteOperations;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Applier;
@@ -45,6 +46,8 @@ public final class CheckpointSender {
   private final Network network;
   private final int maxPieceBytes;
   private final SentFileCheck check;
+  private final boolean isWitness;
+  private final IntPredicate needsNoMachines;
   private @Nullable Sent last;
 
   /** The {@link GroupCheckpoints#replacements} when that manifest was read. */
@@ -58,7 +61,11 @@ public final class CheckpointSender {
       CheckpointPins inUse,
       Network network,
       int maxPieceBytes,
-      SentFileCheck check) {
+      SentFileCheck check,
+      boolean isWitness,
+      IntPredicate needsNoMachines) {
+    this.isWitness = isWitness;
+    this.needsNoMachines = needsNoMachines;
     this.check = check;
     this.checkpoints = checkpoints;
     this.inUse = inUse;
@@ -73,9 +80,12 @@ public final class CheckpointSender {
       return;
     }
     try {
-      Sent sent = read(newest);
-      CheckpointOffer.Builder offer =
-          CheckpointOffer.newBuilder().setName(name(sent)).setManifestBytes(sent.bytes.length);
+      Sent sent = readFor(node, newest);
+      CheckpointOffer.Builder offer = CheckpointOffer.newBuilder();
+      // Rule W4. An offer without a name still tells that the instance is deleted (Rule V3).
+      if (!isWitness || needsNoMachines.test(node)) {
+        offer.setName(name(sent)).setManifestBytes(sent.bytes.length);
+      }
       if (checkpoints.instances().contains(from)) {
         LastValueMark.read(from == newest ? sent.manifest : checkpoints.manifest(from))
             .ifPresent(checksum -> offer.setAskedInstance(from).setAskedChecksum(checksum));
@@ -110,7 +120,7 @@ public final class CheckpointSender {
       inUse.sending(name.getInstance());
     }
     try {
-      Sent sent = read(name.getInstance());
+      Sent sent = readFor(node, name.getInstance());
       if (sent.crc != name.getManifestCrc()) {
         gone(node, name);
         return 0;
@@ -148,6 +158,9 @@ public final class CheckpointSender {
    * @return the piece; shorter than requested at the end of the file
    */
   byte[] readForBackup(long instance, int file, long offset, int length) throws IOException {
+    if (isWitness) {
+      throw new IOException("A witness has no state of group " + group() + " for a backup");
+    }
     Sent offered = withLog;
     if (offered != null && offered.log != null && offered.manifest.instance() == instance) {
       inUse.sending(offered.log.base());
@@ -178,6 +191,22 @@ public final class CheckpointSender {
 
   private void gone(int node, CheckpointName name) {
     send(node, Envelope.newBuilder().setCheckpointGone(CheckpointGone.newBuilder().setName(name)));
+  }
+
+  /** A witness gets only the built-in state, which is in the manifest. Rule W4. */
+  private Sent readFor(int node, long instance) throws IOException {
+    Sent whole = read(instance);
+    if (!needsNoMachines.test(node)) {
+      return whole;
+    }
+    CheckpointManifest reduced =
+        new CheckpointManifest(
+            group(),
+            instance,
+            whole.manifest.state(),
+            whole.manifest.files().stream().filter(LastValueMark::isFile).toList());
+    byte[] bytes = reduced.encode();
+    return new Sent(reduced, bytes, Checksum.of(bytes), null);
   }
 
   private Sent read(long instance) throws IOException {

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.checkpoint;
 
+import java.util.function.IntPredicate;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.runtime.Loops;
@@ -30,11 +31,26 @@ public final class CheckpointTransport {
     this.budget = new PieceBudget(options.catchUpPieceBytes(), options.maxOutgoingBytes() / 2);
   }
 
-  /** Makes the part of a group that sends its checkpoints to other nodes. */
+  /**
+   * Makes the part of a group that sends its checkpoints to other nodes.
+   *
+   * @param isWitness whether this replica has no machines
+   * @param needsNoMachines whether the replica on another node has none
+   */
   public CheckpointSender sender(
-      GroupCheckpoints kept, CheckpointPins inUse, Consumer<Damage> repair) {
+      GroupCheckpoints kept,
+      CheckpointPins inUse,
+      Consumer<Damage> repair,
+      boolean isWitness,
+      IntPredicate needsNoMachines) {
     return new CheckpointSender(
-        kept, inUse, network, options.maxFrameBytes() / 2, new SentFileCheck(kept, repair));
+        kept,
+        inUse,
+        network,
+        options.maxFrameBytes() / 2,
+        new SentFileCheck(kept, repair),
+        isWitness,
+        needsNoMachines);
   }
 
   /**

@@ -29,6 +29,10 @@ public final class LastValueMark {
     }
   }
 
+  static boolean isFile(CheckpointManifest.Item file) {
+    return NAME.matcher(file.name()).matches();
+  }
+
   /** Returns the checksum; empty if the checkpoint has no such file. */
   public static OptionalInt read(CheckpointManifest manifest) {
     return manifest.files().stream()

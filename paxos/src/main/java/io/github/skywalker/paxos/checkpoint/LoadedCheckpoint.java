@@ -25,6 +25,7 @@ final class LoadedCheckpoint implements CheckpointSource {
   private final NewMachines newMachines;
   private final Supplier<Skips> skips;
   private final Disk disk;
+  private final boolean isWitness;
 
   /** The machines that load the checkpoint; null until a machine is looked up. */
   private @Nullable Set<Integer> machines;
@@ -43,7 +44,9 @@ final class LoadedCheckpoint implements CheckpointSource {
       long instance,
       NewMachines newMachines,
       Supplier<Skips> skips,
-      Disk disk) {
+      Disk disk,
+      boolean isWitness) {
+    this.isWitness = isWitness;
     this.skips = skips;
     this.checkpoints = checkpoints;
     this.instance = instance;
@@ -75,6 +78,9 @@ final class LoadedCheckpoint implements CheckpointSource {
 
   @Override
   public MachineVersions versions() throws IOException {
+    if (isWitness) {
+      return MachineVersions.NONE; // It has no machine that could be too old.
+    }
     try {
       return GroupImage.decode(checkpoints.manifest(instance).state()).versions();
     } catch (MalformedValueException malformed) {

@@ -29,7 +29,7 @@ public final class LogCleaner {
   private final GroupCheckpoints checkpoints;
   private final LogStore log;
   private final LogWriter writer;
-  private final LongSupplier appliedUpTo;
+  private final LongSupplier deletableUpTo;
   private final LongConsumer cleaned;
   private final Consumer<IOException> failed;
   private boolean paused;
@@ -41,8 +41,8 @@ public final class LogCleaner {
   /**
    * Creates the cleaner of one group.
    *
-   * @param appliedUpTo returns the last applied instance. Machines that lag read later ones from
-   *     the log, even if a checkpoint that was just received already covers them.
+   * @param deletableUpTo returns the instance above which the log stays, even if a checkpoint
+   *     covers it
    * @param cleaned called with the last deleted instance. Thread: log loop.
    * @param failed called if the log cannot be written. Thread: log loop.
    */
@@ -51,14 +51,14 @@ public final class LogCleaner {
       GroupCheckpoints checkpoints,
       LogStore log,
       LogWriter writer,
-      LongSupplier appliedUpTo,
+      LongSupplier deletableUpTo,
       LongConsumer cleaned,
       Consumer<IOException> failed) {
     this.options = options;
     this.checkpoints = checkpoints;
     this.log = log;
     this.writer = writer;
-    this.appliedUpTo = appliedUpTo;
+    this.deletableUpTo = deletableUpTo;
     this.cleaned = cleaned;
     this.failed = failed;
   }
@@ -118,7 +118,7 @@ public final class LogCleaner {
   }
 
   private void clean(long covered) {
-    long upTo = Math.min(covered, appliedUpTo.getAsLong()); // Rule C3.
+    long upTo = Math.min(covered, deletableUpTo.getAsLong()); // Rule C3.
     if (paused || upTo <= Math.max(asked, log.cleanedUpTo(options.id()))) {
       return;
     }

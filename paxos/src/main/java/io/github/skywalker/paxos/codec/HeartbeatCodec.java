@@ -63,6 +63,15 @@ public final class HeartbeatCodec {
     return Envelope.newBuilder().setHeartbeat(out).build();
   }
 
+  /** Adds to an encoded heartbeat how far this node has stored each group. Rule W3. */
+  public static Envelope withStored(Envelope encoded, Heartbeats.Heartbeat beat) {
+    var out = encoded.getHeartbeat().toBuilder();
+    for (int i = 0; i < beat.progress().size(); i++) {
+      out.getMarksBuilder(i).setStoredUpTo(beat.progress().get(i).storedUpTo());
+    }
+    return encoded.toBuilder().setHeartbeat(out).build();
+  }
+
   /** Adds to an encoded heartbeat that this node has no space for a larger state. */
   public static Envelope withDiskFull(Envelope encoded) {
     return encoded.toBuilder()
@@ -163,7 +172,8 @@ public final class HeartbeatCodec {
               mark.getVersionsCount() == 0
                   ? VersionReport.NONE
                   : reports.computeIfAbsent(mark.getVersionsList(), HeartbeatCodec::readVersions),
-              mark.getMachinesStopped()));
+              mark.getMachinesStopped(),
+ mark.getStoredUpTo()));
     }
     return new Heartbeats.Heartbeat(
         in.getSentNanos(),

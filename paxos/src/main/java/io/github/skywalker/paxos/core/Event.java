@@ -253,6 +253,14 @@ public sealed interface Event {
     }
   }
 
+  /** The log must show all values that are known to be chosen. Rule W3. */
+  record WriteHint() implements Event {
+    @Override
+    public void to(Handler handler) {
+      handler.writeHint(this);
+    }
+  }
+
   /** The group must halt on this node. */
   record Halt(String reason) implements Event {
     @Override
@@ -321,6 +329,8 @@ public sealed interface Event {
     void logStalled(LogStalled event);
 
     void wakeUp(WakeUp event);
+
+    void writeHint(WriteHint event);
 
     void halt(Halt event);
 

@@ -99,7 +99,7 @@ public final class FastFailover {
     int count = 0;
     int position = 0;
     for (Member member : state.membership().members()) {
-      if (!grants.isDisconnected(member.nodeId())) {
+      if (!grants.isDisconnected(member.nodeId()) && !grants.isWitness(member.nodeId())) {
         position = member.nodeId() == options.self() ? count : position;
         count++;
       }

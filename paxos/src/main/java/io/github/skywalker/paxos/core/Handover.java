@@ -73,6 +73,8 @@ final class Handover {
     Long knows = learner.reachable(now).get(successor);
     if (!voters.contains(successor)) {
       answer(caller, Status.INVALID_NODE, node + " is not a member of the group");
+    } else if (learner.isWitness(successor)) {
+      answer(caller, Status.INVALID_NODE, node + " is a witness, which never leads");
     } else if (learner.notVoting().contains(successor)) {
       answer(caller, Status.INVALID_NODE, node + " does not vote in the group at present");
     } else if (knows == null) {
@@ -98,6 +100,7 @@ final class Handover {
   int successor(Voters voters, long now) {
     Map<Integer, Long> others = new TreeMap<>(learner.reachable(now));
     others.keySet().removeIf(node -> node == self || !voters.contains(node));
+    others.keySet().removeIf(learner::isWitness);
     List<Integer> suitable = new ArrayList<>();
     int best = 0;
     long most = -1;

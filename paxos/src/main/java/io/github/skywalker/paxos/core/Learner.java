@@ -168,6 +168,11 @@ final class Learner {
     }
   }
 
+  /** Whether this node or a peer is a witness, and so never leads. Rule W2. */
+  boolean isWitness(int node) {
+    return grants.isWitness(node);
+  }
+
   /** The peers that do not vote; never changed. */
   Set<Integer> notVoting() {
     return notVoting;

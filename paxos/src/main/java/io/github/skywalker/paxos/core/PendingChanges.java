@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.core;
 
+import java.util.function.IntPredicate;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.ProposeCallback;
@@ -62,6 +63,7 @@ final class PendingChanges {
 
   private final int self;
   private final BuiltInState state;
+  private final IntPredicate isWitness;
   private final StepOutput out;
   private final RetryTimer retry;
   private final Map<Long, Own> own = new TreeMap<>();
@@ -69,7 +71,9 @@ final class PendingChanges {
   private final Map<Id, Message.ChangeRefused> refused = new HashMap<>();
   private Ballot ballot = Ballot.ZERO;
 
-  PendingChanges(int self, long retryNanos, BuiltInState state, StepOutput out) {
+  PendingChanges(
+      int self, long retryNanos, BuiltInState state, IntPredicate isWitness, StepOutput out) {
+    this.isWitness = isWitness;
     this.self = self;
     this.state = state;
     this.out = out;
@@ -234,6 +238,12 @@ final class PendingChanges {
         behind.add(member);
       }
     }
+    List<Member> full =
+        next.get().members().stream().filter(member -> !isWitness.test(member.nodeId())).toList();
+    if (full.isEmpty()) { // Rule W2.
+      return Optional.of(
+          new Refusal(Status.CONFLICT, "the change leaves only witnesses, which cannot lead"));
+    }
     int ready = next.get().members().size() - behind.size();
     if (!force && ready < next.get().majority()) { // Rule M4.
       return Optional.of(
@@ -242,6 +252,12 @@ final class PendingChanges {
               "no majority of the new members has caught up; these lag, do not answer or do not"
                   + " vote: "
                   + behind));
+    }
+    if (!force && behind.containsAll(full)) {
+      return Optional.of(
+          new Refusal(
+              Status.NOT_CAUGHT_UP,
+              "of the new members, only witnesses have caught up; these have not: " + behind));
     }
     return Optional.empty();
   }

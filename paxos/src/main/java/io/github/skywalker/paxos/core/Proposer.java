@@ -36,6 +36,7 @@ final class Proposer {
   private final StepOutput out;
   private final LeaseMonitor leaseMonitor;
   private final Handover handover;
+  private final boolean isWitness;
 
   private Phase phase = Phase.IDLE;
   private Voters voters;
@@ -73,6 +74,7 @@ final class Proposer {
     this.out = replica.out();
     this.leaseMonitor = new LeaseMonitor(options.leaseNanos(), options.retryNanos(), lease, out);
     this.handover = new Handover(self, instances, learner, out, options.seed());
+    this.isWitness = learner.isWitness(self);
     this.voters = new Voters(state.membership());
   }
 
@@ -152,9 +154,9 @@ final class Proposer {
     }
   }
 
-  /** Whether this node may contend: it is a member, and votes. Rule M6. */
+  /** Whether this node may contend: it is a full member, and votes. Rules M6, W2. */
   boolean mayLead() {
-    return voters.contains(self) && !acceptor.isSuspended();
+    return !isWitness && voters.contains(self) && !acceptor.isSuspended();
   }
 
   /**

@@ -197,7 +197,7 @@ public final class Replica {
         new ElectionTimer(options, promised, state, instances, learner, electionLimit);
     ReplicaState shared = new ReplicaState(options, state, instances, time, shortages, out);
     Election election = new Election(electionTimer, lease, failover, releases);
-    this.requests = Requests.of(shared, acceptor);
+    this.requests = Requests.of(shared, acceptor, learner);
     this.proposer = new Proposer(shared, acceptor, learner, election, requests);
     this.executor = new ValueExecutor(shared, proposer, requests);
     this.dispatcher =
@@ -637,6 +637,14 @@ public final class Replica {
         @Override
         public void wakeUp(Event.WakeUp event) {
           time.wakeUp(event);
+        }
+
+        @Override
+        public void writeHint(Event.WriteHint event) {
+          if (haltReason == null) {
+            acceptor.keepPromise(); // The record of the promise holds the hint.
+            var unused = out.awaitDurable();
+          }
         }
 
         @Override

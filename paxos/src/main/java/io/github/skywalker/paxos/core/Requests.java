@@ -19,7 +19,7 @@ record Requests(
     DirectLearners learners,
     Distance distance) {
 
-  static Requests of(ReplicaState state, Acceptor acceptor) {
+  static Requests of(ReplicaState state, Acceptor acceptor, Learner learner) {
     Replica.Options options = state.options();
     int self = options.self();
     long retry = options.retryNanos();
@@ -36,7 +36,7 @@ record Requests(
         new EntryForwarder(retry, own, out),
         new EntryQueues(own, state.builtIn().origins(), options.maxValueBytes()),
         new Reads(self, options.originBoot(), retry, voters, distance, learners, direct, out),
-        new PendingChanges(self, retry, state.builtIn(), out),
+        new PendingChanges(self, retry, state.builtIn(), learner::isWitness, out),
         learners,
         distance);
   }

@@ -156,7 +156,7 @@ public final class DamageRepair {
   private List<Integer> others(Membership membership) {
     return membership.members().stream()
         .map(Member::nodeId)
-        .filter(node -> node != context.node())
+        .filter(node -> node != context.node() && !services.peers().grants().isWitness(node))
         .toList();
   }
 

@@ -84,7 +84,9 @@ public final class FailedCommands {
     SortedMap<Integer, Replica> replicas = new TreeMap<>();
     for (Member member : group.view().membership().members()) {
       int node = member.nodeId();
-      replicas.put(node, new Replica(node, State.DOWN, List.of(), "it has not answered"));
+      if (!stop.survey().isWitness(node)) {
+        replicas.put(node, new Replica(node, State.DOWN, List.of(), "it has not answered"));
+      }
     }
     answers.forEach((node, answer) -> replicas.put(node, replica(node, answer, failure)));
     int self = context.node();

@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.group;
 
+import io.github.skywalker.paxos.checkpoint.LogHint;
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.ProposeCallback;
@@ -169,16 +171,41 @@ public final class Group {
             kept,
             resources.storage().log(),
             resources.writer(),
-            applier::appliedUpTo,
+            this::deletableUpTo,
             this::cleaned,
             this::logFailed);
     return new GroupCheckpointing(
         new CheckpointScheduler(
-            context, kept, replica, applier, newMachines, cleaner, inUse, resources.world().seed()),
+            context, kept, replica, applier, newMachines, cleaner, inUse, new Hint(), resources.world().seed()),
         cleaner,
-        transport.sender(kept, inUse, damage -> repair().found(damage)),
+        transport.sender(
+            kept,
+            inUse,
+            damage -> repair().found(damage),
+            isWitness(),
+            node -> id() != Catalog.GROUP && services.peers().grants().isWitness(node)),
         transport.fetcher(
             new FetchingGroup(this), kept, context.options().retryPeriod().toNanos()));
+  }
+
+  private final class Hint implements LogHint {
+    @Override
+    public long storedUpTo() {
+      return groupLog.storedUpTo();
+    }
+
+    @Override
+    public void writeSoon() {
+      groupLoop.post(new Event.WriteHint());
+    }
+  }
+
+  /** Machines that lag read from the log, even if a received checkpoint covers the values. */
+  private long deletableUpTo() {
+    long applied = applier.appliedUpTo();
+    return isWitness()
+        ? Math.min(applied, services.peers().witnessLog().deletableUpTo(id(), view().membership()))
+        : applied;
   }
 
   private void cleaned(long upTo) {
@@ -189,7 +216,7 @@ public final class Group {
   /** Reads a decided value again for machines that lag. Thread: apply loop. */
   private Value readFromLog(long instance) throws IOException {
     services.probe().readAgain(id(), instance);
-    return groupLog.read(instance);
+    return isWitness() ? Value.NOOP : groupLog.read(instance);
   }
 
   private void logFailed(IOException why) {
@@ -254,6 +281,16 @@ public final class Group {
 
   public GroupOptions options() {
     return context.options();
+  }
+
+  /** Whether this replica has no state machines, because it belongs to a witness. */
+  public boolean isWitness() {
+    return context.isWitness();
+  }
+
+  /** The {@code chosenUpTo} that this replica would have at least after a crash. */
+  public long storedUpTo() {
+    return groupLog.storedUpTo();
   }
 
   /** Whether a member that is not master takes proposals. */

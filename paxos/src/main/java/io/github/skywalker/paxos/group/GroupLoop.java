@@ -205,6 +205,7 @@ public final class GroupLoop {
    */
   void opened(@Nullable String found) {
     fault = found;
+    groupLog.stored(replica.chosenUpTo());
     view = GroupView.of(replica);
     String why = found != null ? found : replica.damage();
     if (why == null && replica.onlyLearns()) {

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.group;
 
+import io.github.skywalker.paxos.runtime.NoMachine;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.QueryMachine;
@@ -210,6 +211,9 @@ public final class GroupReads {
       @Nullable Duration timeout,
       @Nullable Callable<T> function,
       boolean isOfLibrary) {
+    if (context.isWitness()) {
+      return CompletableFuture.failedFuture(refusalOfWitness());
+    }
     long nanos = Objects.requireNonNullElse(timeout, context.options().proposeTimeout()).toNanos();
     if (!places.take(0)) {
       return CompletableFuture.failedFuture(failure(Status.OVERLOADED, places.refusal()));
@@ -281,7 +285,11 @@ public final class GroupReads {
         return asked;
       }
     }
-    throw noSuchMachine(machineId);
+    throw context.isWitness() ? refusalOfWitness() : noSuchMachine(machineId);
+  }
+
+  private NodeException refusalOfWitness() {
+    return failure(Status.INVALID_NODE, NoMachine.refusal(context.node()));
   }
 
   private NodeException noSuchMachine(OptionalInt machineId) {

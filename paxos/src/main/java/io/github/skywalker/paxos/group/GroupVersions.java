@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.group;
 
+import io.github.skywalker.paxos.runtime.NoMachine;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.github.skywalker.api.GroupOptions;
@@ -111,7 +112,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
   /** Returns whether a machine of this node has a lower version than the group. Rule U4. */
   public boolean isTooOld() {
     MachineVersions reached = group.get().versions();
-    return machineIds().anyMatch(machine -> supported.get(machine) < reached.get(machine));
+    return !NoMachine.isIn(options) && machineIds().anyMatch(machine -> supported.get(machine) < reached.get(machine));
   }
 
   private IntStream machineIds() {
@@ -119,13 +120,14 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
   }
 
   private PeerVersions.@Nullable Reported find(int node, GroupView view) {
-    PeerVersions.Reported reported = peers.find(node, options.id());
+    PeerVersions.Reported reported = peers.isWitness(node) ? null : peers.find(node, options.id());
     return reported == null || view.hasOtherFounders(reported.founders()) ? null : reported;
   }
 
   private Nodes nodes(GroupView view) {
     Nodes nodes = new Nodes(new TreeMap<>(), new TreeSet<>());
     view.membership().members().forEach(member -> nodes.absent.add(member.nodeId()));
+    nodes.absent.removeIf(peers::isWitness);
     nodes.supported.put(self, supported);
     if (view.participation() == Participation.VOTES) {
       nodes.absent.remove(self);
@@ -163,7 +165,7 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
   /** A quick test: during a rollout, each heartbeat asks it for thousands of groups. */
   private boolean allMembersAreAhead(GroupView view) {
     for (Member member : view.membership().members()) {
-      if (member.nodeId() != self) {
+      if (member.nodeId() != self && !peers.isWitness(member.nodeId())) {
         PeerVersions.Reported reported = find(member.nodeId(), view);
         if (reported == null || view.versions().covers(reported.versions().supported())) {
           return false;

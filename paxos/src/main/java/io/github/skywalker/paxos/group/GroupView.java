@@ -124,6 +124,11 @@ public record GroupView(
 
   /** Returns a hash of the ids of the founding members; 0 if they are unknown. */
   public int foundersHash() {
+    return hashOf(founding);
+  }
+
+  /** Returns the {@link #foundersHash} of a group with this founding membership. */
+  public static int hashOf(Membership founding) {
     int hash = 0;
     for (Member founder : founding.members()) {
       hash = (hash + founder.nodeId()) * 0x9E3779B1;

@@ -86,7 +86,7 @@ public final class MachineStop {
   private @Nullable Cause told;
 
   /** The first node that has reported that it has executed the failed instance; or null. */
-  private Map.@Nullable Entry<Integer, MachinesTold> witness;
+  private Map.@Nullable Entry<Integer, MachinesTold> executedBy;
 
   private volatile boolean failsOnMajority;
 
@@ -232,27 +232,30 @@ public final class MachineStop {
       return;
     }
     failsOnMajority = isMajority(failure, answers);
-    if (witness == null) {
-      witness =
+    if (executedBy == null) {
+      executedBy =
           answers.entrySet().stream()
               .filter(answer -> hasExecuted(answer.getValue(), failure))
               .findFirst()
               .orElse(null);
     }
-    // The witness may have loaded a checkpoint in which the command is skipped.
-    if (witness != null && group.view().chosenUpTo() >= witness.getValue().getChosenUpTo()) {
+    // That node may have loaded a checkpoint in which the command is skipped.
+    if (executedBy != null && group.view().chosenUpTo() >= executedBy.getValue().getChosenUpTo()) {
       halt(
           failure.describe()
               + "; node "
-              + witness.getKey()
+              + executedBy.getKey()
               + " has executed this instance, so the fault is one of this replica");
     }
   }
 
-  /** Whether a majority of the members has failed at the instance, by the answers of the others. */
+  /** Whether a majority of the full members has failed at the instance, by the answers of the others. */
   boolean isMajority(MachineFailure failure, Map<Integer, MachinesTold> answers) {
     int lead = 0;
     for (Member member : group.view().membership().members()) {
+      if (survey.isWitness(member.nodeId())) {
+        continue;
+      }
       MachinesTold answer = answers.get(member.nodeId());
       boolean hasFailed =
           member.nodeId() == context.node()
@@ -273,6 +276,9 @@ public final class MachineStop {
    * unless this replica has too. Thread: any.
    */
   public CompletableFuture<Boolean> keepsUp(int node, long instance) {
+    if (survey.isWitness(node)) {
+      return CompletableFuture.completedFuture(true);
+    }
     CompletableFuture<Boolean> result = new CompletableFuture<>();
     context
         .loop()
@@ -378,7 +384,7 @@ public final class MachineStop {
     cause.set(outdated); // First: see Applier.restart.
     group.applier().stop();
     failsOnMajority = false;
-    witness = null;
+    executedBy = null;
     group.announce();
     context.loop().execute(() -> tell(outdated));
     return outdated;
@@ -475,7 +481,7 @@ public final class MachineStop {
     return () -> {
       GroupView view = group.view();
       for (Skip skip : skips.all()) {
-        if (view.phase() != Phase.HALTED && skip.decidedAt() > view.chosenUpTo()) {
+        if (!group.isWitness() && view.phase() != Phase.HALTED && skip.decidedAt() > view.chosenUpTo()) {
           learn(skip, view.chosenUpTo());
         }
       }

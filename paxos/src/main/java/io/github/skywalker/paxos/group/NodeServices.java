@@ -63,7 +63,8 @@ public record NodeServices(
       CatchUpServer catchUp,
       CheckpointTransport checkpoints,
       StateComparison comparison,
-      PeerVersions versions) {}
+      PeerVersions versions,
+ WitnessRetention witnessLog) {}
 
   /**
    * The bounds of all groups together.

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.group;
 
+import io.github.skywalker.machine.Callers;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Master;
@@ -88,10 +89,14 @@ final class OutcomeHandler implements Outcome.Handler {
   @Override
   public void decided(Outcome.Decided outcome) {
     Value value = outcome.value();
-    // Before the value is added: outdated machines must not execute it.
-    group.machineStop().decided(Skips.in(value, outcome.verdicts()), outcome.instance() - 1);
-    applier.add(outcome.instance(), value, outcome.time(), outcome.verdicts(), outcome.callers());
-    group.newMachines().decided(value, outcome.verdicts());
+    if (group.isWitness()) { // Rule W2.
+      applier.add(outcome.instance(), Value.NOOP, outcome.time(), List.of(), Callers.NONE);
+    } else {
+      // Before the value is added: outdated machines must not execute it.
+      group.machineStop().decided(Skips.in(value, outcome.verdicts()), outcome.instance() - 1);
+      applier.add(outcome.instance(), value, outcome.time(), outcome.verdicts(), outcome.callers());
+      group.newMachines().decided(value, outcome.verdicts());
+    }
     if (checkpoints != null) {
       checkpoints.decided(value.bytes().length);
     }

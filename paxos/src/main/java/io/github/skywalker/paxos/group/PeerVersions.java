@@ -29,6 +29,9 @@ public interface PeerVersions {
    */
   @Nullable Reported find(int node, int group);
 
+  /** Returns whether a node is a witness, whose vote needs no version. */
+  boolean isWitness(int node);
+
   /** Returns whether all nodes know the entry that raises versions. */
   boolean hasFormat4();
 }

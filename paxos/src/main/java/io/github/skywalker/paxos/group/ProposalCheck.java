@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.group;
 
+import io.github.skywalker.paxos.runtime.NoMachine;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Membership;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>The node is closed, or the group is not open on it: INVALID_NODE.
+ *   <li>This node is a witness: INVALID_NODE.
  *   <li>The group has halted, or does not vote on this node: UNAVAILABLE.
  *   <li>This node is not a member of the group, and followers do not propose: INVALID_NODE.
  *   <li>Too many proposals of this node are neither executed nor cancelled: OVERLOADED.
@@ -63,6 +65,7 @@ public final class ProposalCheck {
 
   private final int node;
   private final GroupOptions options;
+  private final boolean isWitness;
   private final Supplier<GroupView> group;
   private final BooleanSupplier leads;
   private final LongSupplier unappliedBytes;
@@ -107,6 +110,7 @@ public final class ProposalCheck {
       long now) {
     this.node = node;
     this.options = options;
+    this.isWitness = NoMachine.isIn(options);
     this.group = group;
     this.leads = leads;
     this.unappliedBytes = unappliedBytes;
@@ -149,6 +153,9 @@ public final class ProposalCheck {
    */
   @Nullable ProposeResult accept(int bytes, ProposeOptions how, long nanos) {
     GroupView now = group.get();
+    if (isWitness) {
+      return refused(Status.INVALID_NODE, now.master(), NoMachine.refusal(node));
+    }
     if (now.haltReason() != null) {
       return ProposeResult.of(Status.UNAVAILABLE, now.haltReason());
     }
@@ -227,6 +234,9 @@ public final class ProposalCheck {
 
   private @Nullable ProposeResult acceptAtMember(int bytes) {
     GroupView now = group.get();
+    if (isWitness) {
+      return refused(Status.INVALID_NODE, now.master(), NoMachine.refusal(node));
+    }
     if (now.haltReason() != null) {
       return ProposeResult.of(Status.UNAVAILABLE, now.haltReason());
     }

@@ -56,6 +56,11 @@ public final class ReadOnlyGroup implements GroupMembers {
         : view.halted(stopped);
   }
 
+  /** See {@link Group#isWitness}. */
+  public boolean isWitness() {
+    return group.isWitness();
+  }
+
   /** Whether the replica has halted for good. One whose machines have only stopped still votes. */
   public boolean hasEnded() {
     return group.view().phase() == GroupReport.Phase.HALTED;

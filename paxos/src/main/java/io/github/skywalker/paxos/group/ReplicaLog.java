@@ -33,6 +33,9 @@ final class ReplicaLog {
   private final Consumer<IOException> failed;
   private long readableUpTo;
 
+  /** The highest hint on disk (Rule D6). Thread: any for reading. */
+  private volatile long storedUpTo;
+
   /** The number of steps whose records were appended. */
   private long appendedSteps;
 
@@ -65,16 +68,21 @@ final class ReplicaLog {
     var stamp =
         new LogRecordCodec.Stamp(replica.promised(), replica.votedUpTo(), store.newestBatch());
     appendedSteps++;
+    long hint = ready.writes.isEmpty() ? 0 : ready.writes.get(ready.writes.size() - 1).hint();
     handoff.append(
-        writer, records.of(ready.writes, stamp), new Completion(replica.chosenUpTo(), synced));
+        writer,
+        records.of(ready.writes, stamp),
+        new Completion(replica.chosenUpTo(), hint, synced));
   }
 
   /** Passes the result of one append from the log writer to the group loop. */
   private final class Completion implements LogWriter.Completion, Runnable {
     private final long chosenUpTo;
+    private final long hint;
     private final Runnable then;
 
-    Completion(long chosenUpTo, Runnable then) {
+    Completion(long chosenUpTo, long hint, Runnable then) {
+      this.hint = hint;
       this.chosenUpTo = chosenUpTo;
       this.then = then;
     }
@@ -92,6 +100,7 @@ final class ReplicaLog {
     @Override
     public void run() {
       readableUpTo = Math.max(readableUpTo, chosenUpTo);
+      stored(hint);
       syncedSteps++;
       then.run(); // Runs last, since the messages that it sends may cause reads of the log.
     }
@@ -106,7 +115,7 @@ final class ReplicaLog {
     appendedSteps++;
     writer.append(
         records.of(List.of(new Write.Covered(instance, instance)), stamp),
-        new Completion(instance, () -> {}));
+        new Completion(instance, instance, () -> {}));
   }
 
   /**
@@ -119,6 +128,18 @@ final class ReplicaLog {
       readableUpTo = Math.max(readableUpTo, chosenUpTo);
     }
     return readableUpTo;
+  }
+
+  /** Notes that a start would find all instances up to this one to be chosen. */
+  void stored(long instance) {
+    if (instance > storedUpTo) {
+      storedUpTo = instance;
+    }
+  }
+
+  /** Returns the {@code chosenUpTo} that a start would find at least. Thread: any. */
+  long storedUpTo() {
+    return storedUpTo;
   }
 
   /** Reads a chosen value. The instance must not exceed {@link #readableUpTo}. Thread: any. */

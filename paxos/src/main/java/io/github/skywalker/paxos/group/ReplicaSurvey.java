@@ -93,9 +93,15 @@ final class ReplicaSurvey {
     nodes.removeIf(
         node ->
             node == context.node()
+                || isWitness(node)
                 || round.answers.containsKey(node)
                 || !peers.grants().hears(node, now));
     return nodes;
+  }
+
+  /** Whether a node is not asked, because it executes no commands. Thread: any. */
+  boolean isWitness(int node) {
+    return peers.grants().isWitness(node);
   }
 
   /** Ends all rounds with the answers so far, because the group ends. */

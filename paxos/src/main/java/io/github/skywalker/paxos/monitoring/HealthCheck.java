@@ -88,6 +88,10 @@ public final class HealthCheck {
       "the group is broken on all its running members, so a restart of this node does not help. The"
           + " status of the members has the cause";
 
+  private static final String NO_GROUPS =
+      "this witness has no groups yet. It opens them when a full node with groups is connected, and"
+          + " the cluster has finalized format 4";
+
   /** The time that the peers get to report that a command has failed for them too. */
   private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -253,7 +257,9 @@ public final class HealthCheck {
   private @Nullable Finding ofNode() {
     Managed layer = managed;
     if (layer == null) {
-      return null;
+      return grants.isWitness(self) && groups.isEmpty()
+          ? new Finding(Kind.REFUSES, NO_GROUPS)
+          : null;
     }
     if (hasNodeHalted()) { // The catalog may be the only group, and is optional.
       return groups.stream()
@@ -277,7 +283,7 @@ public final class HealthCheck {
   private boolean collect(Map<Finding, SortedSet<Integer>> found) {
     Finding ofNode = ofNode();
     if (ofNode != null) {
-      found.put(ofNode, new TreeSet<>(List.of(Catalog.GROUP)));
+      found.put(ofNode, new TreeSet<>(managed == null ? List.of() : List.of(Catalog.GROUP)));
     }
     boolean isFit = ofNode == null && !hasNodeHalted();
     // Before the open groups, so that a group that is opened meanwhile is in one of the two loops.

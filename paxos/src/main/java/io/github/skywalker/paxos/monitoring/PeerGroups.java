@@ -35,7 +35,8 @@ public final class PeerGroups {
       Hosting hosting,
       boolean fastFailover,
       VersionReport versions,
-      boolean machinesStopped) {}
+      boolean machinesStopped,
+ long storedUpTo) {}
 
   /** One process of a peer. */
   private static final class Peer {
@@ -175,7 +176,8 @@ public final class PeerGroups {
             mark.hosting(),
             mark.fastFailover(),
             mark.versions(),
-            mark.machinesStopped()));
+            mark.machinesStopped(),
+ mark.storedUpTo()));
   }
 
   /** Returns whether any peer has ever reported a machine with a version. */
@@ -227,7 +229,7 @@ public final class PeerGroups {
   }
 
   /** Returns the groups that a peer has reported. */
-  Set<Integer> groupsOf(int node) {
+  public Set<Integer> groupsOf(int node) {
     Peer peer = peers.get(node);
     return peer == null ? Set.of() : peer.groups.keySet();
   }

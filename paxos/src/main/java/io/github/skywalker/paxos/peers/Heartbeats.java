@@ -48,6 +48,8 @@ public final class Heartbeats {
    *     sender is of an earlier version
    * @param founders a hash of the ids of the founding members; 0 if it is unknown
    * @param machinesStopped whether the machines have failed, hang or are outdated
+   * @param storedUpTo the {@code chosenUpTo} that the sender would have after a crash; told only to
+   *     witnesses
    */
   public record GroupProgress(
       int group,
@@ -58,7 +60,8 @@ public final class Heartbeats {
       Hosting hosting,
       boolean fastFailover,
       VersionReport versions,
-      boolean machinesStopped) {
+      boolean machinesStopped,
+      long storedUpTo) {
 
     /** Creates the state of a group whose machines run and have no versions. */
     public GroupProgress(
@@ -78,7 +81,8 @@ public final class Heartbeats {
           hosting,
           fastFailover,
           VersionReport.NONE,
-          false);
+          false,
+          0);
     }
 
     /** Creates the state as version 0.1.0 tells it. */
@@ -240,13 +244,13 @@ public final class Heartbeats {
 
   /**
    * Returns the peers that can become master, with their priorities, by node id: they are
-   * connected, were heard from within the lease, and do not close.
+   * connected, were heard from within the lease, do not close, and are no witnesses.
    */
   public Map<Integer, Integer> successors(long now) {
     Map<Integer, Integer> able = new TreeMap<>();
     peers.forEach(
         (node, peer) -> {
-          if (grants.hears(node, now) && peer.masterPriority != CLOSING) {
+          if (grants.hears(node, now) && peer.masterPriority != CLOSING && !grants.isWitness(node)) {
             able.put(node, peer.masterPriority);
           }
         });

@@ -23,4 +23,10 @@ public record GroupContext(
     Executor callbacks,
     Clock clock,
     Disk disk,
-    NodeObserver observer) {}
+    NodeObserver observer) {
+
+  /** Whether this replica has no state machines, because it belongs to a witness. */
+  public boolean isWitness() {
+    return NoMachine.isIn(options);
+  }
+}

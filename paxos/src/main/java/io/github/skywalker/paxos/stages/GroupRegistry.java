@@ -124,16 +124,16 @@ public final class GroupRegistry {
   /* Opening. */
 
   /**
-   * Opens the groups of the options. They take part when their members have answered (Rule S4).
+   * Opens the groups of the start. They take part when their members have answered (Rule S4).
    *
    * @param started runs when they do
    */
-  void openAll(Runnable started) throws IOException {
+  void openAll(List<GroupOptions> given, Runnable started) throws IOException {
     options.seeds().forEach(seed -> peers.network.know(seed, AddressSource.SEEDS));
-    peers.directory.addFounders(options.groups());
+    peers.directory.addFounders(given);
     List<GroupOptions> wanted = new ArrayList<>();
     List<Group> opened = new ArrayList<>();
-    for (GroupOptions group : options.groups()) {
+    for (GroupOptions group : given) {
       // A group that was converted to a managed one may have left this node.
       if (options.managed().isEmpty() || !wasRemoved(group.id())) {
         wanted.add(group);

@@ -34,6 +34,11 @@ record HeardVersions(PeerGroups peers, Grants grants, Clock clock, NodeDirectory
   }
 
   @Override
+  public boolean isWitness(int node) {
+    return grants.isWitness(node);
+  }
+
+  @Override
   public boolean hasFormat4() {
     return directory.finalizedFormat() >= 4;
   }

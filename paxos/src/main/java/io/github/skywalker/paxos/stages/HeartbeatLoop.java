@@ -178,6 +178,9 @@ final class HeartbeatLoop {
   private void send(int node, Heartbeats.Heartbeat beat) {
     Envelope encoded =
         HeartbeatCodec.write(beat, log.syncedBatch(), peers.steadyClock.jumpMillis());
+    if (grants.isWitness(node)) {
+      encoded = HeartbeatCodec.withStored(encoded, beat);
+    }
     if (peers.fullDisks.contains(self)) {
       encoded = HeartbeatCodec.withDiskFull(encoded);
     }
@@ -208,7 +211,8 @@ final class HeartbeatLoop {
               hosting(group, view),
               group.readOnly().hasFastFailover(),
               group.versions().report(),
-              group.machineStop().reason() != null || group.readOnly().hangs()));
+              group.machineStop().reason() != null || group.readOnly().hangs(),
+ group.storedUpTo()));
       busy.add(group);
       raiser.changed(group);
     }
@@ -332,7 +336,9 @@ final class HeartbeatLoop {
       if (group.heartbeats().isStranger(from)) {
         continue;
       }
-      group.newMachines().heard(from, fromBoot, mark.machines(), group.view().membership());
+      // A witness needs no machine.
+      Set<Integer> machines = grants.isWitness(from) ? group.newMachines().told() : mark.machines();
+      group.newMachines().heard(from, fromBoot, machines, group.view().membership());
       if (group.view().isNews(from, fromBoot, mark)) {
         Event event =
             new Event.PeerChosen(

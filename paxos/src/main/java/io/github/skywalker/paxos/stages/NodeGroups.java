@@ -49,6 +49,8 @@ public final class NodeGroups {
   private final NodeResources resources;
   private final NodePeers peers;
   private final Map<Integer, Group> open;
+  private final WitnessLog witnessLog;
+  private final WitnessGroups witnessGroups;
   private final ClockWatch clockWatch;
   private final HeartbeatLoop heartbeatLoop;
   private final GroupHandlers handlers;
@@ -67,6 +69,9 @@ public final class NodeGroups {
     this.resources = resources;
     this.peers = peers;
     this.open = open;
+    this.witnessLog =
+        new WitnessLog(
+            resources.nodeId(), peers.hosted, peers.grants, resources.storage().log(), clock);
     this.services =
         new NodeServices(
             resources,
@@ -75,8 +80,9 @@ public final class NodeGroups {
             new Changes(),
             new ResultCounter(options.observer()),
             probe);
-    this.monitors = new NodeMonitors(services, peers, readOnly);
+    this.monitors = new NodeMonitors(services, peers, readOnly, witnessLog);
     this.registry = new GroupRegistry(services, peers, open, monitors.replicas);
+    this.witnessGroups = new WitnessGroups(services, peers.hosted, registry);
     this.balancer =
         new MasterBalancer(
             resources,
@@ -111,7 +117,8 @@ public final class NodeGroups {
             resources.options(), resources.world(), resources.loops(), peers.network),
         peers.comparison,
         new HeardVersions(
-            peers.hosted, peers.grants, resources.clock(), resources.storage().directory()));
+            peers.hosted, peers.grants, resources.clock(), resources.storage().directory()),
+        witnessLog);
   }
 
   private NodeServices.Limits limits() {
@@ -148,6 +155,7 @@ public final class NodeGroups {
           peers.close();
         });
     registry.openAll(
+        witnessGroups.isActive() ? witnessGroups.stored() : resources.options().groups(),
         () -> {
           handlers.open();
           heartbeatLoop.start();
@@ -172,6 +180,7 @@ public final class NodeGroups {
     if (!registry.isClosed()) {
       clockWatch.check();
       balancer.beat();
+      witnessGroups.check();
     }
   }
 

@@ -51,9 +51,11 @@ public final class NodeMonitors {
   private final ServiceMonitor service;
   private final BooleanSupplier isDiskFull;
   private final BacklogBudget backlogs;
+  private final WitnessLog witnessLog;
   private final Collection<ReadOnlyGroup> groups;
 
-  NodeMonitors(NodeServices services, NodePeers peers, Map<Integer, ReadOnlyGroup> groups) {
+  NodeMonitors(NodeServices services, NodePeers peers, Map<Integer, ReadOnlyGroup> groups, WitnessLog witnessLog) {
+    this.witnessLog = witnessLog;
     NodeResources resources = services.resources();
     int self = resources.nodeId();
     Clock clock = resources.clock();
@@ -87,6 +89,7 @@ public final class NodeMonitors {
             certificate.warnings(),
             groupWarnings(ReadOnlyGroup::versionWarning),
             groupWarnings(ReadOnlyGroup::damageWarning),
+            groupWarnings(witnessLog::warning),
             diskWarnings(),
             backlogWarnings())
         .flatMap(List::stream)

@@ -105,6 +105,7 @@ final class CheckpointSchedulerTest {
             new NewMachines(1, options),
             cleaner,
             new CheckpointPins(() -> 0),
+            null, // Only a witness uses the hint.
             1);
   }
 

@@ -24,7 +24,7 @@ class PendingChangesTest {
 
   private final StepOutput out = new StepOutput(1);
   private final PendingChanges changes =
-      new PendingChanges(1, RETRY, new BuiltInState(members(3)), out);
+      new PendingChanges(1, RETRY, new BuiltInState(members(3)), node -> false, out);
 
   /** A change that every node refuses, since no member is known to have caught up. */
   private static Value change(int node) {

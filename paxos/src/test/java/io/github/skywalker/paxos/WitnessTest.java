@@ -1,0 +1,208 @@
+package io.github.skywalker.paxos;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.api.ControlResult;
+import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.MembershipChange;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.util.Await;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests a static group of the full nodes 1 and 2, and the witness 3. */
+final class WitnessTest {
+  private static final int WITNESS = 3;
+  private static final int SEGMENT_BYTES = 1 << 20;
+  private static final int MAX_LOG_BYTES = 8 * SEGMENT_BYTES;
+  private static final String PADDING = "x".repeat(100_000);
+
+  @TempDir Path directory;
+  private TestCluster cluster;
+  private final List<String> acknowledged = new ArrayList<>();
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  private void create(int founders) throws IOException {
+    cluster = new TestCluster(directory, founders, 3);
+    // A small window leaves few values in memory.
+    cluster.groupOptions = group -> group.maxProposalBytes(200_000).keptInstances(0).windowInstances(2);
+    cluster.nodeOptions = node -> node.segmentBytes(SEGMENT_BYTES).maxLogBytes(MAX_LOG_BYTES);
+  }
+
+  private void startAll() throws Exception {
+    create(3);
+    awaitReady(cluster.start(1), cluster.start(2), cluster.startWitness(WITNESS));
+  }
+
+  private static void awaitReady(Node... nodes) throws Exception {
+    for (Node node : nodes) {
+      node.ready().get(60, SECONDS);
+    }
+  }
+
+  /** Writes values of 100 kB, each in an instance of its own. */
+  private void write(int node, int count) throws Exception {
+    for (int i = 0; i < count; i++) {
+      String value = acknowledged.size() + PADDING;
+      assertEquals(Status.OK, cluster.propose(node, value).status());
+      acknowledged.add(value);
+    }
+  }
+
+  private void assertHasAll(int node) throws Exception {
+    awaitReady(cluster.node(node));
+    cluster.catchUp(node);
+    assertTrue(acknowledged.equals(cluster.machine(node).executed));
+  }
+
+  private GroupReport report(int node) {
+    return cluster.node(node).report(0);
+  }
+
+  private long deletedUpTo(int node) {
+    GroupReport now = report(node);
+    return now.chosenUpTo() - now.logInstances();
+  }
+
+  private ControlResult change(MembershipChange... changes) {
+    Node node = cluster.node(1);
+    return node.control()
+        .changeMembership(0, node.membership(0).version(), List.of(changes))
+        .join();
+  }
+
+  @Test
+  void aFullReplicaLearnsTheOnlySurvivingValuesFromTheWitnessAndLeads() throws Exception {
+    startAll();
+    write(1, 2);
+    cluster.stop(2);
+    write(1, 20);
+    Await.seconds(30).until(() -> report(WITNESS).checkpointInstance() > 10);
+    cluster.stop(1);
+    cluster.stop(WITNESS);
+
+    awaitReady(cluster.startWitness(WITNESS), cluster.start(2));
+    write(2, 1);
+    assertHasAll(2);
+    assertEquals(2, report(2).master().orElseThrow().member().nodeId());
+  }
+
+  @Test
+  void oneFullFounderAndTheWitnessStartAGroupInWhichTheWitnessOnlyVotes() throws Exception {
+    create(3);
+    Node witness = cluster.startWitness(WITNESS);
+    assertFalse(witness.health().isReady());
+    awaitReady(cluster.start(1), witness);
+    write(1, 1);
+
+    ProposeResult refusal = cluster.propose(WITNESS, "a");
+    assertEquals(Status.INVALID_NODE, refusal.status());
+    assertTrue(refusal.detail().contains("is a witness"), refusal::detail);
+    CompletionException read =
+        assertThrows(
+            CompletionException.class, () -> witness.readBarrier(0, ReadConsistency.LOCAL).join());
+    assertTrue(read.getMessage().contains("is a witness"), read::getMessage);
+    Await.slowly(30, "the refusal of the master")
+        .until(
+            () -> cluster.node(1).control().local().moveMaster(0, WITNESS).join(),
+            result -> result.detail().contains("is a witness"));
+    ControlResult alone = change(new MembershipChange.Remove(1), new MembershipChange.Remove(2));
+    assertTrue(alone.detail().contains("only witnesses"), alone::detail);
+  }
+
+  @Test
+  void aWitnessJoinsWithoutTheStateAndDeletesTheValuesOfBothReplicas() throws Exception {
+    create(2);
+    awaitReady(cluster.start(1), cluster.start(2));
+    write(1, 8);
+    for (int node = 1; node <= 2; node++) {
+      cluster.catchUp(node);
+      cluster.node(node).control().local().checkpoint(0).join();
+      int each = node;
+      Await.seconds(30).until(() -> deletedUpTo(each) > 0);
+    }
+
+    cluster.startWitness(WITNESS);
+    Await.slowly(30, "the addition")
+        .until(
+            () -> change(new MembershipChange.Add(cluster.member(WITNESS))),
+            result -> result.status() == Status.OK);
+    Await.seconds(30)
+        .until(
+            () ->
+                cluster.node(WITNESS).groups().contains(0)
+                    && report(WITNESS).membership().contains(WITNESS));
+    try (Stream<Path> files = Files.walk(cluster.dataDirectory(WITNESS).resolve("groups"))) {
+      long bytes = files.filter(Files::isRegularFile).mapToLong(f -> f.toFile().length()).sum();
+      assertTrue(bytes > 0 && bytes < 10_000, "bytes in checkpoints: " + bytes);
+    }
+
+    long joinedAt = report(WITNESS).chosenUpTo();
+    for (int i = 0; deletedUpTo(WITNESS) <= joinedAt; i++) {
+      assertTrue(i < 1000);
+      write(1, 1);
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void aFullLogDeletesTheOldestValuesAndTheGroupWaitsForTheReplicaThatHasThem() throws Exception {
+    startAll();
+    write(1, 1);
+    cluster.catchUp(2);
+    long missed = report(2).chosenUpTo() + 5; // The hand-over of node 2 may take instances.
+    cluster.stop(2);
+    write(1, 40);
+    assertTrue(deletedUpTo(WITNESS) < missed);
+
+    write(1, 80);
+    Await.seconds(30)
+        .until(() -> report(WITNESS).logInstances() * PADDING.length() < MAX_LOG_BYTES);
+    String warnings = cluster.node(WITNESS).health().warnings().toString();
+    assertTrue(warnings.contains("node 2 lacks values"), warnings);
+
+    cluster.stop(1);
+    Node behind = cluster.start(2);
+    Await.seconds(30).until(() -> report(2).peers().getOrDefault(WITNESS, 0L) > 100);
+    assertFalse(behind.health().isReady());
+    assertTrue(report(2).chosenUpTo() < missed);
+
+    cluster.start(1);
+    assertHasAll(2);
+    Await.seconds(30).until(() -> cluster.node(WITNESS).health().warnings().isEmpty());
+  }
+
+  @Test
+  void aDataDirectoryKeepsItsRole() throws Exception {
+    create(3);
+    cluster.start(1);
+    cluster.startWitness(WITNESS);
+    cluster.stop(1);
+    cluster.stop(WITNESS);
+
+    IOException full = assertThrows(IOException.class, () -> cluster.start(WITNESS));
+    assertTrue(full.getMessage().contains("belongs to a witness"), full::getMessage);
+    IOException witness = assertThrows(IOException.class, () -> cluster.startWitness(1));
+    assertTrue(witness.getMessage().contains("belongs to a full node"), witness::getMessage);
+  }
+}
