@@ -499,7 +499,7 @@ public final class CheckpointScheduler {
     applier.restore(
         instance,
         time,
-        new LoadedCheckpoint(kept, instance, newMachines, applier::skips, disk, NoMachine.isIn(options)),
+        NoMachine.isIn(options) ? new EmptyCheckpoint() : new LoadedCheckpoint(kept, instance, newMachines, applier::skips, disk),
         trusted);
     applier.inOrder(() -> inUse.release(instance));
   }

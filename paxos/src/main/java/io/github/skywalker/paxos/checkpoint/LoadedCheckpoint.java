@@ -25,7 +25,6 @@ final class LoadedCheckpoint implements CheckpointSource {
   private final NewMachines newMachines;
   private final Supplier<Skips> skips;
   private final Disk disk;
-  private final boolean isWitness;
 
   /** The machines that load the checkpoint; null until a machine is looked up. */
   private @Nullable Set<Integer> machines;
@@ -44,9 +43,7 @@ final class LoadedCheckpoint implements CheckpointSource {
       long instance,
       NewMachines newMachines,
       Supplier<Skips> skips,
-      Disk disk,
-      boolean isWitness) {
-    this.isWitness = isWitness;
+      Disk disk) {
     this.skips = skips;
     this.checkpoints = checkpoints;
     this.instance = instance;
@@ -78,9 +75,6 @@ final class LoadedCheckpoint implements CheckpointSource {
 
   @Override
   public MachineVersions versions() throws IOException {
-    if (isWitness) {
-      return MachineVersions.NONE; // It has no machine that could be too old.
-    }
     try {
       return GroupImage.decode(checkpoints.manifest(instance).state()).versions();
     } catch (MalformedValueException malformed) {

@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.stages;
 
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Member;
@@ -100,7 +102,7 @@ final class WitnessGroups {
             () -> {
               var unused =
                   registry
-                      .open(group, () -> new GroupOpener(group, services).open(false), open -> {})
+                      .open(group, () -> openNew(group), open -> {})
                       .exceptionally(
                           failed -> {
                             if (!registry.isClosed()) {
@@ -109,6 +111,13 @@ final class WitnessGroups {
                             return null;
                           });
             });
+  }
+
+  /** The first record holds the founders, since the next start has them only from the log. */
+  private Group openNew(GroupOptions options) throws IOException {
+    Group group = new GroupOpener(options, services).open(false);
+    group.groupLoop().post(new Event.WriteHint());
+    return group;
   }
 
   private Membership namedNodes() {

@@ -47,6 +47,7 @@ public final class GroupOracle {
   private final Ballots ballots;
   private final Leases leases;
   private final Moves moves;
+  private final Witnesses witnesses;
   private final Map<Integer, ObservedReplica> observedReplicas = new TreeMap<>();
   private final Map<Integer, List<Long>> states = new TreeMap<>();
   private long appliedAnywhere;
@@ -78,6 +79,7 @@ public final class GroupOracle {
     this.ballots = new Ballots(group, judge, chosen);
     this.leases = new Leases(group, judge, figures, swarm);
     this.moves = new Moves(group, swarm, scheduler, chosen, judge, figures);
+    this.witnesses = new Witnesses(swarm, chosen, observedReplicas, judge, figures);
   }
 
   public int group() {
@@ -148,6 +150,11 @@ public final class GroupOracle {
             .anyMatch(other -> observed(other).replica().prepared().above(own.prepared()));
   }
 
+  /** See {@link Witnesses#leaveALeader}. */
+  public boolean canBeLedBy(List<Host> core) {
+    return witnesses.leaveALeader(core);
+  }
+
   public ObservedReplica observed(Host host) {
     return observedReplicas.computeIfAbsent(
         host.nodeId(), id -> new ObservedReplica(group, host, judge));
@@ -191,6 +198,7 @@ public final class GroupOracle {
   void cleaned(ObservedReplica observed, long upTo) {
     figures.count("logs cleaned");
     observed.cleaned(upTo);
+    witnesses.cleaned(observed, upTo);
     checkServes(observed, 0);
   }
 
@@ -259,6 +267,9 @@ public final class GroupOracle {
     if (knows >= by.cleanedUpTo() && logFollows(by, knows)) {
       return true;
     }
+    if (swarm.isWitness(by.host().id())) {
+      return false; // Its checkpoints lack the state of the machines.
+    }
     // After a crash, the newest checkpoint may cover instances that the log never contained.
     SortedSet<Long> held = by.host().storage().checkpoints(group);
     long newest = held.isEmpty() ? 0 : held.last();
@@ -279,6 +290,7 @@ public final class GroupOracle {
   void recovered(ObservedReplica observed, SimProcess process, Replica replica) {
     noteReturn(observed, process);
     observed.recovered(process, replica);
+    witnesses.recovered(observed, replica);
     checkServes(observed, 0);
     leases.recovered(observed);
     checkKnown(observed, replica);
@@ -650,6 +662,7 @@ public final class GroupOracle {
     } else if (outcome instanceof Outcome.Prepared prepared) {
       if (prepared.prepared()) {
         leases.prepared(observed);
+        witnesses.prepared(observed);
       }
       if (prepared.prepared() && !replica.prepared().isZero()) {
         ballots.leads(replica.prepared(), observed.process());
@@ -684,6 +697,7 @@ public final class GroupOracle {
   /** Checks a value that a node has learned, and the verdicts on its entries. */
   private void decided(ObservedReplica observed, Outcome.Decided decided) {
     long instance = decided.instance();
+    observed.decided(instance);
     if (instance > chosen.size() || !chosen.value(instance).equals(decided.value())) {
       judge.fail(
           "only chosen values are learned",

@@ -36,6 +36,13 @@ public final class ObservedReplica {
   private Replica replica;
   private long appliedUpTo;
   private long cleanedUpTo;
+
+  /** The highest hint on disk. */
+  private long storedUpTo;
+
+  /** The highest instance that the node has ever executed from a value. */
+  private long decidedUpTo;
+
   private boolean damaged;
   private boolean removed;
   private boolean dropped;
@@ -102,7 +109,7 @@ public final class ObservedReplica {
     }
     appliedUpTo = instance;
     // The machine of the catalog never stores its own state.
-    if (host.swarm().durableMachines && group != Catalog.GROUP && isUnsynced(instance)) {
+    if (host.swarm().durableMachines && !host.isWitness() && group != Catalog.GROUP && isUnsynced(instance)) {
       judge.fail(
           "each applied value is in the log",
           "group %d, node %d has applied %d to a machine with its own state before its record is"
@@ -151,12 +158,25 @@ public final class ObservedReplica {
     durable = Ballot.ZERO;
     lastPromise = Ballot.ZERO;
     cleanedUpTo = 0;
+    storedUpTo = 0;
     damaged = false;
   }
 
   /** The log was deleted up to an instance. */
   void cleaned(long upTo) {
     cleanedUpTo = Math.max(cleanedUpTo, upTo);
+  }
+
+  long storedUpTo() {
+    return storedUpTo;
+  }
+
+  void decided(long instance) {
+    decidedUpTo = Math.max(decidedUpTo, instance);
+  }
+
+  long decidedUpTo() {
+    return decidedUpTo;
   }
 
   long cleanedUpTo() {
@@ -239,6 +259,7 @@ public final class ObservedReplica {
     }
     forcesAtStep.clear();
     checkPromiseAndVotes(newReplica);
+    storedUpTo = Math.max(storedUpTo, newReplica.chosenUpTo());
     appliedUpTo = 0;
     dispute.begin();
     hasStalled = false;
@@ -325,6 +346,7 @@ public final class ObservedReplica {
   }
 
   private void take(Write write) {
+    storedUpTo = Math.max(storedUpTo, write.hint());
     if (write instanceof Write.Promised promised) {
       if (durable.above(promised.ballot())) {
         judge.fail(

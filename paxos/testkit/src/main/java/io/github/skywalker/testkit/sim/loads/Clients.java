@@ -96,7 +96,7 @@ public final class Clients {
           int group = random.nextInt(swarm.allGroups());
           Host host = pick(random, group);
           agenda.note("node %d, group %d", host.id(), group);
-          if (!host.mustNotVote()) {
+          if (!host.mustNotVote() && !swarm.isWitness(host.id())) {
             host.call(
                 () -> {
                   // A paused process may resume only after the faults have ended. Its clients then

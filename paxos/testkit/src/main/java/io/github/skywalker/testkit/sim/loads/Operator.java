@@ -88,8 +88,8 @@ public final class Operator {
       return;
     }
     host.groups().add(group);
-    if (process == null) {
-      return; // The node opens the group when it starts.
+    if (process == null || swarm.isWitness(host.id())) {
+      return; // The node opens the group when it starts, or when a peer reports it.
     }
     if (process.api().groups().contains(group)) {
       return; // The node has restarted with the group.
@@ -144,6 +144,9 @@ public final class Operator {
     }
     SimProcess process = host.process();
     if (!host.isOpen() || !process.api().groups().contains(id)) {
+      if (host.isOpen() && swarm.isWitness(host.id())) {
+        host.groups().remove(id); // No peer may ever report it.
+      }
       scheduler.after(RETRY_NANOS, () -> removeAt(host, group, again));
       return;
     }
@@ -158,7 +161,7 @@ public final class Operator {
                   figures.count("groups removed");
                   host.groups().remove(id);
                   group.observed(host).removed();
-                  if (again && process.isOpen()) {
+                  if (again && process.isOpen() && !swarm.isWitness(host.id())) {
                     createRemoved(process, id);
                   }
                 });

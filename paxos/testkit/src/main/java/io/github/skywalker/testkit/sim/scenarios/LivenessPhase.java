@@ -177,6 +177,9 @@ final class LivenessPhase {
    */
   private boolean holdsMajorities() {
     for (GroupOracle group : activeGroups()) {
+      if (!group.canBeLedBy(core)) {
+        return false;
+      }
       for (SortedSet<Integer> members : group.chosen().memberships().values()) {
         if (!holdsMajority(members)) {
           return false;
@@ -214,7 +217,9 @@ final class LivenessPhase {
 
   private boolean holdsMajority(SortedSet<Integer> members) {
     long held = core.stream().filter(host -> members.contains(host.id())).count();
-    return members.isEmpty() || held > members.size() / 2;
+    boolean hasFull =
+        core.stream().anyMatch(host -> members.contains(host.id()) && !swarm.isWitness(host.id()));
+    return members.isEmpty() || (held > members.size() / 2 && hasFull);
   }
 
   private void heal() {
@@ -385,6 +390,9 @@ final class LivenessPhase {
   private void proposeAll() {
     for (GroupOracle group : activeGroups()) {
       for (Host host : core) {
+        if (swarm.isWitness(host.id())) {
+          continue;
+        }
         Node node = host.process().api();
         boolean may = swarm.forwards || !hasElection(group);
         if (isMember(host, group.group()) && (may || node.isMaster(group.group()))) {

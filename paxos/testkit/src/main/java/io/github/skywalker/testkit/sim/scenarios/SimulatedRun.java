@@ -388,6 +388,9 @@ public final class SimulatedRun {
       node.fileCheckPause(Duration.ofNanos(swarm.leaseNanos));
     }
     node.self(process.host().member()).seeds(seeds(process.host().id()));
+    if (swarm.isWitness(process.host().id())) {
+      return node.witness(true).build();
+    }
     for (int group : process.host().groups()) {
       node.group(options(process, group));
     }

@@ -35,6 +35,11 @@ public final class Bias {
     return odds(0.2, faults);
   }
 
+  /** Leaves out kinds of faults that an earlier call has included. */
+  Bias never(Fault... faults) {
+    return odds(0, faults);
+  }
+
   private Bias odds(double odd, Fault... faults) {
     for (Fault fault : faults) {
       odds.put(fault, odd);

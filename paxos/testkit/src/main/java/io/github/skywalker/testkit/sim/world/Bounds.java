@@ -18,6 +18,9 @@ public final class Bounds {
   /** The byte counts are checked once in this many steps, because the check visits each value. */
   private static final int STEPS_FOR_ONE_SUM = 64;
 
+  /** A witness does not know the options of its groups, and has the default limits. */
+  private static final int WITNESS_WINDOW = 32;
+
   private final SimProcess process;
   private final Swarm swarm;
   private final Judge judge;
@@ -118,7 +121,8 @@ public final class Bounds {
     steppedGroup = group;
     heldBytes = waiting == null ? 0 : waiting.heldBytes();
     installed = installs;
-    String breach = HeldInstances.breach(replica, swarm.window);
+    int window = process.host().isWitness() ? WITNESS_WINDOW : swarm.window;
+    String breach = HeldInstances.breach(replica, window);
     if (breach == null && ++steps % STEPS_FOR_ONE_SUM == 0) {
       breach = HeldInstances.miscount(replica);
     }
@@ -144,7 +148,7 @@ public final class Bounds {
    * A single step may exceed the limit. Later steps must not add values until there is room again.
    */
   private void checkHeld(int group, long held) {
-    if (heldBytes > swarm.maxUnapplied && !installed) {
+    if (heldBytes > swarm.maxUnapplied && !installed && !process.host().isWitness()) {
       checkLimit(held, heldBytes, group, "bytes of values are held for machines that lag");
     }
   }

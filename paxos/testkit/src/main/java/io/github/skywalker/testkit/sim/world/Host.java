@@ -72,6 +72,7 @@ public final class Host {
   private Runnable onRestore = () -> {};
   private SimProcess process;
   private boolean paused;
+  private boolean isWitness;
 
   /** The true time until which the disk does not answer. */
   private long hangsUntil;
@@ -256,6 +257,11 @@ public final class Host {
     return process != null;
   }
 
+  /** Returns whether the last process was started as a witness. */
+  public boolean isWitness() {
+    return isWitness;
+  }
+
   public boolean isPaused() {
     return paused;
   }
@@ -306,7 +312,9 @@ public final class Host {
     SimProcess fresh = new SimProcess(this, fabric, draws, starts);
     try {
       process = fresh;
-      SimulatedNode node = SimulatedNode.start(options.apply(fresh), fresh, watchers.apply(fresh));
+      NodeOptions its = options.apply(fresh);
+      isWitness = its.witness();
+      SimulatedNode node = SimulatedNode.start(its, fresh, watchers.apply(fresh));
       fresh.started(node);
       fabric.trace().event(id, "has started");
     } catch (IOException failure) {

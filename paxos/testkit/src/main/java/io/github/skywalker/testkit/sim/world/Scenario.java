@@ -67,6 +67,9 @@ public enum Scenario {
   /** Distant members count votes and confirm reads, while masters and members change. */
   LEARNERS,
 
+  /** Node 3, and sometimes a node that joins, are witnesses; with faults of all kinds. */
+  WITNESSES,
+
   /** Calls between distant members, with the default options; see {@code Sites}. */
   SITES,
 
@@ -277,6 +280,17 @@ public enum Scenario {
               .part("segments", 0, 0.3)
               .part("load", 0.4, 1)
               .no("no checkpoints");
+      case WITNESSES ->
+          new Bias()
+              .sometimes(Fault.values())
+              .never(Fault.ROLLBACKS, Fault.SECOND_PROCESSES, Fault.WRONG_VALUES, Fault.FORGED_NAMES)
+              .often(Fault.KILLS, Fault.POWER_CUTS, Fault.RESTARTS, Fault.WANDERING_CUTS)
+              .part("cluster", 0, 0.65)
+              .no("many groups")
+              .part("lease", 0, 0.3)
+              .part("segments", 0, 0.2)
+              .part("load", 0.3, 1)
+              .part("distance", 0, 0.6);
       case MACHINES -> forUsers(small());
       case STATES ->
           small()
@@ -562,6 +576,7 @@ public enum Scenario {
       case CATALOGS, REPAIRS, SIZES, ZONES -> List.of("steps of managed scripts");
       case FOLLOWERS -> List.of("proposals of followers executed");
       case LEARNERS -> List.of("votes sent directly", "read indexes sent directly", "masterships");
+      case WITNESSES -> List.of("logs cleaned by witnesses");
       case SITES -> List.of("calls between sites");
       case LINKS -> List.of("kilobytes caught up over slow links");
       case MANAGED ->

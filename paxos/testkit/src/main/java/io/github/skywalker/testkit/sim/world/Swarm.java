@@ -163,6 +163,10 @@ public final class Swarm {
           Set.of(Fault.CHANGES, Fault.REPETITION, Fault.REORDERING, Fault.RETIREMENTS));
       faults.add(chance("copied directories", 2) ? Fault.SECOND_PROCESSES : Fault.ROLLBACKS);
     }
+    if (seed.scenario() == Scenario.WITNESSES && chance("faults of directories", 8)) {
+      faults.retainAll(Set.of(Fault.REPETITION, Fault.REORDERING, Fault.RETIREMENTS));
+      faults.add(chance("copied directories", 2) ? Fault.SECOND_PROCESSES : Fault.ROLLBACKS);
+    }
     if (experiment != null && experiment.faults() == 0) {
       faults.clear();
     }
@@ -252,7 +256,7 @@ public final class Swarm {
     maxReads = chance("few reads", 4) ? 1 << below("pending reads", 5) : 1 << 16;
     writesForOneCrash = (int) (150 * Math.pow(20, share("writes that attract a crash")));
     aimsAtLeaders = !chance("aims at anybody", 3);
-    tellsStarts = !has(Fault.ROLLBACKS) || seed.scenario().isManaged() || !chance("format 1", 2);
+    tellsStarts = !has(Fault.ROLLBACKS) || seed.scenario().isManaged() || seed.scenario() == Scenario.WITNESSES || !chance("format 1", 2);
 
     checkpointInstances = chance("no checkpoints", 4) ? 1 << 20 : 4L << below("distance", 6);
     keptCheckpoints = 1 + below("kept checkpoints", 3);
@@ -330,6 +334,17 @@ public final class Swarm {
 
   public boolean followersPropose() {
     return seed.scenario() == Scenario.FOLLOWERS;
+  }
+
+  /** Whether a node is a witness of static groups. */
+  public boolean isWitness(int node) {
+    return seed.scenario() == Scenario.WITNESSES
+        && (node == 3 || (spares > 1 && node == allMembers()));
+  }
+
+  /** Whether the log of a node may be nearly full at some time. */
+  public boolean mayFillLogs() {
+    return has(Fault.SCARCE_SPACE) || has(Fault.FULL_DISKS);
   }
 
   public boolean isFollower(int node) {
