@@ -41,8 +41,8 @@ public interface Catalog {
    * @param replicas 1 to {@link #MAX_REPLICAS}
    * @return the id of the group, also if it existed with this type before. The future fails with
    *     {@link Status#CONFLICT} if it exists with another type, and with {@link Status#UNAVAILABLE}
-   *     if the cluster has fewer nodes than replicas.
-   * @throws IllegalArgumentException if an argument is invalid
+   *     if the cluster has fewer nodes than replicas, or too few that are not witnesses.
+   * @throws IllegalArgumentException if an argument is invalid, or this node is a witness
    */
   CompletableFuture<Integer> createGroup(String name, String type, int replicas);
 
@@ -77,8 +77,8 @@ public interface Catalog {
    * member has a higher {@link NodeOptions#masterPriority}. The master of a group without {@link
    * GroupOptions#balanceMaster} does not move.
    *
-   * <p>The future fails with {@link Status#INVALID_NODE} if no node is in the zone, and with {@link
-   * Status#CONFLICT} if the upgrade to format 4 is not finalized.
+   * <p>The future fails with {@link Status#INVALID_NODE} if no full node is in the zone, and with
+   * {@link Status#CONFLICT} if the upgrade to format 4 is not finalized.
    *
    * @param zone a {@link ManagedOptions#zone}; empty to end the preference
    * @throws IllegalArgumentException if the name or the zone is invalid
@@ -114,10 +114,11 @@ public interface Catalog {
    * Afterwards, the group is not moved for balance during {@link ManagedOptions#pinTime}.
    *
    * <p>The future fails with {@link Status#CONFLICT} if {@code from} is no member, {@code to} is
-   * one, the replicas would be spread less evenly over the zones, another move of the group is in
-   * progress, moves are paused, or the upgrade to format 4 is not finalized. It fails with {@link
-   * Status#UNAVAILABLE} if the group has no majority, or {@code to} is down, is drained or lacks
-   * room.
+   * one, the replicas would be spread less evenly over the zones, too few would be on full nodes,
+   * another move of the group is in progress, moves are paused, or the upgrade to format 4 is not
+   * finalized. It fails with {@link Status#UNAVAILABLE} if the group has no majority, or {@code to}
+   * is down, is drained or lacks room, or is a witness while fewer than two of the remaining full
+   * replicas vote.
    *
    * @param from the id of the node that gives up its replica
    * @param to the id of the node that gets one

@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -76,6 +77,9 @@ public final class ManagedCluster implements AutoCloseable {
   private final Map<Integer, Node> nodes = new TreeMap<>();
   private final Map<Integer, Integer> disks = new HashMap<>();
 
+  /** The places whose nodes start as witnesses. */
+  public Set<Integer> witnesses = Set.of();
+
   public UnaryOperator<ManagedOptions.Builder> managedOptions = managed -> managed;
   public UnaryOperator<NodeOptions.Builder> nodeOptions = node -> node;
   public UnaryOperator<GroupOptions.Builder> groupOptions = group -> group;
@@ -108,19 +112,20 @@ public final class ManagedCluster implements AutoCloseable {
             .zone("zone-" + place % 3)
             .join(addresses.stream().limit(3).toArray(String[]::new))
             .foundingDelay(Duration.ofMillis(300))
-            .maxClients(4)
-            .groupType(
-                TYPE,
-                group -> {
-                  var unused =
-                      groupOptions.apply(
-                          group
-                              .machine(new ListMachine())
-                              .maxElectionDelay(Duration.ofMillis(100)));
-                });
+            .maxClients(4);
+    if (!witnesses.contains(place)) {
+      managed.groupType(
+          TYPE,
+          group -> {
+            var unused =
+                groupOptions.apply(
+                    group.machine(new ListMachine()).maxElectionDelay(Duration.ofMillis(100)));
+          });
+    }
     NodeOptions.Builder options =
         NodeOptions.builder()
             .managed(managedOptions.apply(managed).build())
+            .witness(witnesses.contains(place))
             .dataDirectory(dataDirectory(place))
             .lease(Duration.ofSeconds(1))
             .heartbeatPeriod(Duration.ofMillis(50))

@@ -55,8 +55,14 @@ public final class WatchServer {
     this.clock = resources.clock();
     this.groups = groups;
     this.maxResultBytes = resources.options().maxFrameBytes() / 2;
+    // A witness has no feeds, and only names another node.
     this.allowsClients =
-        resources.options().managed().filter(ManagedOptions::clientsMaySubscribe).isPresent();
+        resources.options().witness()
+            || resources
+                .options()
+                .managed()
+                .filter(ManagedOptions::clientsMaySubscribe)
+                .isPresent();
   }
 
   /** Takes a poll. Thread: any. */

@@ -194,7 +194,10 @@ final class Balance {
   }
 
   private boolean isSafe(Spread spread, Spot from, Spot to) {
-    return spread.keepsZones(from, to) && moves.mayGet(to, spread);
+    return from.site.isWitness() == to.site.isWitness()
+        && spread.keepsZones(from, to)
+        && moves.mayGet(to, spread)
+        && (!to.site.isWitness() || spread.allows(List.of(from), List.of(to)));
   }
 
   private void move(Spread spread, Spot from, Spot to) {

@@ -10,6 +10,7 @@ import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogMove;
 import io.github.skywalker.proto.CatalogResult;
 import io.github.skywalker.proto.CreateGroup;
 import io.github.skywalker.proto.MessageHold;
@@ -88,6 +89,9 @@ final class CatalogCalls implements Catalog {
 
   private void check(String name, String type) {
     checkName(name);
+    if (view.isWitness(view.self())) {
+      throw new IllegalArgumentException("A witness has no group types. Call a full node");
+    }
     if (!types.contains(type)) {
       throw new IllegalArgumentException(
           "This node has no group type \""
@@ -244,6 +248,17 @@ final class CatalogCalls implements Catalog {
       throw new NodeException(
           Status.UNAVAILABLE,
           ManualMove.refusal(group, "it has no majority. Start its members, or recover it"));
+    }
+    CatalogMove change = CatalogMove.newBuilder().setFrom(move.getFrom()).setTo(to).build();
+    if (view.catalog().allows(group, change, member -> true) && !view.allows(group, change)) {
+      throw new NodeException(
+          Status.UNAVAILABLE,
+          ManualMove.refusal(
+              group,
+              "node "
+                  + to
+                  + " is a witness, and fewer than two full replicas would work. Start its"
+                  + " members"));
     }
   }
 

@@ -192,6 +192,15 @@ final class CatalogCommands {
               + sites.size()
               + " that take replicas. Start more nodes, or ask for fewer replicas");
     }
+    if (WitnessBounds.largestGroup(sites) < asked.getReplicas()) {
+      return refusal(
+          Status.UNAVAILABLE,
+          "a group with "
+              + asked.getReplicas()
+              + " replicas needs "
+              + (asked.getReplicas() - WitnessBounds.most(asked.getReplicas()))
+              + " nodes that are not witnesses. Start more of them, or ask for fewer replicas");
+    }
     CatalogGroup catalog = Objects.requireNonNull(state.group(Catalog.GROUP));
     List<Integer> members =
         Placement.ofNewGroup(
@@ -376,6 +385,11 @@ final class CatalogCommands {
       return refusal(
           Status.INVALID_NODE,
           "the cluster has no node in the zone \"" + zone + "\"; its zones are " + zones);
+    }
+    if (!zone.isEmpty()
+        && state.nodes().noneMatch(node -> node.getZone().equals(zone) && !node.getWitness())) {
+      return refusal(
+          Status.INVALID_NODE, "the zone \"" + zone + "\" has only witnesses, which never lead");
     }
     state.put(group.toBuilder().setPreferredZone(zone).build());
     return done(group);

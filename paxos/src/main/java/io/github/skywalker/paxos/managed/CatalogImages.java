@@ -162,11 +162,7 @@ public final class CatalogImages {
     CatalogGroup.Builder catalog = CatalogGroup.newBuilder().setId(Catalog.GROUP);
     List<Integer> members =
         Placement.ofNewGroup(
-            Catalog.GROUP,
-            Placement.wantedReplicas(
-                catalog.build(), sites.stream().map(Placement.Site::zone).toList()),
-            sites,
-            node -> 0);
+            Catalog.GROUP, Placement.wantedReplicas(catalog.build(), sites), sites, node -> 0);
     return catalog.addAllFounders(members).addAllMembers(members).build();
   }
 

@@ -2,8 +2,9 @@ package io.github.skywalker.paxos.managed;
 
 import com.google.common.collect.HashMultiset;
 import java.util.List;
+import java.util.stream.Stream;
 
-/** Decides how many members the catalog has. Rule G13. */
+/** Decides how many members the catalog has. Rules G13, W6. */
 final class CatalogSize {
 
   /** The number of members up to which the catalog grows. */
@@ -18,16 +19,17 @@ final class CatalogSize {
    * Returns the wanted number of members. Nodes that are only down count, so no outage lowers it.
    *
    * @param members the present number
-   * @param zones the zone of each node that is neither drained nor lost
+   * @param active the nodes that are neither drained nor lost
    */
-  static int wanted(int members, List<String> zones) {
-    if (zones.size() < LEAST_REDUNDANT) {
-      return Math.max(1, zones.size());
+  static int wanted(int members, List<Placement.Site> active) {
+    int usable = WitnessBounds.largestGroup(active);
+    if (usable < LEAST_REDUNDANT) {
+      return Math.max(1, usable);
     }
-    int most = Math.min(Math.max(MOST, members), zones.size());
+    int most = Math.min(Math.max(MOST, members), usable);
     int odd = most % 2 == 0 ? most - 1 : most;
     for (int size = odd; size >= LEAST_REDUNDANT; size -= 2) {
-      if (allowsLossOfAnyZone(zones, size)) {
+      if (allowsLossOfAnyZone(active, size)) {
         return size;
       }
     }
@@ -37,11 +39,16 @@ final class CatalogSize {
   /**
    * Whether a number of some nodes can be chosen so that each zone holds less than half of them.
    */
-  static boolean allowsLossOfAnyZone(List<String> zones, int size) {
+  static boolean allowsLossOfAnyZone(List<Placement.Site> sites, int size) {
     int minority = (size - 1) / 2;
-    return HashMultiset.create(zones).entrySet().stream()
-            .mapToInt(zone -> Math.min(minority, zone.getCount()))
-            .sum()
-        >= size;
+    int full = places(sites.stream().filter(site -> !site.isWitness()), minority);
+    return Math.min(places(sites.stream(), minority), full + WitnessBounds.most(size)) >= size;
+  }
+
+  /** Returns the number of nodes, without those above a limit in each zone. */
+  private static int places(Stream<Placement.Site> sites, int limit) {
+    return HashMultiset.create(sites.map(Placement.Site::zone).toList()).entrySet().stream()
+        .mapToInt(zone -> Math.min(limit, zone.getCount()))
+        .sum();
   }
 }

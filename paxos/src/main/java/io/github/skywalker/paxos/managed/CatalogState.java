@@ -3,10 +3,12 @@ package io.github.skywalker.paxos.managed;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogImage;
+import io.github.skywalker.proto.CatalogMove;
 import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.KeptReplica;
 import io.github.skywalker.proto.MessageHold;
 import io.github.skywalker.proto.PlacedNode;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -108,6 +111,25 @@ final class CatalogState {
   boolean isWitness(int id) {
     CatalogNode node = nodes.get(id);
     return node != null && node.getWitness();
+  }
+
+  /** Returns the members of a group that are not witnesses. */
+  List<Integer> fullMembers(CatalogGroup group) {
+    return group.getMembersList().stream().filter(node -> !isWitness(node)).toList();
+  }
+
+  /**
+   * Whether a move keeps the {@link WitnessBounds}.
+   *
+   * @param works whether a member votes
+   */
+  boolean allows(CatalogGroup group, CatalogMove move, Predicate<Integer> works) {
+    List<Integer> after = new ArrayList<>(group.getMembersList());
+    after.removeAll(List.of(move.getFrom(), move.getSecond()));
+    if (move.getTo() != 0) {
+      Stream.of(move.getTo(), move.getSecond()).filter(node -> node != 0).forEach(after::add);
+    }
+    return WitnessBounds.allow(group.getMembersList(), after, this::isWitness, works);
   }
 
   int replicasOn(int node) {

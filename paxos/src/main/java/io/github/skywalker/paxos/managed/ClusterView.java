@@ -12,6 +12,7 @@ import io.github.skywalker.paxos.peers.Hosting;
 import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogMove;
 import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.Clock;
@@ -72,6 +73,15 @@ final class ClusterView {
     return replica(node, Catalog.GROUP).isVoting();
   }
 
+  boolean isWitness(int node) {
+    return node == self ? directory.isWitness() : catalog().isWitness(node);
+  }
+
+  /** Whether a move leaves enough full replicas that vote now. Rule W7. */
+  boolean allows(CatalogGroup group, CatalogMove move) {
+    return catalog().allows(group, move, node -> replica(node, group.getId()).isVoting());
+  }
+
   /** Whether all nodes know the commands and fields of the catalog that format 4 has added. */
   boolean hasFormat4() {
     return directory.finalizedFormat() >= 4;
@@ -101,13 +111,16 @@ final class ClusterView {
             node, hosted.participation() == Participation.VOTES && isUp(node), hosted.chosenUpTo());
   }
 
-  /** Whether a node votes in a group, and its machines have not stopped. */
+  /** Whether a node votes in a group, and has machines that have not stopped. */
   boolean executes(int node, int group) {
     if (node == self) {
       return serves(group);
     }
     PeerGroups.Hosted hosted = peers.find(node, group);
-    return hosted != null && !hosted.machinesStopped() && replica(node, group).isVoting();
+    return hosted != null
+        && !isWitness(node)
+        && !hosted.machinesStopped()
+        && replica(node, group).isVoting();
   }
 
   /** Returns how far the target of a group's move has come, as far as it has reported. */
@@ -186,10 +199,11 @@ final class ClusterView {
     return leader;
   }
 
-  /** Whether this node takes the requests to a group itself. */
+  /** Whether this node takes the requests to a group itself. Rule W8. */
   boolean serves(int group) {
     Group own = local(group);
     return own != null
+        && !isWitness(self)
         && own.readOnly().view().participation() == Participation.VOTES
         && own.view().membership().contains(self)
         && !isAboutToLeave(own);
@@ -206,7 +220,7 @@ final class ClusterView {
   }
 
   /**
-   * Returns the best other node for the requests to a group: its leader, or else a member.
+   * Returns the best other node for the requests to a group: its leader, or else a full member.
    *
    * @param avoided a node that is not returned
    * @param turn selects one of several members
@@ -218,7 +232,7 @@ final class ClusterView {
       return leader;
     }
     List<Integer> members =
-        group.getMembersList().stream()
+        catalog().fullMembers(group).stream()
             .filter(node -> node != avoided && node != self && isUp(node))
             .toList();
     return members.isEmpty() ? 0 : members.get(Math.floorMod(turn, members.size()));

@@ -46,11 +46,22 @@ final class DiskLoad {
     this.report = report == null ? DiskUse.getDefaultInstance() : report;
   }
 
+  /**
+   * Returns the report that sizes are compared with; null if there is none. That of a witness has
+   * no capacity, since the state of a group takes no space there.
+   */
+  static @Nullable DiskUse reportOf(CatalogNode node) {
+    if (node.getWitness()) {
+      return DiskUse.getDefaultInstance();
+    }
+    return node.hasDisk() ? node.getDisk() : null;
+  }
+
   /** Returns the disk of each node of a catalog, with its replicas and those that move to it. */
   static Map<Integer, DiskLoad> of(CatalogState state) {
     Map<Integer, DiskLoad> disks = new HashMap<>();
     for (CatalogNode node : state.allNodes()) {
-      disks.put(node.getMember().getNode(), new DiskLoad(node.hasDisk() ? node.getDisk() : null));
+      disks.put(node.getMember().getNode(), new DiskLoad(reportOf(node)));
     }
     DiskLoad unknown = new DiskLoad(null);
     for (CatalogGroup group : state.groups()) {

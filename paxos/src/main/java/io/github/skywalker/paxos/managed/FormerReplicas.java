@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class FormerReplicas {
   private final int self;
+  private final boolean isWitness;
   private final HostedGroups groups;
   private final Tasks tasks;
   private final CatalogAccess catalog;
@@ -24,15 +25,18 @@ final class FormerReplicas {
   /** The replicas that are closed, and that the catalog lists if they are usable. Thread: any. */
   private final Set<Integer> settled = ConcurrentHashMap.newKeySet();
 
-  FormerReplicas(int self, HostedGroups groups, Tasks tasks, CatalogAccess catalog) {
+  FormerReplicas(
+      int self, boolean isWitness, HostedGroups groups, Tasks tasks, CatalogAccess catalog) {
     this.self = self;
+    this.isWitness = isWitness;
     this.groups = groups;
     this.tasks = tasks;
     this.catalog = catalog;
   }
 
   /**
-   * Closes the replica of a deleted group, so that it does not vote, and tells the catalog of it.
+   * Closes the replica of a deleted group, so that it does not vote, and tells the catalog of it if
+   * a recovery can copy it.
    */
   void keep(int id, CatalogGroup recovery) {
     if (settled.contains(id)) {
@@ -48,7 +52,8 @@ final class FormerReplicas {
             groups
                 .close(id)
                 .thenCompose(
-                    closed -> isListed ? CompletableFuture.completedFuture(null) : offer(id))
+                    closed ->
+                        isListed || isWitness ? CompletableFuture.completedFuture(null) : offer(id))
                 .thenRun(() -> settled.add(id)));
   }
 

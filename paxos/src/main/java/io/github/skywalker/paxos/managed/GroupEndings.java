@@ -94,7 +94,7 @@ final class GroupEndings {
   }
 
   private Catalog.Outage outage(CatalogGroup row, Sightings seen) {
-    KeptReplica newest = Sources.newest(row, seen.replicasOf(row.getId()));
+    KeptReplica newest = newest(row, seen);
     long reported =
         row.getMembersList().stream()
             .mapToLong(node -> view.replica(node, row.getId()).chosenUpTo())
@@ -107,6 +107,15 @@ final class GroupEndings {
         newest.getNode(),
         newest.getUpTo(),
         Longs.max(reported, kept, newest.getUpTo()));
+  }
+
+  /** A witness has no state to copy. Rule W8. */
+  private KeptReplica newest(CatalogGroup row, Sightings seen) {
+    return Sources.newest(
+        row,
+        seen.replicasOf(row.getId()).stream()
+            .filter(replica -> !view.isWitness(replica.nodeId()))
+            .toList());
   }
 
   /** See {@link Catalog#recoverGroup}. */
@@ -154,14 +163,14 @@ final class GroupEndings {
                 + " replica, stop the node");
       }
     }
-    KeptReplica newest = Sources.newest(row, seen.replicasOf(group));
+    KeptReplica newest = newest(row, seen);
     if (newest.getNode() == 0) {
       throw new NodeException(
           Status.UNAVAILABLE,
           "no running node has a working replica of the group \""
               + row.getName()
               + "\". Start or repair one of the nodes "
-              + row.getMembersList()
+              + view.catalog().fullMembers(row)
               + ", or delete the group");
     }
     RecoverGroup.Builder recovery =

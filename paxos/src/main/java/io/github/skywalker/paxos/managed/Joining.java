@@ -50,6 +50,9 @@ final class Joining {
   /** The oldest format whose nodes know sessions. */
   static final int LEAST_FORMAT = 3;
 
+  /** The oldest format whose nodes know witnesses. */
+  private static final int WITNESS_FORMAT = 4;
+
   private static final int CALLS_IN_FOUNDING_DELAY = 6;
   private static final long MAX_PERIOD_NANOS = 1_000_000_000;
   private static final long MAX_ROUND_NANOS = 2_000_000_000;
@@ -91,6 +94,9 @@ final class Joining {
 
   /** A join address that has not answered in the last round, as an obstacle; null if all have. */
   private volatile @Nullable String unanswered = "it has not asked its join addresses yet";
+
+  /** Whether the last round has met a node whose format is too old for this one. */
+  private volatile boolean hasMetOlder;
 
   private volatile String waitsFor = "it has not asked the join addresses yet";
 
@@ -189,12 +195,19 @@ final class Joining {
       return "its upgrade to format " + LEAST_FORMAT + " is not finalized";
     } else if (knowsCluster) {
       return "it knows of an existing cluster";
+    } else if (hasMetOlder) {
+      return "it is a witness, and a node at a join address lacks format " + WITNESS_FORMAT;
     } else if (!mayFound) {
       return "it may only join an existing cluster (ManagedOptions.mayFound)";
     } else if (clock.nanos() - startedAt < delayNanos) {
       return "it still listens for calls of an existing cluster";
     }
     return unanswered;
+  }
+
+  /** Whether this node is a witness, and another node would take it for a full one. Rule W9. */
+  private boolean isTooOld(NodeCard other) {
+    return self.getWitness() && other.getFormat() < WITNESS_FORMAT;
   }
 
   /** A node with static groups must not choose a format without the other nodes of these groups. */
@@ -290,6 +303,7 @@ final class Joining {
     SortedMap<Integer, NodeCard> empty = new TreeMap<>();
     List<String> obstacles = new ArrayList<>();
     List<Address> silent = new ArrayList<>();
+    List<Address> older = new ArrayList<>();
     CompletableFuture<?>[] visits =
         addresses.stream()
             .map(
@@ -302,6 +316,15 @@ final class Joining {
                                 silent.add(address);
                                 obstacles.add(
                                     address + ": " + Throwables.getRootCause(failure).getMessage());
+                              } else if (isTooOld(card)) {
+                                older.add(address);
+                                obstacles.add(
+                                    address
+                                        + " lacks format "
+                                        + WITNESS_FORMAT
+                                        + ", which a witness needs. Upgrade all nodes, and"
+                                        + " finalize the upgrade");
+                                met(card);
                               } else if (!isValid(card) || !card.getObstacle().isEmpty()) {
                                 obstacles.add(
                                     address
@@ -328,6 +351,11 @@ final class Joining {
             .thenRunAsync(
                 () -> {
                   isAsking = false;
+                  hasMetOlder = !older.isEmpty();
+                  if (obstacles.isEmpty()
+                      && empty.values().stream().allMatch(card -> card.getNode().getWitness())) {
+                    obstacles.add("all of them are witnesses. Add the address of a full node");
+                  }
                   unanswered =
                       silent.isEmpty()
                           ? null
@@ -358,21 +386,27 @@ final class Joining {
     }
   }
 
-  /** The cluster gets the newest format that all founders allow. */
+  /**
+   * The cluster gets the newest format that all founders allow. The witnesses beyond the {@link
+   * WitnessBounds} join it like later nodes.
+   */
   private void found(Collection<NodeCard> founders) {
     String id = HexFormat.of().formatHex(resources.world().freshDataId());
     NodeCard.Builder card =
         NodeCard.newBuilder().setNode(self).setClusterId(id).setFormat(allowedFormat());
-    founders.forEach(
-        founder ->
-            card.addFounders(founder.getNode())
-                .setFormat(Math.min(card.getFormat(), founder.getFormat())));
-    join(card.build());
+    founders.forEach(founder -> card.setFormat(Math.min(card.getFormat(), founder.getFormat())));
+    List<PlacedNode> members = new ArrayList<>(founders.stream().map(NodeCard::getNode).toList());
+    List<PlacedNode> witnesses =
+        new ArrayList<>(members.stream().filter(PlacedNode::getWitness).toList());
+    while (witnesses.size() > WitnessBounds.most(members.size())) {
+      members.remove(witnesses.remove(0));
+    }
+    join(card.addAllFounders(members).build());
   }
 
   private void join(NodeCard card) {
     knowsCluster = true;
-    if (isStoring || isStopped || awaitsUpgrade()) {
+    if (isStoring || isStopped || awaitsUpgrade() || isTooOld(card)) {
       return;
     }
     isStoring = true;

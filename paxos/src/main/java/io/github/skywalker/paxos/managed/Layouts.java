@@ -39,15 +39,16 @@ final class Layouts {
                     .thenComparing(host -> host.member().host())
                     .thenComparing(host -> host.member().port()))
             .toList();
-    List<String> zones =
-        nodes.stream()
-            .filter(host -> host.state() == Layout.State.ACTIVE)
-            .map(Layout.Host::zone)
+    List<Placement.Site> active =
+        state
+            .nodes()
+            .map(node -> Placement.Site.of(node, true, false))
+            .filter(Placement.Site::isActive)
             .toList();
     return new Layout(
         clusterId,
         nodes,
-        state.groups().stream().map(group -> group(view, group, zones)).toList(),
+        state.groups().stream().map(group -> group(view, group, active)).toList(),
         state.isPaused(),
         notes,
         roundTrips);
@@ -82,7 +83,8 @@ final class Layouts {
                 new DiskLoad(disk).isFillingUp()));
   }
 
-  private static Layout.Group group(ClusterView view, CatalogGroup group, List<String> zones) {
+  private static Layout.Group group(
+      ClusterView view, CatalogGroup group, List<Placement.Site> active) {
     List<Layout.Replica> replicas =
         group.getMembersList().stream().map(node -> view.replica(node, group.getId())).toList();
     long chosen = replicas.stream().mapToLong(Layout.Replica::chosenUpTo).max().orElse(0);
@@ -93,7 +95,7 @@ final class Layouts {
         group.getId(),
         group.getName(),
         group.getType(),
-        Placement.wantedReplicas(group, zones),
+        Placement.wantedReplicas(group, active),
         replicas,
         view.leader(group),
         group.hasMove()

@@ -8,6 +8,7 @@ import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupView;
+import io.github.skywalker.paxos.group.WitnessGroup;
 import io.github.skywalker.paxos.runtime.MachineLife;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogCommand;
@@ -32,6 +33,7 @@ import java.util.function.Consumer;
  */
 final class LocalReplicas {
 
+  private final NodeResources resources;
   private final NodeOptions options;
   private final SortedMap<String, GroupType> types;
 
@@ -73,6 +75,7 @@ final class LocalReplicas {
       TypeVersions versions,
       OpenFailures failures,
       Consumer<GroupOptions.Builder> listen) {
+    this.resources = resources;
     this.options = resources.options();
     this.types = options.managed().orElseThrow().groupTypes();
 
@@ -84,7 +87,7 @@ final class LocalReplicas {
     this.versions = versions;
     this.failures = failures;
     this.mover = new Mover(options, view, tasks, catalog);
-    this.former = new FormerReplicas(resources.nodeId(), groups, tasks, catalog);
+    this.former = new FormerReplicas(resources.nodeId(), options.witness(), groups, tasks, catalog);
     this.listen = listen;
     this.unchecked = new TreeSet<>(resources.storage().log().groups());
   }
@@ -242,7 +245,10 @@ final class LocalReplicas {
   }
 
   private GroupType typeOf(CatalogGroup row) throws IOException {
-    GroupType type = types.get(row.getType());
+    GroupType type =
+        options.witness()
+            ? group -> WitnessGroup.configure(group, resources)
+            : types.get(row.getType());
     if (type == null) {
       throw new IOException(
           "this node lacks the type \""

@@ -415,11 +415,12 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
         .propose(GroupKey.of(group), value, how, timeoutOf(group), limitsOf(group), callback);
   }
 
-  /** Returns a running member of a managed group; this node if it is one, or knows none. */
+  /** Returns a running full member of a managed group; this node if it is one, or knows none. */
   public int hostOf(int group) {
     CatalogGroup row = view.catalog().group(group);
     Group own = view.local(group);
-    boolean isMember = own != null && own.view().membership().contains(view.self());
+    boolean isMember =
+        own != null && !own.isWitness() && own.view().membership().contains(view.self());
     int other = row == null || isMember ? 0 : view.otherServer(row, 0, 0);
     return other == 0 ? view.self() : other;
   }

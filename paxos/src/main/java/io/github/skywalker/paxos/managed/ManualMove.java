@@ -13,8 +13,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks and begins the move that an operator has asked for. Deterministic. Rule G19. Thread: apply
- * loop.
+ * Checks and begins the move that an operator has asked for. Deterministic. Rules G19, W6. Thread:
+ * apply loop.
  */
 final class ManualMove {
   private final CatalogState state;
@@ -90,6 +90,10 @@ final class ManualMove {
     if (group.hasMove()) {
       return "another move of it is in progress. Wait for its end";
     }
+    if (!state.allows(
+        group, CatalogMove.newBuilder().setFrom(from).setTo(to).build(), member -> true)) {
+      return "node " + to + " is a witness, and it would have too few full replicas";
+    }
     if (othersInZoneOf(to) > othersInZoneOf(from)) {
       return "the zone \""
           + zoneOf(to)
@@ -119,7 +123,7 @@ final class ManualMove {
     if (group.getFailedList().contains(to)) {
       return "a replica of it has failed on node " + to + ". Look at the health of that node";
     }
-    if (group.hasSize() && !target.hasDisk()) {
+    if (group.hasSize() && DiskLoad.reportOf(target) == null) {
       return "node " + to + " has not reported its free space yet. Repeat the call";
     }
     if (target.getLacksSpace() || !hasRoom()) {
@@ -139,7 +143,8 @@ final class ManualMove {
     DiskLoad source = Objects.requireNonNull(disks.get(from));
     GroupSize size = group.getSize();
     double left = target.shareOf(target.room() - size.getBytes());
-    return target.fits(size)
-        && (!target.fillsUpWith(size) || left >= source.roomShare() - DiskLoad.SAME_ROOM);
+    boolean isSourceAsFull =
+        !state.isWitness(from) && left >= source.roomShare() - DiskLoad.SAME_ROOM;
+    return target.fits(size) && (!target.fillsUpWith(size) || isSourceAsFull);
   }
 }

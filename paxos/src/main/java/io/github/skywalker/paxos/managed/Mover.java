@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out the moves of the groups that this node leads, and reports their memberships to the
- * catalog. Rules G1, G2.
+ * catalog. Rules G1, G2, W7.
  *
  * <p>Thread: management loop.
  */
@@ -101,6 +101,7 @@ final class Mover {
         && membership.version() == row.getVersion()
         && isReady(row, group, now)
         && replica.leads()
+        && view.allows(row, row.getMove())
         && hasMasterEntry(row.getMove(), replica)) {
       Goal goal = goals.get(row.getId());
       if (goal != null && needsSurvey(goal, row.getMove())) {
@@ -127,6 +128,7 @@ final class Mover {
     return goal.move.equals(move)
         && !goal.isExecuted
         && move.getGroup() != Catalog.GROUP
+        && !view.isWitness(move.getTo())
         && view.hasFormat4();
   }
 
@@ -188,7 +190,7 @@ final class Mover {
 
   private void change(CatalogMove move, Group group, Membership membership) {
     boolean leaves = move.getFrom() == view.self() || move.getSecond() == view.self();
-    if (leaves && membership.members().size() > 1) {
+    if (leaves && membership.members().size() > 1 && !isOnlyCandidate(group, membership)) {
       // A hand-over is faster than the election after the removal of a master.
       run(
           group,
@@ -208,11 +210,20 @@ final class Mover {
         done -> group.changeMembership(move.getVersion(), steps, force, done));
   }
 
+  /** Whether a group has witnesses, and no other full member votes. */
+  private boolean isOnlyCandidate(Group group, Membership membership) {
+    List<Integer> members = Members.idsOf(membership);
+    return members.stream().anyMatch(view::isWitness)
+        && members.stream()
+            .filter(node -> node != view.self() && !view.isWitness(node))
+            .noneMatch(node -> view.replica(node, group.id()).isVoting());
+  }
+
   /** Returns 0 if any other member will do. */
   private int successor(CatalogMove move, Membership membership) {
     return Members.idsOf(membership).stream()
         .filter(node -> move.getSecond() != 0 && node != move.getFrom() && node != move.getSecond())
-        .filter(node -> view.replica(node, move.getGroup()).isVoting())
+        .filter(node -> !view.isWitness(node) && view.replica(node, move.getGroup()).isVoting())
         .findFirst()
         .orElse(0);
   }

@@ -117,7 +117,12 @@ final class OpenFailures {
 
   private boolean worksOnMembers(int id) {
     CatalogGroup row = view.catalog().group(id);
-    return row != null && peers.count(id, row.getMembersList()).working() > 0;
+    return row != null && count(row).working() > 0;
+  }
+
+  /** A witness opens a group without its type, and so tells nothing about the type. */
+  private PeerReplicas.Count count(CatalogGroup row) {
+    return peers.count(row.getId(), view.catalog().fullMembers(row));
   }
 
   /** Whether this node is a member of a group of a type, and runs the machines of that group. */
@@ -141,7 +146,7 @@ final class OpenFailures {
     if (row == null || view.local(id) != null) {
       return null;
     }
-    PeerReplicas.Count others = peers.count(id, row.getMembersList());
+    PeerReplicas.Count others = count(row);
     if (!row.getMembersList().contains(view.self())) {
       return failsRepeatedly(row.getType()) && others.working() > 0
           ? new Unopened(id, reason, false, true)
@@ -172,8 +177,10 @@ final class OpenFailures {
         .anyMatch(
             row -> {
               long others =
-                  row.getMembersList().stream().filter(node -> node != view.self()).count();
-              return peers.count(row.getId(), row.getMembersList()).broken() < others;
+                  view.catalog().fullMembers(row).stream()
+                      .filter(node -> node != view.self())
+                      .count();
+              return count(row).broken() < others;
             });
   }
 }

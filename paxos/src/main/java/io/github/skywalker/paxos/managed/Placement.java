@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides where replicas belong: in different zones first, then as {@link Balance} finds best. A
- * pure function of the nodes and the groups. Rules G4, G13, G17, N6.
+ * pure function of the nodes and the groups. Rules G4, G13, G17, N6, W6, W7.
  */
 final class Placement implements Balance.Moves {
 
@@ -43,11 +43,12 @@ final class Placement implements Balance.Moves {
       int successor,
       boolean isActive,
       boolean hasSpace,
-      @Nullable DiskUse disk) {
+      @Nullable DiskUse disk,
+      boolean isWitness) {
 
-    /** Creates a node with a working disk, which leaves only if it is drained or lost. */
+    /** Creates a full node with a working disk, which leaves only if it is drained or lost. */
     Site(int id, String zone, boolean isUp, boolean isLeaving, int successor) {
-      this(id, zone, isUp, isLeaving, successor, !isLeaving, true, null);
+      this(id, zone, isUp, isLeaving, successor, !isLeaving, true, null, false);
     }
 
     static Site of(CatalogNode node, boolean isUp, boolean isLeaving) {
@@ -59,11 +60,12 @@ final class Placement implements Balance.Moves {
           node.getSuccessor(),
           node.getState() == CatalogNode.State.ACTIVE,
           !node.getLacksSpace(),
-          node.hasDisk() ? node.getDisk() : null);
+          DiskLoad.reportOf(node),
+          node.getWitness());
     }
 
     Site withoutSpace() {
-      return new Site(id, zone, isUp, isLeaving, successor, isActive, false, disk);
+      return new Site(id, zone, isUp, isLeaving, successor, isActive, false, disk, isWitness);
     }
 
     /** Returns a value that is equal for all reports of the disk. */
@@ -76,7 +78,8 @@ final class Placement implements Balance.Moves {
           successor,
           isActive,
           hasSpace,
-          disk == null ? null : DiskUse.getDefaultInstance());
+          disk == null ? null : DiskUse.getDefaultInstance(),
+          isWitness);
     }
 
     boolean takesReplicas() {
@@ -152,7 +155,11 @@ final class Placement implements Balance.Moves {
     this.maxMovesPerNode = maxMovesPerNode;
   }
 
-  /** Returns the founding members of a new group, in the order of their ids. */
+  /**
+   * Returns the founding members of a new group, in the order of their ids.
+   *
+   * @param replicas at most {@link WitnessBounds#largestGroup}
+   */
   static List<Integer> ofNewGroup(
       int group, int replicas, List<Site> sites, IntUnaryOperator load) {
     List<Site> free = new ArrayList<>(sites);
@@ -161,10 +168,14 @@ final class Placement implements Balance.Moves {
         Comparator.<Site, Boolean>comparing(site -> !site.isUp || !site.hasSpace)
             .thenComparingLong(
                 site -> chosen.stream().filter(other -> other.zone.equals(site.zone)).count())
+            .thenComparing(Site::isWitness)
             .thenComparing(site -> new DiskLoad(site.disk).isFillingUp())
             .thenComparingInt(site -> load.applyAsInt(site.id))
             .thenComparingInt(site -> scatter(group, site.id));
     while (chosen.size() < replicas) {
+      if (chosen.stream().filter(Site::isWitness).count() == WitnessBounds.most(replicas)) {
+        free.removeIf(Site::isWitness);
+      }
       Site best = Collections.min(free, better);
       free.remove(best);
       chosen.add(best);
@@ -183,11 +194,11 @@ final class Placement implements Balance.Moves {
   /**
    * Returns the number of members that a group should have.
    *
-   * @param zones the zone of each node that is neither drained nor lost
+   * @param active the nodes that are neither drained nor lost
    */
-  static int wantedReplicas(CatalogGroup group, List<String> zones) {
+  static int wantedReplicas(CatalogGroup group, List<Site> active) {
     return group.getId() == Catalog.GROUP
-        ? CatalogSize.wanted(group.getMembersCount(), zones)
+        ? CatalogSize.wanted(group.getMembersCount(), active)
         : group.getReplicas();
   }
 
@@ -215,9 +226,9 @@ final class Placement implements Balance.Moves {
     idle.sort(
         Comparator.<Spread>comparingInt(spread -> setbacks.timeoutsOf(spread.group.getId()))
             .thenComparingInt(spread -> -spread.silent.size()));
-    List<String> zones = sites.stream().filter(Site::isActive).map(Site::zone).toList();
+    List<Site> active = sites.stream().filter(Site::isActive).toList();
     for (Spread spread : idle) {
-      boolean isSettled = !placement.repair(spread, wantedReplicas(spread.group, zones));
+      boolean isSettled = !placement.repair(spread, wantedReplicas(spread.group, active));
       if (isSettled && !spread.isCatalog()) {
         spread.members.stream()
             .filter(member -> spread.silent.stream().allMatch(member::equals))
@@ -301,7 +312,7 @@ final class Placement implements Balance.Moves {
       if (spread.isCatalog()) {
         shrinkCatalog(spread, wanted);
       } else {
-        move(spread, mostDispensable(spread), null);
+        removeOne(spread);
       }
       return true;
     }
@@ -310,15 +321,22 @@ final class Placement implements Balance.Moves {
             spread.members,
             Comparator.comparing(spread::leaves).thenComparing(dispensable(spread)));
     if (!spread.leaves(worst) && spread.members.size() == wanted) {
-      return spreadOverZones(spread, worst) || enterPreferredZone(spread, worst);
+      return spreadOverZones(spread, worst)
+          || enterPreferredZone(spread, worst)
+          || moveWitness(spread);
     }
-    Spot target = target(spread, worst);
+    Spot target =
+        spread.leaves(worst)
+            ? target(spread, worst)
+            : target(spread, worst, spot -> spread.allows(List.of(), List.of(spot)));
     if (target != null && spread.leaves(worst)) {
       move(spread, worst, target);
     } else if (target != null && spread.isCatalog()) {
       growCatalog(spread, wanted, target);
     } else if (target != null) {
       move(spread, null, target);
+    } else {
+      var unused = moveWitness(spread);
     }
     return true;
   }
@@ -328,14 +346,70 @@ final class Placement implements Balance.Moves {
     return Comparator.<Spot, Boolean>comparing(spread.silent::contains)
         .thenComparing(spread::leaves)
         .thenComparingInt(member -> spread.in(member.site.zone))
+        .thenComparing(member -> member.site.isWitness)
         .thenComparing(member -> !spread.prefers(member))
         .thenComparing(member -> member.disk.isFillingUp())
         .thenComparingLong(member -> member.disk.savingOf(spread.size()))
         .thenComparingInt(member -> member.load);
   }
 
-  private static Spot mostDispensable(Spread spread) {
-    return Collections.max(spread.members, dispensable(spread));
+  private static Stream<Spot> mostDispensableFirst(Spread spread) {
+    return spread.members.stream().sorted(dispensable(spread).reversed());
+  }
+
+  /** If no member may go, one that leaves is replaced first. */
+  private void removeOne(Spread spread) {
+    mostDispensableFirst(spread)
+        .filter(member -> spread.allows(List.of(member), List.of()))
+        .findFirst()
+        .ifPresentOrElse(
+            member -> move(spread, member, null), () -> repair(spread, spread.members.size()));
+  }
+
+  /** Returns the two most dispensable members that may go together; empty if there are none. */
+  private static List<Spot> dispensablePair(Spread spread) {
+    return mostDispensableFirst(spread)
+        .flatMap(
+            first ->
+                mostDispensableFirst(
+                        spread.with(spread.members.stream().filter(other -> !other.equals(first))))
+                    .map(second -> List.of(first, second)))
+        .filter(pair -> spread.allows(pair, List.of()))
+        .findFirst()
+        .orElse(List.of());
+  }
+
+  /**
+   * Plans the move of a witness that leaves, has a better zone, or can give its place to a full
+   * node. Returns whether there is one.
+   */
+  private boolean moveWitness(Spread spread) {
+    for (Spot witness : spread.witnesses()) {
+      Spot target = spread.leaves(witness) ? target(spread, witness) : fullTarget(spread, witness);
+      if (target != null) {
+        move(spread, witness, target);
+        return true;
+      } else if (spreadOverZones(spread, witness)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns a full node that serves a group as well as one of its witnesses; null if none does. */
+  private @Nullable Spot fullTarget(Spread spread, Spot witness) {
+    if (spread.witnesses().size() > WitnessBounds.most(spread.members.size())) {
+      return target(spread, witness, spot -> !spot.site.isWitness);
+    }
+    return spread.group.hasPin()
+        ? null
+        : target(
+            spread,
+            witness,
+            spot ->
+                !spot.site.isWitness
+                    && spread.keepsZones(witness, spot)
+                    && spot.disk.hasAmpleRoomFor(spread.size()));
   }
 
   /** Plans the move of a member to a zone with fewer members. Returns whether there is one. */
@@ -358,7 +432,7 @@ final class Placement implements Balance.Moves {
         || !spread.silent.isEmpty()) {
       return false;
     }
-    Spot target = target(spread, member);
+    Spot target = target(spread, member, spot -> !spot.site.isWitness);
     if (target == null || !spread.prefers(target) || !target.disk.hasAmpleRoomFor(spread.size())) {
       return false;
     }
@@ -373,7 +447,7 @@ final class Placement implements Balance.Moves {
       return;
     }
     Spread larger = spread.with(Stream.concat(spread.members.stream(), Stream.of(first)));
-    Spot second = target(larger, first);
+    Spot second = target(larger, first, spot -> larger.allows(List.of(), List.of(spot)));
     if (second != null
         && (!spread.survivesAnyZone()
             || larger
@@ -388,15 +462,20 @@ final class Placement implements Balance.Moves {
         .anyMatch(member -> !member.site.isActive && member.site.isUp && member.held > 0)) {
       return; // The drain may never end, and the node then stays in the cluster.
     }
-    Spot first = mostDispensable(spread);
     if (spread.members.size() - wanted == 1 || spread.members.size() % 2 == 0) {
-      move(spread, first, null);
+      removeOne(spread);
       return;
     }
-    Spread smaller = spread.with(spread.members.stream().filter(member -> !member.equals(first)));
-    Spot second = mostDispensable(smaller);
-    boolean isForZones =
-        spots.values().stream().filter(spot -> spot.site.isActive).count() >= spread.members.size();
+    List<Spot> pair = dispensablePair(spread);
+    if (pair.isEmpty()) {
+      var unused = repair(spread, spread.members.size());
+      return;
+    }
+    Spot first = pair.get(0);
+    Spot second = pair.get(1);
+    List<Site> active =
+        spots.values().stream().map(spot -> spot.site).filter(Site::isActive).toList();
+    boolean isForZones = WitnessBounds.largestGroup(active) >= spread.members.size();
     if (!isForZones) {
       move(spread, first, null, second.site.id);
     } else if (spread.members.stream().anyMatch(spread::leaves)) {
@@ -408,13 +487,19 @@ final class Placement implements Balance.Moves {
     }
   }
 
+  /** Returns the best node for the place of a member; null if there is none. */
   private @Nullable Spot target(Spread spread, Spot replaced) {
+    return target(spread, replaced, spot -> spread.allows(List.of(replaced), List.of(spot)));
+  }
+
+  private @Nullable Spot target(Spread spread, Spot replaced, Predicate<Spot> isSuitable) {
     GroupSize size = spread.size();
     Spot successor = spots.get(replaced.site.successor);
     if (successor != null
         && !successor.site.isLeaving
         && successor.site.hasSpace
         && mayGet(successor, spread)
+        && isSuitable.test(successor)
         && (successor.site.disk == null || successor.disk.fits(size))) {
       return successor.site.isUp && successor.disk.fits(size) ? successor : null;
     }
@@ -427,12 +512,13 @@ final class Placement implements Balance.Moves {
     List<Spot> candidates =
         spots.values().stream()
             .filter(spot -> spot.site.takesReplicas() || spot.lacksOnlyRoom())
-            .filter(spot -> mayGet(spot, spread))
+            .filter(spot -> mayGet(spot, spread) && isSuitable.test(spot))
             .toList();
     return candidates.stream()
         .filter(spot -> spot.site.hasSpace && spot.disk.fits(size))
         .min(
             safer
+                .thenComparing(spot -> spot.site.isWitness)
                 .thenComparing(spot -> !spot.disk.hasAmpleRoomFor(size))
                 .thenComparing(spot -> !spread.needsForMaster(spot))
                 .thenComparingLong(spot -> spot.disk.costOf(size))

@@ -152,6 +152,7 @@ final class Planner {
               || timeouts.isOverdue(group.getMove())
               || hasLostTarget(group, targets)
               || versions.isTooOld(group.getMove().getTo(), group)
+              || !view.allows(group, group.getMove())
               || !view.hasMajority(group))) {
         plan.addCancelled(group.getMove());
       }

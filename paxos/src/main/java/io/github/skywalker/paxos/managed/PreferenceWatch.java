@@ -64,7 +64,7 @@ final class PreferenceWatch {
     Map<String, Set<Integer>> zones =
         state
             .nodes()
-            .filter(node -> !node.getZone().isEmpty())
+            .filter(node -> !node.getZone().isEmpty() && !node.getWitness())
             .collect(
                 Collectors.groupingBy(
                     CatalogNode::getZone,

@@ -101,7 +101,10 @@ final class RequestServer {
 
   private GroupReply runningNodes(GroupRequest request) {
     GroupReply.Builder reply = Replies.to(request, GroupReply.Kind.RUNNING_NODES);
-    view.runningNodes().limit(MAX_NAMED_NODES).forEach(node -> reply.addNodes(node.getMember()));
+    view.runningNodes()
+        .filter(node -> !node.getWitness())
+        .limit(MAX_NAMED_NODES)
+        .forEach(node -> reply.addNodes(node.getMember()));
     return reply.build();
   }
 

@@ -30,8 +30,8 @@ final class Sightings {
   /** Adds the answers to one question, by the nodes that gave them. */
   Sightings add(Map<Integer, SurveyAnswer> answers) {
     answers.forEach(
-        (witness, answer) -> {
-          IntPredicate counts = node -> node == witness || !answers.containsKey(node);
+        (sender, answer) -> {
+          IntPredicate counts = node -> node == sender || !answers.containsKey(node);
           for (SurveyAnswer.RunningNode node : answer.getNodesList()) {
             if (counts.test(node.getNode())) {
               running.merge(node.getNode(), node.getCatalogUpTo(), Math::max);

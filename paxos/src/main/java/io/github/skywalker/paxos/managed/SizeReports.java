@@ -11,6 +11,7 @@ import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.DiskUse;
 import io.github.skywalker.proto.GroupSize;
 import io.github.skywalker.proto.SizeReport;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,7 +76,7 @@ final class SizeReports {
   private SizeReport collect(CatalogState state, DiskUse disk) {
     SizeReport.Builder report = SizeReport.newBuilder().setNode(view.self());
     long held = 0;
-    for (int id : groups.present()) {
+    for (int id : view.isWitness(view.self()) ? Set.<Integer>of() : groups.present()) {
       CatalogGroup row = state.group(id);
       if (row == null || id == Catalog.GROUP || row.getMove().getTo() == view.self()) {
         continue;

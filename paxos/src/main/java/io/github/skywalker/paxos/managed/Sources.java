@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Chooses the replicas that backups and recoveries read. Thread: any. */
+/** Chooses the replicas that backups and recoveries read. Rule W8. Thread: any. */
 final class Sources {
 
   private final ClusterView view;
@@ -39,9 +39,10 @@ final class Sources {
               Status.UNAVAILABLE, "no majority of its members " + row.getMembersList() + " votes"));
     }
     int leader = view.leader(row);
+    List<Integer> members = view.catalog().fullMembers(row);
     return checkpoint(
         group,
-        row.getMembersList().stream()
+        members.stream()
             .sorted(
                 Comparator.<Integer, Boolean>comparing(
                         node -> !view.replica(node, group).isVoting())
@@ -50,9 +51,7 @@ final class Sources {
             .limit(
                 Math.max(
                     1,
-                    row.getMembersList().stream()
-                        .filter(node -> view.replica(node, group).isVoting())
-                        .count()))
+                    members.stream().filter(node -> view.replica(node, group).isVoting()).count()))
             .toList());
   }
 
@@ -75,7 +74,7 @@ final class Sources {
    * it recovers. Its node is 0 if there is none. The last change of the members may not have
    * reached the catalog, so all nodes count.
    *
-   * @param running the state of the group on each running node
+   * @param running the state of the group on each running node that is not a witness
    */
   static KeptReplica newest(CatalogGroup row, List<Layout.Replica> running) {
     Set<Integer> up = running.stream().map(Layout.Replica::nodeId).collect(Collectors.toSet());

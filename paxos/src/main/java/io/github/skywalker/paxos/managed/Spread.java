@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.managed;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.GroupSize;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -43,9 +44,22 @@ final class Spread {
         (node, id) -> silent.stream().noneMatch(each -> each.site.id() == node));
   }
 
+  List<Spot> witnesses() {
+    return members.stream().filter(member -> member.site.isWitness()).toList();
+  }
+
+  /** Whether a change of the members keeps the {@link WitnessBounds}. */
+  boolean allows(List<Spot> removed, List<Spot> added) {
+    List<Spot> after = new ArrayList<>(members);
+    after.removeAll(removed);
+    after.addAll(added);
+    return WitnessBounds.allow(
+        members, after, spot -> spot.site.isWitness(), spot -> !silent.contains(spot));
+  }
+
   boolean survivesAnyZone() {
     return CatalogSize.allowsLossOfAnyZone(
-        members.stream().map(member -> member.site.zone()).toList(), members.size());
+        members.stream().map(member -> member.site).toList(), members.size());
   }
 
   /** The number of members in a zone that do not leave. */
@@ -58,7 +72,9 @@ final class Spread {
   }
 
   boolean prefers(Spot spot) {
-    return !group.getPreferredZone().isEmpty() && group.getPreferredZone().equals(spot.site.zone());
+    return !spot.site.isWitness()
+        && !group.getPreferredZone().isEmpty()
+        && group.getPreferredZone().equals(spot.site.zone());
   }
 
   /** Whether a node would become the only member in the preferred zone. Rule N6. */

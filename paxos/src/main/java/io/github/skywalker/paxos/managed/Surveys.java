@@ -98,7 +98,7 @@ final class Surveys {
     if (isStopped || catalog == null) {
       return CompletableFuture.failedFuture(closing());
     }
-    List<Integer> witnesses = Members.idsOf(catalog.view().membership());
+    List<Integer> members = Members.idsOf(catalog.view().membership());
     Round round =
         new Round(
             Survey.newBuilder()
@@ -106,12 +106,12 @@ final class Surveys {
                 .addAllGroups(Lists.transform(rows, CatalogGroup::getId))
                 .setCatalogUpTo(view.catalogUpTo())
                 .build());
-    round.pending.addAll(witnesses);
+    round.pending.addAll(members);
     rows.forEach(row -> round.pending.addAll(row.getMembersList()));
     round.pending.removeIf(node -> node == view.self() || !view.isUp(node) || isOlder.test(node));
     rounds.put(lastId, round);
     repeat(round, clock.nanos() + leaseNanos);
-    return round.done.thenApply(answers -> requireMajority(answers, witnesses));
+    return round.done.thenApply(answers -> requireMajority(answers, members));
   }
 
   private void repeat(Round round, long deadline) {
@@ -134,12 +134,12 @@ final class Surveys {
   }
 
   private Map<Integer, SurveyAnswer> requireMajority(
-      Map<Integer, SurveyAnswer> answers, List<Integer> witnesses) {
+      Map<Integer, SurveyAnswer> answers, List<Integer> members) {
     List<Integer> silent =
-        witnesses.stream()
+        members.stream()
             .filter(node -> !answers.containsKey(node) && !(view.isUp(node) && isOlder.test(node)))
             .toList();
-    if (2 * silent.size() >= witnesses.size()) {
+    if (2 * silent.size() >= members.size()) {
       throw new NodeException(
           Status.UNAVAILABLE,
           "node "

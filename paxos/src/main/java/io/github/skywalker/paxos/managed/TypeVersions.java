@@ -112,7 +112,7 @@ final class TypeVersions {
 
   /** Whether a node is known to be too old for a group. Thread: any, for this node. */
   boolean isTooOld(int node, CatalogGroup row) {
-    if (!areUsed()) {
+    if (!areUsed() || view.isWitness(node)) {
       return false;
     }
     Map<Integer, Integer> known =

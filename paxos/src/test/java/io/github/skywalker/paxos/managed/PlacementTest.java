@@ -6,13 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
+import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.proto.GroupSize;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,16 +35,33 @@ final class PlacementTest {
   /** The number of members after each move. */
   private final List<Integer> sizes = new ArrayList<>();
 
-  /** Adds nodes with the next ids, one in each of the zones that the letters name. */
+  /**
+   * Adds nodes with the next ids, one in each of the zones that the letters name. A capital letter
+   * adds a witness.
+   */
   private void addNodes(String zones) {
     for (int i = 0; i < zones.length(); i++) {
       int id = sites.size() + 1;
-      sites.put(id, new Placement.Site(id, zones.substring(i, i + 1), true, false, 0));
+      char letter = zones.charAt(i);
+      CatalogNode.Builder node =
+          CatalogNode.newBuilder()
+              .setZone(String.valueOf(Character.toLowerCase(letter)))
+              .setWitness(Character.isUpperCase(letter));
+      node.getMemberBuilder().setNode(id);
+      sites.put(id, Placement.Site.of(node.build(), true, false));
     }
   }
 
   private void lose(int node, int successor) {
-    sites.put(node, new Placement.Site(node, sites.get(node).zone(), false, true, successor));
+    leave(node, false, successor, false);
+  }
+
+  private void leave(int node, boolean isUp, int successor, boolean isActive) {
+    Placement.Site site = sites.get(node);
+    sites.put(
+        node,
+        new Placement.Site(
+            node, site.zone(), isUp, true, successor, isActive, true, null, site.isWitness()));
   }
 
   private void addGroups(int count, int replicas) {
@@ -70,12 +91,11 @@ final class PlacementTest {
 
   /** Lets a node be down for longer than the delay of its replacement. */
   private void stayDown(int node) {
-    sites.put(
-        node, new Placement.Site(node, sites.get(node).zone(), false, true, 0, true, true, null));
+    leave(node, false, 0, true);
   }
 
   private void drain(int node) {
-    sites.put(node, new Placement.Site(node, sites.get(node).zone(), true, true, 0));
+    leave(node, true, 0, false);
   }
 
   private int load(int node) {
@@ -153,6 +173,9 @@ final class PlacementTest {
                   : members.add(move.getSecond()));
         }
         sizes.add(members.size());
+        long full = members.stream().filter(node -> !sites.get(node).isWitness()).count();
+        assertTrue(
+            full == members.size() || (full >= 2 && 2 * full >= members.size()), members::toString);
         groups.compute(
             move.getGroup(),
             (id, group) -> group.toBuilder().clearMembers().addAllMembers(members).build());
@@ -255,12 +278,21 @@ final class PlacementTest {
     "7, abcdefg, 7",
     "4, abcd, 3",
     "1, ab, 2",
-    "3, a, 1"
+    "3, a, 1",
+    "3, abC, 3",
+    "3, abCab, 5",
+    "3, aaabC, 3",
+    "3, abCDE, 3",
+    "3, abcDE, 5",
+    "3, aaaBCDE, 5",
+    "3, aabCDE, 5",
+    "3, aaaabC, 3",
+    "1, aBC, 1"
   })
   void theCatalogHasAnOddSizeThatSurvivesAnyZoneIfThereIsOne(
       int members, String zones, int wanted) {
-    assertEquals(
-        wanted, CatalogSize.wanted(members, zones.chars().mapToObj(Character::toString).toList()));
+    addNodes(zones);
+    assertEquals(wanted, CatalogSize.wanted(members, List.copyOf(sites.values())));
   }
 
   @ParameterizedTest
@@ -320,5 +352,137 @@ final class PlacementTest {
     assertEquals(0, load(3));
     addGroups(1, 4);
     assertEquals(1, load(3));
+  }
+
+  /* Witnesses. */
+
+  private static final int GROUP = Catalog.GROUP + 1;
+
+  /** Returns the letters of the members of a group, as for {@link #addNodes}. */
+  private String letters(int group) {
+    return members(group).stream()
+        .map(sites::get)
+        .map(site -> site.isWitness() ? site.zone().toUpperCase(Locale.ROOT) : site.zone())
+        .sorted()
+        .collect(Collectors.joining());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "aC, 1, a",
+    "aaC, 2, aa",
+    "aaC, 3, Caa",
+    "abCabC, 3, Cab",
+    "abCabC, 5, Caabb",
+    "abcD, 3, abc",
+    "abcC, 3, abc",
+    "aaaCC, 3, Caa",
+    "aaaCC, 5, CCaaa"
+  })
+  void aNewOrGrowingGroupUsesWitnessesOnlyForZonesOrMissingNodes(
+      String nodes, int replicas, String expected) {
+    addNodes(nodes);
+    addGroups(1, replicas);
+    assertEquals(expected, letters(GROUP));
+    assertEquals(0, settle());
+
+    setGroup(GROUP, replicas, 1);
+    settle();
+    assertEquals(expected, letters(GROUP));
+  }
+
+  @Test
+  void groupsTakeAWitnessInANewZoneAndGiveItUpForAFullNode() {
+    addNodes("abab");
+    addGroups(8, 3);
+    addNodes("C");
+    settle();
+    assertEquals(List.of(4, 4, 4, 4, 8), loads());
+    addNodes("C");
+    assertEquals(4, settle());
+    addNodes("c");
+    settle();
+    assertEquals(List.of(4, 4, 4, 4, 0, 0, 8), loads());
+  }
+
+  @Test
+  void aLostFullReplicaWaitsForAFullNode() {
+    addNodes("abCD");
+    setGroup(GROUP, 3, 1, 2, 3);
+    setGroup(Catalog.GROUP, 0, 1, 2, 3);
+    stayDown(2);
+    assertEquals(0, settle());
+    addNodes("a");
+    settle();
+    assertEquals("Caa", letters(GROUP));
+  }
+
+  @Test
+  void aWitnessAtTheAddressOfALostFullNodeDoesNotGetItsReplica() {
+    addNodes("abCBa");
+    setGroup(GROUP, 3, 1, 2, 3);
+    lose(2, 4);
+    settle();
+    assertEquals(Set.of(1, 3, 5), members(GROUP));
+  }
+
+  @Test
+  void noCopyIsGivenUpWhileOnlyOneFullReplicaWorks() {
+    addNodes("aabCC");
+    setGroup(GROUP, 3, 1, 2, 3);
+    setGroup(GROUP + 1, 3, 1, 3, 4);
+    setGroup(GROUP + 2, 2, 1, 3, 4);
+    sites.put(3, new Placement.Site(3, "b", false, false, 0));
+    drain(4);
+    sites.put(2, sites.get(2).withoutSpace());
+    assertEquals(0, settle());
+
+    sites.put(3, new Placement.Site(3, "b", true, false, 0));
+    settle();
+    assertEquals(
+        List.of("Cab", "Cab", "ab"),
+        List.of(letters(GROUP), letters(GROUP + 1), letters(GROUP + 2)));
+  }
+
+  @Test
+  void aGroupShrinksToFullReplicas() {
+    addNodes("aaaCD");
+    setGroup(GROUP, 1, 1, 2, 3, 4, 5);
+    settle();
+    assertEquals("a", letters(GROUP));
+  }
+
+  @Test
+  void theCatalogLosesItsWitnessWithItsSecondFullNodeAndGainsBothAtOnce() {
+    addNodes("abC");
+    setGroup(Catalog.GROUP, 0, 1, 2, 3);
+    lose(2, 0);
+    settle();
+    addNodes("b");
+    settle();
+    assertEquals(List.of(1, 3), sizes);
+    assertEquals("Cab", letters(Catalog.GROUP));
+  }
+
+  @Test
+  void aConvertedGroupWithTooManyWitnessesGetsAFullReplicaInAnyZone() {
+    addNodes("aBCa");
+    setGroup(GROUP, 3, 1, 2, 3);
+    assertEquals(1, settle());
+    assertTrue(members(GROUP).contains(4));
+  }
+
+  @Test
+  void aWitnessTakesAGroupThatIsLargerThanItsDisk() {
+    addNodes("aab");
+    CatalogNode.Builder witness = CatalogNode.newBuilder().setZone("c").setWitness(true);
+    witness.getMemberBuilder().setNode(4);
+    witness.getDiskBuilder().setCapacityBytes(1 << 30).setFreeBytes(1 << 30);
+    sites.put(4, Placement.Site.of(witness.build(), true, false));
+    setGroup(GROUP, 3, 1, 2, 3);
+    GroupSize size = GroupSize.newBuilder().setBytes(1L << 40).setPeakBytes(1L << 41).build();
+    groups.compute(GROUP, (id, group) -> group.toBuilder().setSize(size).build());
+    settle();
+    assertEquals("Cab", letters(GROUP));
   }
 }
