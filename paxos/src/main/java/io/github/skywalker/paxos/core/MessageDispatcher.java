@@ -313,6 +313,17 @@ final class MessageDispatcher implements Message.Handler {
       acceptor.confirm(from, asked); // A member reads: Rule R6.
     } else if (isOwnedBy(from, asked.ballot(), now) && !acceptor.confirm(from, asked)) {
       rejectIfBelowPromise(from, asked.ballot());
+      askForAcceptIfWitness(from, asked.ballot());
+    }
+  }
+
+  /**
+   * A member that has missed an election contends, and so gets an Accept (Rule A7). A witness sends
+   * the leader a canvass for that purpose alone. Rule W2.
+   */
+  private void askForAcceptIfWitness(int leader, Ballot ballot) {
+    if (learner.isWitness(self) && !acceptor.isSuspended() && ballot.above(acceptor.promised())) {
+      out.send(leader, new Message.Canvass(electionTimer.next(), instances.chosenUpTo() + 1));
     }
   }
 
