@@ -304,6 +304,9 @@ public interface ClusterControl {
    * which the node is a member keeps a majority of other members that are connected to the node,
    * have opened the group, vote in it, have caught up, and are not closing.
    *
+   * <p>If a group has a witness, a full member also needs another full member whose machines run,
+   * and that has learned all its values. The call waits up to 2 s for that member to report them.
+   *
    * <p>The answer reserves nothing: stop one node at a time. A member that has failed without
    * closing its connections counts for up to one more lease.
    *

@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 /**
  * Whether a node can be stopped now without stopping a group. See {@link ClusterControl#checkStop}.
  *
- * @param obstacles the groups that would be left without a majority, with the reasons
+ * @param obstacles the groups that would be left without a majority or without their state, with the reasons
  */
 public record StopCheck(List<Health.Problem> obstacles) {
 
@@ -15,7 +15,7 @@ public record StopCheck(List<Health.Problem> obstacles) {
     obstacles = List.copyOf(obstacles);
   }
 
-  /** Whether all groups of the node keep a majority without it. */
+  /** Whether all groups of the node can continue without it. */
   public boolean isSafe() {
     return obstacles.isEmpty();
   }

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.backup;
 
+import java.util.Optional;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Node;
@@ -37,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * groups, the backup pauses all messages while it takes newer checkpoints.
  *
  * <p>All state machines must support checkpoints. The node may be a master, another member or a
- * follower; a follower disturbs the cluster least.
+ * follower; a follower disturbs the cluster least. In a static cluster, it must not be a witness.
  *
  * <pre>{@code
  * BackupManifest content = ClusterBackup.of(node).writeTo(Path.of("/backups/monday"));
@@ -144,6 +145,17 @@ public final class ClusterBackup {
     } catch (NodeException isStatic) {
       return false;
     }
+  }
+
+  /**
+   * Returns why a node cannot be the source of a backup; empty if it can. A witness has no state of
+   * static groups. In a managed cluster, it reads the groups from their full replicas.
+   */
+  public static Optional<String> whyNoSource(Node node) {
+    int id = node.self().nodeId();
+    return node.control().isWitness(id) && !isManaged(node)
+        ? Optional.of("Node " + id + " is a witness, which has no state. Back up a full node.")
+        : Optional.empty();
   }
 
   /**

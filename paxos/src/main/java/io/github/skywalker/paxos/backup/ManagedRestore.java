@@ -70,8 +70,14 @@ public final class ManagedRestore {
    *
    * @param address its {@code ManagedOptions.address}
    * @param zone its {@code ManagedOptions.zone}
+   * @param isWitness its {@code NodeOptions.witness}; a witness gets no state of machines
    */
-  public record Host(Address address, String zone) {
+  public record Host(Address address, String zone, boolean isWitness) {
+
+    /** Creates a full node. */
+    public Host(Address address, String zone) {
+      this(address, zone, false);
+    }
 
     /**
      * Checks the zone.
@@ -90,6 +96,11 @@ public final class ManagedRestore {
     public static Host parse(String text) {
       String[] parts = text.split("=", 2);
       return new Host(Address.parse(parts[0]), parts.length == 1 ? "default" : parts[1].strip());
+    }
+
+    /** Returns a witness with this address and zone. */
+    public Host asWitness() {
+      return new Host(address, zone, true);
     }
   }
 
@@ -112,7 +123,7 @@ public final class ManagedRestore {
     String input =
         random
             + manifest.id()
-            + hosts.stream().map(host -> host.address() + "=" + host.zone()).toList();
+            + hosts.stream().map(host -> host.address() + "=" + host.zone() + (host.isWitness() ? " witness" : "")).toList();
     this.clusterId =
         random + CatalogImages.clusterId(input.getBytes(UTF_8)).substring(RANDOM_DIGITS);
     List<PlacedNode> placed = new ArrayList<>();
@@ -123,7 +134,7 @@ public final class ManagedRestore {
         throw new IllegalArgumentException("The list of nodes names " + host.address() + " twice");
       }
       placed.add(
-          PlacedNode.newBuilder().setMember(MessageCodec.write(node)).setZone(host.zone()).build());
+          PlacedNode.newBuilder().setMember(MessageCodec.write(node)).setZone(host.zone()).setWitness(host.isWitness()).build());
     }
     CatalogImage former = reader.catalog();
     List<Integer> saved = manifest.groups().stream().map(BackupManifest.Group::id).toList();
@@ -153,7 +164,7 @@ public final class ManagedRestore {
    *
    * @param backup the directory of the backup; the files of the other groups may be missing
    * @param nodes all nodes of the new cluster, in any order
-   * @throws IllegalArgumentException if there is no node, if there are too many, or if an address
+   * @throws IllegalArgumentException if there is no full node, if there are too many, or if an address
    *     is repeated
    * @throws IOException if the directory is no backup of a managed cluster, or is damaged
    */
@@ -177,7 +188,7 @@ public final class ManagedRestore {
           "The cluster id "
               + clusterId
               + " is not that of a restore of this backup onto these nodes. Use the same backup,"
-              + " nodes and zones as for the first node, and the id that it got");
+              + " nodes, zones and roles as for the first node, and the id that it got");
     }
     return restore;
   }
@@ -241,6 +252,11 @@ public final class ManagedRestore {
   public ManagedRestore onProgress(Consumer<BackupProgress> receiver) {
     this.progress = receiver;
     return this;
+  }
+
+  /** Returns whether the node at an address is a witness. */
+  public boolean isWitness(Address node) {
+    return hosts.stream().anyMatch(host -> host.isWitness() && host.address().equals(node));
   }
 
   private Member nodeAt(Address address) {
@@ -319,7 +335,7 @@ public final class ManagedRestore {
               .setReplacement(CatalogImages.replacement(clusterId, catalog))
               .build();
       NodeDirectory.writeCluster(target.disk(), target.path(), card.toByteArray());
-      new NodeWriter(saved, clusterName, List.copyOf(byId.values()), founders, target, progress)
+      new NodeWriter(saved, isWitness(address), clusterName, List.copyOf(byId.values()), founders, target, progress)
           .write(self.nodeId());
       target.complete();
     }

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.backup;
 
+import java.util.Optional;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Node;
 import java.io.IOException;
@@ -42,7 +43,11 @@ final class NodeSource implements BackupSource {
   }
 
   @Override
-  public SortedSet<Integer> groups() {
+  public SortedSet<Integer> groups() throws IOException {
+    Optional<String> refusal = ClusterBackup.whyNoSource(node);
+    if (refusal.isPresent()) {
+      throw new IOException(refusal.get());
+    }
     return node.groups();
   }
 

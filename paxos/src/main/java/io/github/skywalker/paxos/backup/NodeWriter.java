@@ -41,6 +41,7 @@ final class NodeWriter {
   private static final int DATA_ID_BYTES = 16;
 
   private final SavedCluster saved;
+  private final boolean isWitness;
   private final String clusterName;
   private final List<Member> nodes;
   private final IntFunction<Membership> founders;
@@ -50,17 +51,20 @@ final class NodeWriter {
   /**
    * Creates the writer of one directory.
    *
+   * @param isWitness whether the node is a witness, which gets no state of machines
    * @param nodes all nodes of the new cluster, ordered by id
    * @param founders returns the founding members of a group
    */
   NodeWriter(
       SavedCluster saved,
+      boolean isWitness,
       String clusterName,
       List<Member> nodes,
       IntFunction<Membership> founders,
       TargetDirectory target,
       Consumer<BackupProgress> progress) {
-    this.saved = saved;
+    this.saved = isWitness ? saved.withoutMachines() : saved;
+    this.isWitness = isWitness;
     this.clusterName = clusterName;
     this.nodes = nodes;
     this.founders = founders;
@@ -91,6 +95,9 @@ final class NodeWriter {
       if (member.nodeId() != nodeId) {
         peers.put(member.nodeId(), dataId(member.nodeId()));
       }
+    }
+    if (isWitness) {
+      NodeDirectory.markWitness(target.disk(), target.path());
     }
     int boot = Math.max(1, saved.highestBoot());
     NodeDirectory.create(target.disk(), target.path(), clusterName, nodeId, dataId, boot, peers);

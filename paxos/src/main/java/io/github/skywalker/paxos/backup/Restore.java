@@ -47,10 +47,12 @@ public final class Restore implements Closeable {
 
   private final SavedCluster saved;
   private final List<Group> groups;
+  private final List<Path> witnesses;
   private final Closeable source;
   private Consumer<BackupProgress> progress = unused -> {};
 
-  private Restore(SavedCluster saved, List<Group> groups, Closeable source) {
+  private Restore(SavedCluster saved, List<Group> groups, List<Path> witnesses, Closeable source) {
+    this.witnesses = witnesses;
     this.saved = saved;
     this.groups = List.copyOf(groups);
     this.source = source;
@@ -75,7 +77,7 @@ public final class Restore implements Closeable {
     for (SavedGroup group : saved.groups()) {
       groups.add(new Group(group.id(), group.upTo(), group.upTo(), group.upTo(), null));
     }
-    return new Restore(saved, groups, () -> {});
+    return new Restore(saved, groups, List.of(), () -> {});
   }
 
   /**
@@ -88,19 +90,26 @@ public final class Restore implements Closeable {
    * are included even if no node knows whether they were chosen. So a proposal may take effect
    * although it was never acknowledged.
    *
+   * <p>Of a witness, only the log is used: its values can extend the state of a full node.
+   *
    * @param dataDirectories one directory, or several of the same cluster
    * @throws IOException if a running node uses a directory, if it is damaged, or if nothing can be
-   *     recovered of a group. Also if two directories have executed different values: the message
+   *     recovered of a group, or only witnesses have it. Also if two directories have executed different values: the message
    *     shows the conflict, and the caller must leave one of them out.
    */
   public static Restore fromSurvivors(Collection<Path> dataDirectories) throws IOException {
     Survivors survivors = new Survivors(dataDirectories);
-    return new Restore(survivors.content(), survivors.reports(), survivors);
+    return new Restore(survivors.content(), survivors.reports(), survivors.witnesses(), survivors);
   }
 
   /** Returns the name of the former cluster. */
   public String formerClusterName() {
     return saved.clusterName();
+  }
+
+  /** Returns the directories of the surviving nodes that are witnesses. Empty for a backup. */
+  public List<Path> witnessDirectories() {
+    return witnesses;
   }
 
   /** Returns the groups, ordered by id. */
@@ -140,6 +149,29 @@ public final class Restore implements Closeable {
   public void createNode(
       String clusterName, Collection<Member> founding, int nodeId, Path dataDirectory)
       throws IOException {
+    create(false, clusterName, founding, nodeId, dataDirectory);
+  }
+
+  /**
+   * Like {@link #createNode}, for a founding member that is a witness. Its directory gets no state
+   * of machines. At least one other member must be a full node.
+   */
+  public void createWitness(
+      String clusterName, Collection<Member> founding, int nodeId, Path dataDirectory)
+      throws IOException {
+    if (founding.size() < 2) {
+      throw new IllegalArgumentException("A witness cannot be the only founding member");
+    }
+    create(true, clusterName, founding, nodeId, dataDirectory);
+  }
+
+  private void create(
+      boolean isWitness,
+      String clusterName,
+      Collection<Member> founding,
+      int nodeId,
+      Path dataDirectory)
+      throws IOException {
     Membership members = Membership.founding(founding);
     if (!members.contains(nodeId)) {
       throw new IllegalArgumentException(
@@ -154,6 +186,7 @@ public final class Restore implements Closeable {
     try (TargetDirectory target = TargetDirectory.open(dataDirectory)) {
       new NodeWriter(
               saved,
+              isWitness,
               clusterName,
               List.copyOf(members.members()),
               group -> members,

@@ -20,6 +20,12 @@ record SavedCluster(
     int highestBoot,
     SortedSet<Integer> usedNodeIds) {
 
+  /** Returns the part that a witness gets. */
+  SavedCluster withoutMachines() {
+    List<SavedGroup> reduced = groups.stream().map(SavedGroup::withoutMachines).toList();
+    return new SavedCluster(id, clusterName, reduced, highestBoot, usedNodeIds);
+  }
+
   /** Returns the size of all groups in bytes. */
   long bytes() {
     return groups.stream().mapToLong(SavedGroup::bytes).sum();

@@ -27,13 +27,13 @@ final class SurvivorConflicts {
 
   /** Throws if one node knows another one with a different data directory. */
   static void checkDirectories(List<SurvivingNode> nodes) throws IOException {
-    for (SurvivingNode witness : nodes) {
+    for (SurvivingNode peer : nodes) {
       for (SurvivingNode node : nodes) {
-        PeerRecord known = witness.meta().peers().get(node.meta().nodeId());
+        PeerRecord known = peer.meta().peers().get(node.meta().nodeId());
         if (known != null && !known.hasDataId(node.meta().dataId())) {
           throw new IOException(
               "The directories disagree: "
-                  + name(witness)
+                  + name(peer)
                   + " knows another data directory for the node of "
                   + name(node)
                   + "."

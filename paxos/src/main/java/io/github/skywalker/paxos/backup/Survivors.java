@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Like a proposer in Phase 1 (Rule P9), it takes for each instance the value that is known to be
  * chosen, else that of the highest ballot. The lost nodes may have chosen and acknowledged that
- * value.
+ * value. A witness contributes its values, but never a checkpoint (Rule W4).
  */
 final class Survivors implements Closeable {
 
@@ -76,6 +76,12 @@ final class Survivors implements Closeable {
     if (nodes.isEmpty()) {
       throw new IllegalArgumentException("Name at least one data directory");
     }
+    if (nodes.stream().allMatch(SurvivingNode::isWitness)) {
+      throw new IOException(
+          nodes.get(0).directory()
+              + " belongs to a witness, which has no state. Also name the directory of a full node,"
+              + " or restore a backup.");
+    }
     Map<Integer, SurvivingNode> byId = new HashMap<>();
     SurvivingNode first = nodes.get(0);
     for (SurvivingNode node : nodes) {
@@ -101,6 +107,10 @@ final class Survivors implements Closeable {
     return reports;
   }
 
+  List<Path> witnesses() {
+    return nodes.stream().filter(SurvivingNode::isWitness).map(SurvivingNode::directory).toList();
+  }
+
   /** Returns an id of the content. The id changes when one of the nodes is started again. */
   private String id() {
     StringBuilder text = new StringBuilder();
@@ -124,7 +134,7 @@ final class Survivors implements Closeable {
       }
       hosts.add(node);
       cleanedUpTo = Math.min(cleanedUpTo, node.records().cleanedUpTo(group));
-      SavedCheckpoint found = node.checkpoint(group);
+      SavedCheckpoint found = node.isWitness() ? null : node.checkpoint(group);
       if (instanceOf(found) > instanceOf(checkpoint)) {
         checkpoint = found;
       }
@@ -134,6 +144,15 @@ final class Survivors implements Closeable {
     }
     if (hosts.isEmpty()) {
       return;
+    }
+    if (hosts.stream().allMatch(SurvivingNode::isWitness)) {
+      throw new IOException(
+          "Group "
+              + group
+              + " cannot be recovered: only the witness in "
+              + hosts.get(0).directory()
+              + " has it, and a witness has no state. Also name a full node that has the group. To"
+              + " give the group up, leave out the witness.");
     }
     SurvivorConflicts.checkGroup(group, hosts);
     if (instanceOf(checkpoint) < cleanedUpTo) {
@@ -211,8 +230,12 @@ final class Survivors implements Closeable {
       return hints.keySet().stream().mapToLong(node -> node.records().last(group)).max().orElse(0);
     }
 
+    /** A witness may have deleted chosen values that no surviving checkpoint contains. */
     long chosenUpTo() {
-      return hints.values().stream().mapToLong(Long::longValue).max().orElse(0);
+      return hints.entrySet().stream()
+          .mapToLong(host -> Math.max(host.getValue(), host.getKey().records().cleanedUpTo(group)))
+          .max()
+          .orElse(0);
     }
 
     /** Returns a description of damage to a log; null if all are intact. */

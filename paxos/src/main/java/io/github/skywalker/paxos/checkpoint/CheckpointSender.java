@@ -199,12 +199,7 @@ public final class CheckpointSender {
     if (!needsNoMachines.test(node)) {
       return whole;
     }
-    CheckpointManifest reduced =
-        new CheckpointManifest(
-            group(),
-            instance,
-            whole.manifest.state(),
-            whole.manifest.files().stream().filter(LastValueMark::isFile).toList());
+    CheckpointManifest reduced = LastValueMark.only(whole.manifest);
     byte[] bytes = reduced.encode();
     return new Sent(reduced, bytes, Checksum.of(bytes), null);
   }

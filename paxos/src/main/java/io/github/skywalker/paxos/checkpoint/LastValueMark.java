@@ -29,8 +29,13 @@ public final class LastValueMark {
     }
   }
 
-  static boolean isFile(CheckpointManifest.Item file) {
-    return NAME.matcher(file.name()).matches();
+  /** Returns the manifest of a checkpoint without all its other files, for a witness. Rule W4. */
+  public static CheckpointManifest only(CheckpointManifest whole) {
+    return new CheckpointManifest(
+        whole.group(),
+        whole.instance(),
+        whole.state(),
+        whole.files().stream().filter(file -> NAME.matcher(file.name()).matches()).toList());
   }
 
   /** Returns the checksum; empty if the checkpoint has no such file. */

@@ -222,7 +222,7 @@ final class RemoteControl implements ClusterControl {
   @Override
   public CompletableFuture<StopCheck> checkStop(int nodeId) {
     if (nodeId == self) {
-      return CompletableFuture.supplyAsync(replicas::checkStop, thread);
+      return replicas.checkStop(thread);
     }
     ControlRequest.Builder request =
         ControlRequest.newBuilder().setCheckStop(CheckStop.getDefaultInstance());
@@ -361,13 +361,13 @@ final class RemoteControl implements ClusterControl {
         balancer.balanceNow();
         yield completedFuture(done);
       }
-      case CHECK_STOP -> {
-        replicas
-            .checkStop()
-            .obstacles()
-            .forEach(each -> done.addObstacles(ReportCodec.write(each)));
-        yield completedFuture(done);
-      }
+      case CHECK_STOP ->
+          replicas
+              .checkStop(thread)
+              .thenApply(
+                  check ->
+                      done.addAllObstacles(
+                          check.obstacles().stream().map(ReportCodec::write).toList()));
       case RUN -> run(request.getRun(), done);
       case REQUEST_NOT_SET -> completedFuture(earlierVersion());
     };

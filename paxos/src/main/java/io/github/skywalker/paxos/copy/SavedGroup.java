@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.copy;
 
+import io.github.skywalker.paxos.checkpoint.LastValueMark;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.GroupImage;
@@ -207,6 +208,17 @@ public record SavedGroup(
   /** Returns this group with more values after the checkpoint. */
   public SavedGroup extended(long newUpTo, Values more, long bytes) {
     return new SavedGroup(id, checkpoint, founding, newUpTo, more, bytes);
+  }
+
+  /** Returns this group as a witness holds it: without the files of its machines. Rule W4. */
+  public SavedGroup withoutMachines() {
+    if (checkpoint == null) {
+      return this;
+    }
+    SavedCheckpoint reduced =
+        new SavedCheckpoint(
+            checkpoint.place(), LastValueMark.only(checkpoint.manifest()), checkpoint.image());
+    return new SavedGroup(id, reduced, founding, upTo, values, valueBytes);
   }
 
   private static Value none(long instance) {

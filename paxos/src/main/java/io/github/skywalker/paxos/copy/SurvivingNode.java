@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.copy;
 
+import java.nio.file.Files;
 import io.github.skywalker.paxos.checkpoint.LastValueMark;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.copy.SavedGroup.SavedCheckpoint;
@@ -53,6 +54,11 @@ public final class SurvivingNode implements Closeable {
 
   public NodeMeta meta() {
     return node.meta();
+  }
+
+  /** Whether the node is a witness, whose checkpoints hold no state of machines. */
+  public boolean isWitness() {
+    return Files.exists(directory().resolve(NodeDirectory.WITNESS));
   }
 
   /** Returns the card of the node's managed cluster; null if it has joined none. */

@@ -92,6 +92,8 @@ public final class HealthCheck {
       "this witness has no groups yet. It opens them when a full node with groups is connected, and"
           + " the cluster has finalized format 4";
 
+  private static final String NOT_CAUGHT_UP = "this node has not caught up yet";
+
   /** The time that the peers get to report that a command has failed for them too. */
   private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -175,7 +177,7 @@ public final class HealthCheck {
   /** Whether a group that has halted or hangs on this node is broken everywhere. */
   private boolean isBroken(ReadOnlyGroup group) {
     PeerReplicas.Count others = others(group);
-    return group.membership().contains(self)
+    return group.membership().contains(self) && !group.isWitness()
         ? others.shareFault()
         : others.working() == 0 && others.blockGroup();
   }
@@ -352,6 +354,9 @@ public final class HealthCheck {
           Kind.DISPUTED,
           view.membership().contains(self) ? String.join("; ", missing) : view.dispute());
     }
+    if (group.isWitness()) {
+      return examineWitness(group, view, now);
+    }
     if (!isServed(group, view, now)) {
       return new Finding(Kind.NO_MASTER, reason(group, view, now));
     }
@@ -368,9 +373,26 @@ public final class HealthCheck {
       return new Finding(
           Kind.LAGS, "the new group is about to rise to the versions of its machines");
     }
-    return lags(group, view, now)
-        ? new Finding(Kind.LAGS, "this node has not caught up yet")
-        : null;
+    return lags(group, view, now) ? new Finding(Kind.LAGS, NOT_CAUGHT_UP) : null;
+  }
+
+  /** A witness needs no master, because it cannot know whether the group elects one. */
+  private @Nullable Finding examineWitness(ReadOnlyGroup group, GroupView view, long now) {
+    if (view.haltReason() != null) {
+      return new Finding(Kind.REFUSES, "this witness does not vote: " + view.haltReason());
+    }
+    if (view.membership().members().isEmpty()
+        || !group.takesPart()
+        || missing(group, view, now, false).size() >= blockingNumber(view)) {
+      return new Finding(Kind.NO_MASTER, reason(group, view, now));
+    }
+    if (view.membership().contains(self) && view.phase() == Phase.LEARNING) {
+      return new Finding(Kind.REFUSES, "this witness does not vote: " + view.whyNotVoting());
+    }
+    if (replicas.workingFullMembers(group, now).isEmpty()) {
+      return new Finding(Kind.NO_MASTER, "no full member works, and a witness cannot lead");
+    }
+    return lags(group, view, now) ? new Finding(Kind.LAGS, NOT_CAUGHT_UP) : null;
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.monitoring;
 
+import java.util.List;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.util.Clock;
@@ -10,23 +11,24 @@ public final class PeerReplicas {
 
   /**
    * The replicas of a group on its other members. A member that is down, or has not opened the
-   * group yet, is neither working nor broken.
+   * group yet, is neither working nor broken. Nor is a witness, which has no machines.
    *
    * @param members the number of all members
+   * @param full the number of members that are no witnesses
    * @param working the replicas that are open and whose machines run
    * @param broken the replicas that have halted, whose machines have stopped, or that cannot be
    *     opened
    */
-  public record Count(int members, int working, int broken) {
+  public record Count(int members, int full, int working, int broken) {
 
     /** Whether a broken replica on this node means that the group is broken everywhere. */
     public boolean shareFault() {
-      return working == 0 && 2 * (broken + 1) > members;
+      return working == 0 && 2 * (broken + 1) > full;
     }
 
-    /** Whether the members without a broken replica are no majority. */
+    /** Whether the members without a broken replica are no majority, or only witnesses. */
     boolean blockGroup() {
-      return broken > 0 && 2 * broken >= members;
+      return broken > 0 && (2 * broken >= members || broken == full);
     }
   }
 
@@ -47,7 +49,8 @@ public final class PeerReplicas {
     long now = clock.nanos();
     int working = 0;
     int broken = 0;
-    for (int node : members) {
+    List<Integer> full = members.stream().filter(node -> !grants.isWitness(node)).toList();
+    for (int node : full) {
       if (node == self || !grants.hears(node, now)) {
         continue;
       }
@@ -60,6 +63,6 @@ public final class PeerReplicas {
         working++;
       }
     }
-    return new Count(members.size(), working, broken);
+    return new Count(members.size(), full.size(), working, broken);
   }
 }

@@ -1,5 +1,10 @@
 package io.github.skywalker.paxos.monitoring;
 
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
+import java.util.concurrent.CompletableFuture;
+import java.util.HashMap;
+import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Member;
@@ -33,6 +38,11 @@ public final class ReplicaCheck {
   private static final String NOT_OPEN =
       "the data directory contains the group, but it is not open on this node. Add it to"
           + " NodeOptions.groups, or call createGroup";
+
+  /** The time that a full member gets to learn the values of this node, and to report that. */
+  private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private static final long POLL_MILLIS = 50;
 
   private final int self;
   private final Map<Integer, ReadOnlyGroup> groups;
@@ -83,6 +93,8 @@ public final class ReplicaCheck {
         add(found, warning(group, node), group.id());
       }
     }
+    long now = clock.nanos();
+    groups.values().forEach(group -> add(found, lastFullMember(group, now), group.id()));
     for (Links.Link link : links.get().cut()) {
       String warning =
           describe(link)
@@ -95,6 +107,45 @@ public final class ReplicaCheck {
       }
     }
     return problems(found);
+  }
+
+  /** Returns a warning if a group with a witness has only one working full member. */
+  private @Nullable String lastFullMember(ReadOnlyGroup group, long now) {
+    List<Integer> working = hasWitness(group) ? workingFullMembers(group, now) : List.of();
+    return working.size() != 1
+        ? null
+        : "node "
+            + working.get(0)
+            + " is the only working full member, and a witness has no state. Keep that node"
+            + " running, and start or add another full member";
+  }
+
+  private boolean hasWitness(ReadOnlyGroup group) {
+    return group.membership().members().stream()
+        .anyMatch(member -> grants.isWitness(member.nodeId()));
+  }
+
+  /** Returns the members that vote and are no witnesses, and whose machines run. */
+  List<Integer> workingFullMembers(ReadOnlyGroup group, long now) {
+    return group.membership().members().stream()
+        .map(Member::nodeId)
+        .filter(node -> !grants.isWitness(node) && works(group, node, now))
+        .toList();
+  }
+
+  private boolean works(ReadOnlyGroup group, int node, long now) {
+    if (node == self) {
+      return group.view().participation() == Participation.VOTES && hasRunningMachines(group);
+    }
+    PeerGroups.Hosted hosted = peers.find(node, group.id());
+    return peers.isConnected(node)
+        && grants.hears(node, now)
+        && absence(group, node) == null
+        && (hosted == null || !hosted.machinesStopped());
+  }
+
+  private static boolean hasRunningMachines(ReadOnlyGroup group) {
+    return group.view().phase() != Phase.HALTED && !group.hangs();
   }
 
   /** Whether one node is a member of a group, and the other one a member or a follower. */
@@ -129,20 +180,90 @@ public final class ReplicaCheck {
     return hosted != null && group.view().hasOtherFounders(hosted.founders());
   }
 
-  /** See {@link ClusterControl#checkStop}. */
-  public StopCheck checkStop() {
-    SortedMap<String, SortedSet<Integer>> found = new TreeMap<>();
-    long now = clock.nanos();
-    groups.values().forEach(group -> add(found, obstacle(group, now), group.id()));
-    return new StopCheck(problems(found));
+  /**
+   * See {@link ClusterControl#checkStop}.
+   *
+   * @param thread runs the check, and completes the future
+   */
+  public CompletableFuture<StopCheck> checkStop(Executor thread) {
+    long deadline = clock.nanos() + CATCH_UP_NANOS;
+    Map<Integer, Long> known = new HashMap<>();
+    return CompletableFuture.completedFuture(known)
+        .thenComposeAsync(empty -> checkStop(empty, deadline, thread), thread);
   }
 
-  private @Nullable String obstacle(ReadOnlyGroup group, long now) {
-    GroupView view = group.view();
-    Membership membership = view.membership();
-    if (!membership.contains(self) || view.participation() == Participation.ENDED) {
-      return null;
+  /**
+   * Repeats the check while another full member only has to learn values.
+   *
+   * @param known the last chosen instance of each group with a witness, at its first check
+   */
+  private CompletableFuture<StopCheck> checkStop(
+      Map<Integer, Long> known, long deadline, Executor thread) {
+    SortedMap<String, SortedSet<Integer>> found = new TreeMap<>();
+    long now = clock.nanos();
+    boolean isLearning = false;
+    for (ReadOnlyGroup group : groups.values()) {
+      GroupView view = group.view();
+      if (!view.membership().contains(self) || view.participation() == Participation.ENDED) {
+        continue;
+      }
+      String obstacle = withoutMajority(group, now);
+      if (obstacle == null && !grants.isWitness(self) && hasWitness(group)) {
+        List<Integer> others = successors(group, now);
+        long needed = known.computeIfAbsent(group.id(), first -> view.chosenUpTo());
+        obstacle = withoutState(group, others, needed);
+        isLearning |= obstacle != null && !others.isEmpty();
+      }
+      add(found, obstacle, group.id());
     }
+    if (!isLearning || now - deadline >= 0) {
+      return CompletableFuture.completedFuture(new StopCheck(problems(found)));
+    }
+    Executor later = CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS, thread);
+    return CompletableFuture.completedFuture(known)
+        .thenComposeAsync(same -> checkStop(same, deadline, thread), later);
+  }
+
+  /**
+   * Returns the other full members that could continue a group. If the machines of this node have
+   * stopped, theirs may have too, so that all can be restarted in turn.
+   */
+  private List<Integer> successors(ReadOnlyGroup group, long now) {
+    return group.membership().members().stream()
+        .map(Member::nodeId)
+        .filter(node -> node != self && !grants.isWitness(node))
+        .filter(node -> whyNotCounted(group, node, now) == null)
+        .filter(node -> works(group, node, now) || !hasRunningMachines(group))
+        .toList();
+  }
+
+  /**
+   * Returns why a group with a witness needs the state of this node; null if it does not. The
+   * witness may have deleted any value that this node has (Rule W3), so another full member must
+   * have learned them all.
+   */
+  private @Nullable String withoutState(ReadOnlyGroup group, List<Integer> others, long needed) {
+    if (others.isEmpty()) {
+      return "node "
+          + self
+          + " is the last full member that works and has caught up, and a witness cannot lead";
+    }
+    for (int node : others) {
+      PeerGroups.Hosted hosted = peers.find(node, group.id());
+      long reported = hosted == null ? 0 : hosted.chosenUpTo();
+      if (Math.max(reported, group.view().peers().getOrDefault(node, 0L)) >= needed) {
+        return null;
+      }
+    }
+    return "the other full members "
+        + others
+        + " lack values of node "
+        + self
+        + ", and a witness may have deleted these. Wait until one has caught up";
+  }
+
+  private @Nullable String withoutMajority(ReadOnlyGroup group, long now) {
+    Membership membership = group.membership();
     List<String> missing = new ArrayList<>();
     List<Integer> voters = new ArrayList<>();
     for (Member member : membership.members()) {

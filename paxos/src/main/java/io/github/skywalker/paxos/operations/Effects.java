@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.operations;
 
+import java.util.function.IntPredicate;
 import io.github.skywalker.api.Cluster;
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.ControlResult;
@@ -33,11 +34,13 @@ final class Effects {
   /** Describes all nodes. It uses their reports, which version 0.2.0 sends too. */
   static CompletableFuture<List<Row>> status(Node node) {
     List<CompletableFuture<Row>> rows = new ArrayList<>();
+    IntPredicate isWitness = Witnesses.knownTo(node);
     for (Member member : node.control().nodes()) {
       Row row =
           new Row()
               .with("node", member.nodeId())
-              .with("address", Views.withoutId(member.toString()));
+              .with("address", Views.withoutId(member.toString()))
+              .with("witness", isWitness.test(member.nodeId()));
       rows.add(
           node.control()
               .report(member.nodeId(), ClusterControl.GroupSelection.NONE)
@@ -64,6 +67,7 @@ final class Effects {
   static Row health(Node node) {
     Health health = node.health();
     return of(node)
+        .with("witness", Witnesses.isOne(node))
         .with("ready", health.isReady())
         .with("problem", health.problems())
         .with("warning", health.warnings());
@@ -112,6 +116,7 @@ final class Effects {
             .with("phase", report.phase())
             .with("isMember", report.membership().contains(report.nodeId()))
             .with("isMaster", report.isMaster())
+            .with("witness", Witnesses.isOne(node))
             .with("chosenUpTo", report.chosenUpTo())
             .with("appliedUpTo", report.appliedUpTo())
             .with("checkpoint", report.checkpointInstance())
@@ -165,13 +170,23 @@ final class Effects {
     return row;
   }
 
-  static Row members(Node node, int group) {
-    Cluster cluster = node.cluster(group);
+  static List<Row> members(Node node) {
+    IntPredicate isWitness = Witnesses.knownTo(node);
+    return ofEachGroup(node, group -> members(group, node.cluster(group), isWitness));
+  }
+
+  private static Row members(int group, Cluster cluster, IntPredicate isWitness) {
     return new Row()
         .with("group", group)
         .with("version", cluster.membership().version())
         .with("member", cluster.members())
-        .with("follower", cluster.followers());
+        .with("follower", cluster.followers())
+        .with(
+            "witnesses",
+            Stream.concat(cluster.members().stream(), cluster.followers().stream())
+                .map(Member::nodeId)
+                .filter(isWitness::test)
+                .toList());
   }
 
   static CompletableFuture<List<Row>> canStop(Node node, int id) {
@@ -245,19 +260,23 @@ final class Effects {
         .exceptionally(ControlResult::ofFailure);
   }
 
-  /** Updates the addresses. The rows name the members, each of which must run the operation. */
+  /** Updates the addresses. The rows name the full members, each of which must run the operation. */
   static CompletableFuture<List<Row>> updateAddresses(Node node) {
+    IntPredicate isWitness = Witnesses.knownTo(node);
     return node.control()
         .local()
         .updateAddresses()
         .thenApply(
             results ->
                 changes(results, () -> of(node)).stream()
-                    .map(
-                        row ->
-                            row.with(
-                                "member", node.membership((int) row.number("group")).members()))
+                    .map(row -> row.with("member", fullMembers(node, row, isWitness)))
                     .toList());
+  }
+
+  private static List<Member> fullMembers(Node node, Row group, IntPredicate isWitness) {
+    return node.membership((int) group.number("group")).members().stream()
+        .filter(member -> !isWitness.test(member.nodeId()))
+        .toList();
   }
 
   /** Returns a row for the membership change in each group. A missing version is 0. */

@@ -118,6 +118,11 @@ public final class LayoutRows {
     return host != null && host.state() == Layout.State.ACTIVE;
   }
 
+  private boolean isWitness(int node) {
+    Layout.Host host = hosts.get(node);
+    return host != null && host.isWitness();
+  }
+
   private Row row(Layout.Host host, Counts counts) {
     Row row =
         new Row()
@@ -126,6 +131,7 @@ public final class LayoutRows {
             .with("address", Address.of(host.member()))
             .with("state", host.state())
             .with("up", host.isUp())
+            .with("witness", host.isWitness())
             .with("replicas", host.replicas())
             .with("masters", counts.masters)
             .with("arriving", counts.arriving)
@@ -197,6 +203,7 @@ public final class LayoutRows {
             .with("members", members)
             .with("addresses", members.stream().map(this::address).toList())
             .with("zones", members.stream().map(this::zone).toList())
+            .with("witnesses", members.stream().filter(this::isWitness).toList())
             .with(
                 "absent",
                 replicas.stream()

@@ -61,7 +61,7 @@ final class LayoutViews {
   }
 
   private static String state(Row node) {
-    String life = node.is("up", true) ? "up" : "down";
+    String life = (node.is("up", true) ? "up" : "down") + (Views.isWitness(node) ? ", witness" : "");
     if (node.is("state", Layout.State.DRAINING)) {
       return life + (node.number("replicas") == 0 ? ", drained" : ", draining");
     }
@@ -102,6 +102,7 @@ final class LayoutViews {
     return group.all("addresses").get(position)
         + " ("
         + group.all("zones").get(position)
+        + (group.all("witnesses").contains(id) ? ", witness" : "")
         + role
         + ")";
   }

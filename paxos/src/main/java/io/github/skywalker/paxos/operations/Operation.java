@@ -36,6 +36,7 @@ public final class Operation {
   private Scope scope = Scope.ANY_NODE;
   private String warning = "";
   private boolean needsCatalog;
+  private boolean needsFullNode;
   private boolean drains;
   private boolean saves;
   private @Nullable Operation preview;
@@ -93,6 +94,12 @@ public final class Operation {
 
   Operation onlyManaged() {
     needsCatalog = true;
+    return this;
+  }
+
+  /** Marks an operation that a witness cannot run. It skips a witness, or goes on to a full node. */
+  Operation onFullNodes() {
+    needsFullNode = true;
     return this;
   }
 
@@ -170,6 +177,10 @@ public final class Operation {
   /** Whether the result has the field "base64", which command lines can write to a file. */
   public boolean saves() {
     return saves;
+  }
+
+  boolean needsFullNode() {
+    return needsFullNode;
   }
 
   @Nullable Operation preview() {

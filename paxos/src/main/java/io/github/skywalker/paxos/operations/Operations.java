@@ -43,8 +43,8 @@ public final class Operations {
               masters(),
               storage(),
               versions(),
-              CommandOperations.all(),
-              FeedOperations.all(),
+              CommandOperations.all().stream().map(Operation::onFullNodes).toList(),
+              FeedOperations.all().stream().map(Operation::onFullNodes).toList(),
               layout(),
               catalog())
           .flatMap(List::stream)
@@ -130,7 +130,7 @@ public final class Operations {
         new Operation(
                 "check-stop",
                 true,
-                "Fails if a group would lose its majority without this node.",
+                "Fails if a group could not continue without this node.",
                 (node, request) -> Effects.canStop(node, request.number(ID)))
             .formerly("can-stop")
             .takes(ID)
@@ -143,8 +143,8 @@ public final class Operations {
         reads(
                 "members",
                 "Prints the members and followers of each group.",
-                ownGroups(Effects::members))
-            .shows("group", "version", "member:members", "follower:followers"),
+                node -> CatalogEffects.notingOwnGroups(node, Effects.members(node)))
+            .shows((request, rows) -> Views.members(rows)),
         changesMembers(
                 "add-member",
                 "Makes a follower a member of all groups.",
@@ -168,6 +168,7 @@ public final class Operations {
                 "update-addresses",
                 "Stores the present addresses of all nodes in the log, after nodes have moved.",
                 (node, request) -> Effects.updateAddresses(node))
+            .onFullNodes()
             .runsOn(EACH_NODE)
             .shows("node", "group", "status", "version", "detail")
             .complains((request, rows) -> Views.unasked(rows))
@@ -190,6 +191,7 @@ public final class Operations {
                         List.of(request.number(GROUP)),
                         group -> node.control().moveMaster(group, request.number(ID))))
             .formerly("transfer-master")
+            .onFullNodes()
             .takes(GROUP, ID)
             .shows(
                 (request, rows) ->
@@ -230,6 +232,7 @@ public final class Operations {
                 "checkpoint",
                 "Takes a checkpoint on each node, and waits for the results.",
                 Effects::checkpoints)
+            .onFullNodes()
             .takes(ANY_GROUP)
             .runsOn(EACH_NODE)
             .shows((request, rows) -> Views.checkpoints(rows)),
@@ -274,6 +277,7 @@ public final class Operations {
                                 request.arguments().isEmpty()
                                     ? CatalogEffects.notingOwnGroups(node, rows)
                                     : rows))
+            .onFullNodes()
             .takes(ANY_GROUP)
             .warns(
                 "The time of the groups ({group}) will be set to the clocks, and may go back. The"
@@ -287,6 +291,7 @@ public final class Operations {
                 true,
                 "Prints the version of each machine on each node, and in its group.",
                 (node, request) -> completedFuture(VersionEffects.versions(node, request)))
+            .onFullNodes()
             .takes(ANY_GROUP)
             .runsOn(EACH_NODE)
             .shows("group", "machine", "node", "nodeVersion", "groupVersion", "obstacle")
@@ -296,6 +301,7 @@ public final class Operations {
                 "raise-versions",
                 "Raises the versions of groups to those of their machines, after a rollout.",
                 VersionEffects::raise)
+            .onFullNodes()
             .takes(ANY_GROUP)
             .runsOn(EACH_NODE)
             .warns(
@@ -347,6 +353,7 @@ public final class Operations {
                             request.text(NAME), request.text(TYPE), request.number(REPLICAS))
                         .thenApply(id -> CatalogEffects.named(request).with("group", id)))
             .says("Group \"{name}\" has the number {group}.")
+            .onFullNodes()
             .takes(NAME, TYPE, REPLICAS),
         changesCatalog(
                 "delete-group",
@@ -478,6 +485,7 @@ public final class Operations {
       String name, String help, Function<Request, MembershipChange> change) {
     return changes(
             name, help, (node, request) -> Effects.changeMembers(node, change.apply(request)))
+        .onFullNodes()
         .shows("group", "status", "version", "detail")
         .complains(
             (request, rows) -> "Some groups were not changed. It is safe to repeat the command.\n");
@@ -499,6 +507,7 @@ public final class Operations {
                             rows.stream()
                                 .map(row -> row.with("node", node.self().nodeId()))
                                 .toList()))
+        .onFullNodes()
         .takes(ANY_GROUP)
         .runsOn(EACH_NODE)
         .shows("group", "node", "status", "detail");

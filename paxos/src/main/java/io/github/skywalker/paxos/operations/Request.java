@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.operations;
 
+import java.util.function.IntPredicate;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.github.skywalker.api.Catalog;
@@ -105,7 +106,9 @@ public record Request(Operation operation, List<String> arguments, int node) {
   /** Runs the effect on a node of this process. The future fails if the node refuses as a whole. */
   public CompletableFuture<List<Row>> runOn(Node host) {
     CompletableFuture<List<Row>> rows =
-        completedFuture(this).thenCompose(request -> operation.effect().apply(host, request));
+        operation.needsFullNode() && Witnesses.isOne(host)
+            ? CompletableFuture.failedFuture(Witnesses.refusal(host, operation))
+            : completedFuture(this).thenCompose(request -> operation.effect().apply(host, request));
     if (operation.isReadOnly()) {
       return rows;
     }
@@ -127,14 +130,15 @@ public record Request(Operation operation, List<String> arguments, int node) {
     }
     Optional<Layout.Group> managed = managedGroup(door);
     if (operation.scope() != Operation.Scope.EACH_NODE) {
-      int target =
-          managed
-              .map(Layout.Group::master)
-              .filter(master -> master != 0)
-              .orElse(door.self().nodeId());
-      return runAt(door, target).thenApply(Report::new);
+      return chooseNode(door, managed)
+          .thenCompose(target -> runAt(door, target))
+          .thenApply(Report::new);
     }
     Collection<Member> targets = new ArrayList<>(door.control().nodes());
+    if (operation.needsFullNode()) {
+      IntPredicate isWitness = Witnesses.knownTo(door);
+      targets.removeIf(each -> isWitness.test(each.nodeId()));
+    }
     // All nodes follow the catalog.
     managed
         .filter(group -> group.id() != Catalog.GROUP)
@@ -155,6 +159,16 @@ public record Request(Operation operation, List<String> arguments, int node) {
                 new Report(
                     all.stream().flatMap(one -> one.rows().stream()).toList(),
                     all.stream().flatMap(one -> one.missing().stream()).toList()));
+  }
+
+  private CompletableFuture<Integer> chooseNode(Node door, Optional<Layout.Group> managed) {
+    int master = managed.map(Layout.Group::master).orElse(0);
+    if (master != 0) {
+      return completedFuture(master);
+    }
+    return operation.needsFullNode() && Witnesses.isOne(door)
+        ? Witnesses.findFullNode(door, managed)
+        : completedFuture(door.self().nodeId());
   }
 
   /** Returns the group that the arguments name, if it is a managed one. */

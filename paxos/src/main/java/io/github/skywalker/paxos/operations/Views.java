@@ -44,17 +44,33 @@ final class Views {
     return new Row(new LinkedHashMap<>(row.fields()));
   }
 
-  /** Returns a table with a line for each problem and warning, and at least one for each row. */
+  /**
+   * Returns a table of nodes with a line for each problem and warning, and at least one for each
+   * row. If there is a witness, the roles follow the other columns.
+   */
   static String withProblems(List<Row> rows, String... columns) {
     List<Row> lines = new ArrayList<>();
     for (Row row : rows) {
       List<String> problems = new ArrayList<>(row.all("problem"));
       row.all("warning").forEach(warning -> problems.add("warning: " + warning));
       for (String problem : problems.isEmpty() ? List.of("") : problems) {
-        lines.add(copy(row).with("problem", problem));
+        lines.add(copy(row).with("problem", problem).with("role", isWitness(row) ? "witness" : "full"));
       }
     }
-    return table(lines, ObjectArrays.concat(columns, "problem"));
+    boolean hasWitness = rows.stream().anyMatch(Views::isWitness);
+    return table(
+        lines,
+        ObjectArrays.concat(hasWitness ? ObjectArrays.concat(columns, "role") : columns, "problem"));
+  }
+
+  static boolean isWitness(Row node) {
+    return node.is("witness", true);
+  }
+
+  static String members(List<Row> rows) {
+    String[] columns = {"group", "version", "member:members", "follower:followers"};
+    boolean hasWitness = rows.stream().anyMatch(row -> !row.all("witnesses").isEmpty());
+    return table(rows, hasWitness ? ObjectArrays.concat(columns, "witnesses") : columns);
   }
 
   static String masters(List<Row> rows) {
@@ -172,9 +188,12 @@ final class Views {
 
   private static String role(Row row) {
     if (row.is("isMember", false)) {
-      return "follower";
+      return isWitness(row) ? "witness, follower" : "follower";
     }
     String phase = row.text("phase").toLowerCase(Locale.ROOT);
+    if (isWitness(row)) {
+      return phase.equals("idle") ? "witness" : "witness, " + phase;
+    }
     return row.is("isMaster", true) ? "master" : phase.equals("idle") ? "member" : phase;
   }
 

@@ -81,6 +81,10 @@ final class ReplaySource implements Closeable {
 
   /** Returns the state before the log. */
   private static SavedGroup beginOf(SurvivingNode node, int id) throws IOException {
+    if (node.isWitness()) {
+      throw new IOException(
+          node.directory() + " belongs to a witness, which has no state. Use a full node.");
+    }
     if (!node.groups().contains(id)) {
       throw lacksGroup(node.directory(), id, node.groups());
     }

@@ -1,5 +1,7 @@
 package io.github.skywalker.examples.journey;
 
+import io.github.skywalker.paxos.DataPaths;
+import java.nio.file.Files;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.examples.journey.protocol.ClusterName;
 import io.github.skywalker.examples.journey.server.Server;
@@ -71,7 +73,15 @@ final class JourneyLayout implements DataLayout {
 
   @Override
   public Path nodeDirectory(Path given) throws IOException {
-    return DataDirectory.of(given).node();
+    // The directory of a witness has no subdirectory for the library.
+    return Files.exists(given.resolve(DataPaths.NODE_FILE))
+        ? DataPaths.resolve(given)
+        : DataDirectory.of(given).node();
+  }
+
+  @Override
+  public String clusterName(Restore restore, String given) {
+    return new ClusterName(groups(restore), given).toString();
   }
 
   @Override
@@ -79,7 +89,7 @@ final class JourneyLayout implements DataLayout {
     int groups = groups(restore);
     DataDirectory directory = DataDirectory.of(node.data());
     directory.requireEmpty();
-    node.write(restore, new ClusterName(groups, node.cluster()).toString(), directory.node(), out);
+    node.write(restore, clusterName(restore, node.cluster()), directory.node(), out);
     List<String> start = new ArrayList<>(List.of("server", "--cluster", node.cluster()));
     start.addAll(List.of("--id", Integer.toString(node.id()), "--members", node.members()));
     start.addAll(

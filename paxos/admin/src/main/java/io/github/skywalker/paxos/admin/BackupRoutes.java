@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.admin;
 
+import java.util.Optional;
 import static io.netty.handler.codec.http.HttpResponseStatus.CONFLICT;
 import static io.netty.handler.codec.http.HttpResponseStatus.OK;
 
@@ -21,6 +22,10 @@ record BackupRoutes(Node node) {
 
   /** Returns the name of the cluster, and the groups that this node has and lacks. */
   Response content() {
+    Optional<String> refusal = ClusterBackup.whyNoSource(node);
+    if (refusal.isPresent()) {
+      return Response.error(CONFLICT, refusal.get());
+    }
     return Response.json(
         OK,
         Map.of(

@@ -157,7 +157,9 @@ final class ClusterWatch {
     state.put("problems", problems.stream().limit(MAX_PROBLEMS).map(ClusterWatch::json).toList());
     state.put(
         "nodes",
-        answers.stream().map(answer -> json(answer, figures.get(answer.node.nodeId()))).toList());
+        answers.stream()
+            .map(answer -> json(answer, figures.get(answer.node.nodeId()), layout))
+            .toList());
     state.put("feeds", FeedTables.json(reports, layout));
     latest = state;
   }
@@ -177,9 +179,12 @@ final class ClusterWatch {
         "advice", problem.advice());
   }
 
-  private static Map<String, Object> json(Answer answer, @Nullable Figures figures) {
+  private Map<String, Object> json(
+      Answer answer, @Nullable Figures figures, @Nullable Layout layout) {
+    int id = answer.node.nodeId();
     Map<String, Object> json = new TreeMap<>();
-    json.put("id", answer.node.nodeId());
+    json.put("id", id);
+    json.put("witness", node.control().isWitness(id) || (layout != null && layout.isWitness(id)));
     json.put("address", address(answer.node));
     NodeReport report = answer.report;
     if (report == null || figures == null) {

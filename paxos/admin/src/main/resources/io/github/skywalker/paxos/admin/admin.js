@@ -182,7 +182,7 @@ const STATES = {
 
 function showNode(line, node) {
   const [id, state, leads, proposals, latency, lag, log, disk, since] = line.cells;
-  fill(id, `Node ${node.id}`, node.address);
+  fill(id, `${node.witness ? "Witness" : "Node"} ${node.id}`, node.address);
   fill(state, STATES[node.state][0], node.version ?? "");
   state.firstElementChild.firstElementChild.className = STATES[node.state][1];
   const figures = node.figures;
@@ -190,7 +190,7 @@ function showNode(line, node) {
     [leads, proposals, latency, lag, log, disk, since].forEach(cell => fill(cell, "–"));
     return;
   }
-  fill(leads, count(node.masters), `of ${count(node.groups)} groups`);
+  fill(leads, node.witness ? "–" : count(node.masters), `${node.witness ? "votes in" : "of"} ${count(node.groups)} groups`);
   fill(proposals, figures[0] === null ? "–" : rate(figures[0]));
   fill(latency, figures[2] === null ? "–" : duration(figures[2]), figures[1] === null ? "" : `median ${duration(figures[1])}`);
   fill(lag, count(figures[3]));
@@ -243,7 +243,7 @@ function showGroup(line, group) {
   const [list, problem] = members.firstElementChild.children;
   const mayAct = token() !== "";
   const focused = [...list.children].indexOf(document.activeElement);
-  match(list, group.members, member => `${member}${member === group.master}${mayAct}${isDown(member)}`,
+  match(list, group.members, member => `${member}${member === group.master}${mayAct}${isDown(member)}${isWitness(member)}`,
     member => createMember(group, member, mayAct), () => {});
   // The button of a new master was replaced. Without this, the next tab key would begin at the top.
   if (focused >= 0 && !list.contains(document.activeElement)) list.children[focused]?.focus();
@@ -256,10 +256,11 @@ function showGroup(line, group) {
 }
 
 const isDown = member => nodes.some(node => node.id === member && node.state === "MISSING");
+const isWitness = member => nodes.some(node => node.id === member && node.witness);
 
 function createMember(group, member, mayAct) {
   if (isDown(member)) {
-    const down = element("span", "down", `${nodeName(member)} ${member === group.master ? "master, " : ""}no answer`);
+    const down = element("span", "down", `${nodeName(member)} ${member === group.master ? "master, " : isWitness(member) ? "witness, " : ""}no answer`);
     down.tabIndex = -1;
     return down;
   }
@@ -268,6 +269,7 @@ function createMember(group, member, mayAct) {
     master.tabIndex = -1;
     return master;
   }
+  if (isWitness(member)) return element("span", "", `${nodeName(member)} witness`);
   if (!mayAct) return element("span", "", nodeName(member));
   const button = element("button", "", nodeName(member));
   button.type = "button";

@@ -75,7 +75,7 @@ function showHost(button, host, most) {
   }
   text(space, [host.capacityBytes && `${bytes(host.freeBytes)} of ${bytes(host.capacityBytes)} free`,
     host.groupBytes && `groups ${bytes(host.groupBytes)}`].filter(Boolean).join("\n"));
-  text(state, [!host.up && "down", leaving, host.fillingUp && "filling up", host.arriving && `${host.arriving} in`, host.leaving && `${host.leaving} out`,
+  text(state, [host.witness && "witness", !host.up && "down", leaving, host.fillingUp && "filling up", host.arriving && `${host.arriving} in`, host.leaving && `${host.leaving} out`,
     ...host.obstacle ?? []].filter(Boolean).join(", "));
   button.title = `Node ${host.node} at ${host.address}: ${numbers.textContent}\n${space.textContent}`.trim();
 }
@@ -149,7 +149,7 @@ function showPlacedGroup(line, group, zones, hosts) {
 
   const chips = group.members.map((member, i) => {
     const role = group.absent.includes(member) ? "absent" : Number(member) === group.master ? "master" : "";
-    return { zone: group.zones[i], address: group.addresses[i], marks: [role, Number(member) === group.from && "leaving"].filter(Boolean) };
+    return { zone: group.zones[i], address: group.addresses[i], marks: [group.witnesses.includes(member) && "witness", role, Number(member) === group.from && "leaving"].filter(Boolean) };
   });
   if (group.to) chips.push({ zone: hosts.get(group.to)?.zone, address: group.toAddress, marks: ["arriving"] });
   const hasColumns = zones.length <= MOST_ZONE_COLUMNS && chips.every(chip => zones.includes(chip.zone));

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.tool;
 
+import java.net.HttpURLConnection;
 import com.google.gson.JsonObject;
 import io.github.skywalker.paxos.backup.BackupSource;
 import java.io.IOException;
@@ -21,10 +22,15 @@ final class AdminBackupSource implements BackupSource {
   /** The node of a managed cluster that has taken the last checkpoint of each group. */
   private final Map<Integer, Integer> holders = new HashMap<>();
 
-  /** Asks the first node that answers for its groups. The whole backup comes through this node. */
+  /**
+   * Asks the first node that answers for its groups. The whole backup comes through this node. The
+   * witness of a static cluster refuses, and is passed over.
+   */
   AdminBackupSource(AdminClient client, PrintWriter out) throws IOException {
-    HttpResponse<byte[]> answer =
-        client.send(true, "/backup/content", Map.of(), AdminClient.READ_TIME);
+    HttpResponse<byte[]> answer;
+    do {
+      answer = client.send(true, "/backup/content", Map.of(), AdminClient.READ_TIME);
+    } while (answer.statusCode() == HttpURLConnection.HTTP_CONFLICT && client.avoid(answer));
     this.content = AdminClient.json(answer, "groups");
     this.client = client;
     this.out = out;

@@ -114,6 +114,17 @@ final class AdminClient implements Transport {
     addresses = List.of(answer.uri().resolve("/"));
   }
 
+  /** Makes further requests avoid the server of an answer. Returns false if there is no other. */
+  boolean avoid(HttpResponse<?> answer) {
+    String server = answer.uri().getAuthority();
+    List<URI> others = addresses.stream().filter(each -> !server.equals(each.getAuthority())).toList();
+    if (others.isEmpty()) {
+      return false;
+    }
+    addresses = others;
+    return true;
+  }
+
   /** Makes further requests try the server of an answer first. */
   void prefer(HttpResponse<?> answer) {
     String server = answer.uri().getAuthority();

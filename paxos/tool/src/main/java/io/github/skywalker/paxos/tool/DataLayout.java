@@ -20,7 +20,16 @@ public interface DataLayout {
     return LogTool.findNode(given);
   }
 
-  /** Writes the data directory of a node of a new cluster, and prints how to start the node. */
+  /**
+   * Returns the {@code NodeOptions.clusterName} of a new cluster, which a witness needs.
+   *
+   * @param given the option {@code --cluster}
+   */
+  default String clusterName(Restore restore, String given) {
+    return given;
+  }
+
+  /** Writes the data directory of a full node of a new cluster, and prints how to start the node. */
   default void create(Restore restore, NewNodeFlags node, PrintWriter out) throws IOException {
     Path directory = Directories.resolve(node.data());
     out.printf(
@@ -42,7 +51,7 @@ public interface DataLayout {
   default void check(ManagedRestore restore) {}
 
   /**
-   * Writes the data directory of a node of a new managed cluster, and prints how to start the node.
+   * Writes the data directory of a full node of a new managed cluster, and prints how to start the node.
    *
    * @param data the data directory, as the user has named it
    */

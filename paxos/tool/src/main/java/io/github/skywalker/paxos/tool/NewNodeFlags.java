@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.tool;
 
+import io.github.skywalker.storage.disk.Directories;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.paxos.backup.Restore;
 import java.io.IOException;
@@ -44,6 +45,11 @@ public final class NewNodeFlags {
       description = "data directory of the new node: an empty directory, or a new one")
   private Path data = Path.of("");
 
+  @Option(
+      names = "--witness",
+      description = "the node is a witness, for \"skywalker witness\"; it gets no state")
+  private boolean isWitness;
+
   NewNodeFlags() {}
 
   /** The name of the new cluster. */
@@ -66,12 +72,27 @@ public final class NewNodeFlags {
     return data;
   }
 
+  /** Writes the data directory of the node, and prints how to start it. */
+  void create(Restore restore, DataLayout layout, PrintWriter out) throws IOException {
+    if (!isWitness) {
+      layout.create(restore, this, out);
+      return;
+    }
+    String clusterName = layout.clusterName(restore, name);
+    Path directory = Directories.resolve(data);
+    restore.createWitness(clusterName, founding(), id, directory);
+    WitnessCommand.printStart(clusterName, "--id " + id + " --members " + members(), directory, out);
+  }
+
+  private List<Member> founding() {
+    return members.stream().map(Member::parse).toList();
+  }
+
   /** Writes the directory of the library for the node, and prints the progress. */
   public void write(Restore restore, String clusterName, Path directory, PrintWriter out)
       throws IOException {
-    List<Member> founding = members.stream().map(Member::parse).toList();
     restore
         .onProgress(new ProgressLines(out)::show)
-        .createNode(clusterName, founding, id, directory);
+        .createNode(clusterName, founding(), id, directory);
   }
 }

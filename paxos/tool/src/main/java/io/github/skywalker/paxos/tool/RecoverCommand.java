@@ -80,7 +80,7 @@ public class RecoverCommand implements Callable<Integer> {
       if (!accepted) {
         return unconfirmed(spec, "created");
       }
-      layout.create(restore, node, out);
+      node.create(restore, layout, out);
       if (!restore.usedNodeIds().isEmpty()) {
         out.println(
             "Nodes that join later need other ids than "
@@ -107,6 +107,10 @@ public class RecoverCommand implements Callable<Integer> {
     TextTable table = new TextTable("group", "data up to instance", "");
     for (Restore.Group group : restore.groups()) {
       table.add(Integer.toString(group.id()), Long.toString(group.upTo()), remark(group));
+    }
+    for (Path witness : restore.witnessDirectories()) {
+      out.println(
+          witness + " belongs to a witness. Its log is used; the state comes from the full nodes.");
     }
     out.print(table);
     out.println("Changes after these instances are lost, even if they were acknowledged.");

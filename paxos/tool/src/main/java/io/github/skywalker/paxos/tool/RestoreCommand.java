@@ -52,7 +52,7 @@ public class RestoreCommand implements Callable<Integer> {
     Path source = Directories.resolve(backup, BackupManifest.FILE);
     try (Restore restore =
         Waiting.during("The check of the backup", out, () -> Restore.fromBackup(source))) {
-      layout.create(restore, node, out);
+      node.create(restore, layout, out);
     }
     return 0;
   }

@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.tool;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.paxos.backup.BackupManifest;
 import io.github.skywalker.paxos.backup.ManagedRestore;
@@ -32,6 +34,8 @@ import picocli.CommandLine.Spec;
     })
 public class RestoreManagedCommand implements Callable<Integer> {
 
+  private static final int JOIN_ADDRESSES = 3;
+
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Option(
@@ -48,8 +52,15 @@ public class RestoreManagedCommand implements Callable<Integer> {
       paramLabel = "HOST:PORT[=ZONE]",
       split = ",",
       required = true,
-      description = "all nodes of the new cluster, with their ports for other nodes")
+      description = "all full nodes of the new cluster, with their ports for other nodes")
   private List<String> nodes = List.of();
+
+  @Option(
+      names = "--witnesses",
+      paramLabel = "HOST:PORT[=ZONE]",
+      split = ",",
+      description = "further nodes that are witnesses, for \"skywalker witness\"")
+  private List<String> witnesses = List.of();
 
   @Option(
       names = "--address",
@@ -101,7 +112,11 @@ public class RestoreManagedCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     Address node = Address.parse(address);
     Path from = Directories.resolve(backup, BackupManifest.FILE);
-    List<ManagedRestore.Host> hosts = nodes.stream().map(ManagedRestore.Host::parse).toList();
+    List<ManagedRestore.Host> hosts =
+        Stream.concat(
+                nodes.stream().map(ManagedRestore.Host::parse),
+                witnesses.stream().map(text -> ManagedRestore.Host.parse(text).asWitness()))
+            .toList();
     ManagedRestore restore =
         clusterId == null
             ? ManagedRestore.of(from, hosts)
@@ -131,12 +146,31 @@ public class RestoreManagedCommand implements Callable<Integer> {
         .clusterName(name == null ? restore.clusterName() : name)
         .acceptMissingGroups()
         .onProgress(new ProgressLines(out)::show);
-    layout.create(restore, node, data, out);
+    if (restore.isWitness(node)) {
+      createWitness(restore, node, Directories.resolve(data), out);
+    } else {
+      layout.create(restore, node, data, out);
+    }
     out.println("The id of the new cluster is " + restore.clusterId() + ".");
     if (clusterId == null && hosts.size() > 1) {
       out.println("Create each other node with --cluster-id " + restore.clusterId());
     }
     out.flush();
     return 0;
+  }
+
+  private static void createWitness(
+      ManagedRestore restore, Address node, Path directory, PrintWriter out) throws IOException {
+    restore.createNode(node, directory);
+    List<ManagedRestore.Host> hosts = restore.hosts();
+    String zone =
+        hosts.stream().filter(host -> host.address().equals(node)).findAny().orElseThrow().zone();
+    String join =
+        hosts.stream()
+            .limit(JOIN_ADDRESSES)
+            .map(host -> host.address().toString())
+            .collect(Collectors.joining(","));
+    String place = "--address " + node + " --zone " + zone + " --join " + join + " --join-only";
+    WitnessCommand.printStart(restore.clusterName(), place, directory, out);
   }
 }

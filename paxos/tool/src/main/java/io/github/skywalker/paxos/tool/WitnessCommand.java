@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.tool;
 
+import java.io.PrintWriter;
 import static java.util.Objects.requireNonNullElse;
 
 import io.github.skywalker.api.Address;
@@ -164,6 +165,18 @@ final class WitnessCommand implements Callable<Integer> {
         page.get().orElse(null),
         node,
         UnaryOperator.identity());
+  }
+
+  /** Prints the command that starts a witness in a directory which a restore has written. */
+  static void printStart(String cluster, String place, Path directory, PrintWriter out) {
+    out.printf(
+        "The witness is ready. To start it, run%n  skywalker witness --cluster %s %s --data %s%n",
+        quote(cluster), place, quote(directory.toString()));
+    out.flush();
+  }
+
+  private static String quote(String word) {
+    return word.matches("[\\w./:-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 
   /** Checks the command line, and returns the options of the node. */
