@@ -176,7 +176,7 @@ public final class FormatUpgrade {
     try {
       switch (asked.getStep()) {
         case ASK -> {
-          peers.nodesOf(groups).forEach(member -> answer.addNodes(MessageCodec.write(member)));
+          concerned().forEach(member -> answer.addNodes(MessageCodec.write(member)));
           answer.setAllowedFormat(allowedFormat());
         }
         case PREPARE -> {
@@ -256,7 +256,7 @@ public final class FormatUpgrade {
   private int allowedFormat() {
     Set<Integer> members = members();
     int allowed = isFounder() ? directory.creatorsFormat() : NodeDirectory.NEWEST_FORMAT;
-    for (Member member : peers.nodesOf(groups)) {
+    for (Member member : concerned()) {
       StartRecord start = peerAdmission.startOf(member.nodeId());
       if (start != null) {
         allowed =
@@ -282,6 +282,21 @@ public final class FormatUpgrade {
       log.warn("The data directory cannot be written: {}", failed.getMessage());
       return false;
     }
+  }
+
+  /**
+   * Returns the members, the followers and the connected witnesses. A witness follows no group
+   * before the upgrade is finalized (Rule W5).
+   */
+  private Set<Member> concerned() {
+    Set<Member> nodes = peers.nodesOf(groups);
+    for (Member peer : peers.connectedNodes()) {
+      StartRecord start = peerAdmission.startOf(peer.nodeId());
+      if (start != null && start.getWitness()) {
+        nodes.add(peer);
+      }
+    }
+    return nodes;
   }
 
   private boolean isConnected(int node) {
@@ -325,7 +340,7 @@ public final class FormatUpgrade {
       step = next;
       until = clock.nanos() + STEP_NANOS;
       if (next == UpgradeStep.ASK) {
-        peers.nodesOf(groups).forEach(this::add);
+        concerned().forEach(this::add);
       } else {
         pending.addAll(nodes.keySet());
       }
@@ -459,7 +474,7 @@ public final class FormatUpgrade {
 
     /** Whether a node that was left out has connected since. It may run an earlier version. */
     private boolean missesConnectedNode() {
-      return peers.nodesOf(groups).stream()
+      return concerned().stream()
           .map(Member::nodeId)
           .anyMatch(node -> node != self.nodeId() && isConnected(node) && !nodes.containsKey(node));
     }

@@ -138,6 +138,11 @@ public final class PeerDirectory {
     return new Cluster(group.membership(), newest(group), followers(group));
   }
 
+  /** Returns the connected nodes, including those that take part in no group. */
+  public List<Member> connectedNodes() {
+    return List.copyOf(connected.values());
+  }
+
   /** Returns the members and followers of some groups. */
   public SortedSet<Member> nodesOf(Collection<? extends GroupMembers> groups) {
     SortedSet<Member> nodes = new TreeSet<>();
