@@ -145,7 +145,9 @@ final class Survivors implements Closeable {
     if (hosts.isEmpty()) {
       return;
     }
-    if (hosts.stream().allMatch(SurvivingNode::isWitness)) {
+    // A full node stores nothing of a group without values.
+    if (hosts.stream().allMatch(SurvivingNode::isWitness)
+        && hosts.stream().anyMatch(host -> hasHadValues(host, group))) {
       throw new IOException(
           "Group "
               + group
@@ -166,6 +168,10 @@ final class Survivors implements Closeable {
     add(
         checkpoint != null ? SavedGroup.of(checkpoint) : SavedGroup.empty(group, founding),
         new Votes(group, hosts, instanceOf(checkpoint)));
+  }
+
+  private static boolean hasHadValues(SurvivingNode node, int group) {
+    return node.records().last(group) > 0 || node.records().cleanedUpTo(group) > 0;
   }
 
   private static long instanceOf(@Nullable SavedCheckpoint checkpoint) {

@@ -27,7 +27,7 @@ class WitnessBackupTest {
 
   private static boolean hasState(Path data) throws IOException {
     try (Stream<Path> files = Files.walk(data.resolve("groups"))) {
-      return files.anyMatch(file -> file.toFile().length() > LARGE.length());
+      return files.anyMatch(file -> file.toFile().length() >= LARGE.length());
     }
   }
 

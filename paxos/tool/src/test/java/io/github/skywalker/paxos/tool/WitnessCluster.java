@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.tool;
 
+import io.github.skywalker.api.Health;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -131,8 +132,8 @@ final class WitnessCluster implements AutoCloseable {
   /** Waits until each running node has both groups, and is ready. */
   void awaitReady() throws Exception {
     for (Node node : nodes.values()) {
-      Await.seconds(60).until(() -> node.groups().size() == 2);
-      node.ready().get(60, SECONDS);
+      Await.seconds(Integer.getInteger("w", 60)).until(node::groups, groups -> groups.size() == 2);
+      Await.seconds(Integer.getInteger("w", 60)).until(node::health, Health::isReady);
     }
   }
 
@@ -186,7 +187,7 @@ final class WitnessCluster implements AutoCloseable {
 
   /** Repeats a command that depends on elections or heartbeats. */
   static void await(int code, String line, String text) {
-    Await.slowly(60, line).untilAsserted(() -> expect(code, line, text));
+    Await.slowly(Integer.getInteger("w", 60), line).untilAsserted(() -> expect(code, line, text));
   }
 
   @Override

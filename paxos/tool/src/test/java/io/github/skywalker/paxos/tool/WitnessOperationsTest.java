@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.tool;
 
+import io.github.skywalker.api.Status;
 import static io.github.skywalker.paxos.tool.WitnessCluster.await;
 import static io.github.skywalker.paxos.tool.WitnessCluster.expect;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -81,7 +82,7 @@ class WitnessOperationsTest {
     assertTrue(get(port, "/metrics").contains("skywalker_"));
     Await.seconds(60).until(() -> get(port, "/state?since=0").contains("\"witness\":true"));
 
-    for (String operation : List.of("checkpoint", "versions", "update-addresses")) {
+    for (String operation : List.of("checkpoint 0", "versions", "update-addresses")) {
       await(0, operation + " --json" + access, "\"node\"");
       String rows = expect(0, operation + " --json" + access, "").replace(" ", "");
       assertFalse(rows.contains("\"node\":3"), rows);
@@ -101,9 +102,13 @@ class WitnessOperationsTest {
   @Test
   void aClusterGetsReplacesAndLosesWitnessesButKeepsItsLastFullMember() throws Exception {
     try (WitnessCluster cluster = new WitnessCluster(directory, "shop", 2)) {
-      cluster.start(1, 2, 3, 4, 5);
-      cluster.awaitReady();
+      cluster.start(3, 1);
+      // The witness is connected when the founders choose their format.
+      Await.seconds(60).until(() -> cluster.node(1).control().isWitness(3));
+      cluster.start(2, 4, 5);
       cluster.write(1, "a");
+      assertEquals(Status.OK, cluster.node(1).propose(1, new byte[1]).join().status());
+      cluster.awaitReady();
       String access = " --yes" + cluster.access(3);
       await(0, "add-member " + cluster.member(3) + access, "OK");
       await(0, "replace-member 2 " + cluster.member(4) + access, "OK");
