@@ -6,7 +6,8 @@ import java.util.stream.Collectors;
 /**
  * Whether a node can be stopped now without stopping a group. See {@link ClusterControl#checkStop}.
  *
- * @param obstacles the groups that would be left without a majority or without their state, with the reasons
+ * @param obstacles the groups that would be left without a majority or without their state, with
+ *     the reasons
  */
 public record StopCheck(List<Health.Problem> obstacles) {
 

@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.backup;
 
-import java.util.Optional;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Node;
@@ -16,6 +15,7 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;

@@ -123,7 +123,11 @@ public final class ManagedRestore {
     String input =
         random
             + manifest.id()
-            + hosts.stream().map(host -> host.address() + "=" + host.zone() + (host.isWitness() ? " witness" : "")).toList();
+            + hosts.stream()
+                .map(
+                    host ->
+                        host.address() + "=" + host.zone() + (host.isWitness() ? " witness" : ""))
+                .toList();
     this.clusterId =
         random + CatalogImages.clusterId(input.getBytes(UTF_8)).substring(RANDOM_DIGITS);
     List<PlacedNode> placed = new ArrayList<>();
@@ -134,7 +138,11 @@ public final class ManagedRestore {
         throw new IllegalArgumentException("The list of nodes names " + host.address() + " twice");
       }
       placed.add(
-          PlacedNode.newBuilder().setMember(MessageCodec.write(node)).setZone(host.zone()).setWitness(host.isWitness()).build());
+          PlacedNode.newBuilder()
+              .setMember(MessageCodec.write(node))
+              .setZone(host.zone())
+              .setWitness(host.isWitness())
+              .build());
     }
     CatalogImage former = reader.catalog();
     List<Integer> saved = manifest.groups().stream().map(BackupManifest.Group::id).toList();
@@ -164,8 +172,8 @@ public final class ManagedRestore {
    *
    * @param backup the directory of the backup; the files of the other groups may be missing
    * @param nodes all nodes of the new cluster, in any order
-   * @throws IllegalArgumentException if there is no full node, if there are too many, or if an address
-   *     is repeated
+   * @throws IllegalArgumentException if there is no full node, if there are too many, or if an
+   *     address is repeated
    * @throws IOException if the directory is no backup of a managed cluster, or is damaged
    */
   public static ManagedRestore of(Path backup, Collection<Host> nodes) throws IOException {
@@ -335,7 +343,14 @@ public final class ManagedRestore {
               .setReplacement(CatalogImages.replacement(clusterId, catalog))
               .build();
       NodeDirectory.writeCluster(target.disk(), target.path(), card.toByteArray());
-      new NodeWriter(saved, isWitness(address), clusterName, List.copyOf(byId.values()), founders, target, progress)
+      new NodeWriter(
+              saved,
+              isWitness(address),
+              clusterName,
+              List.copyOf(byId.values()),
+              founders,
+              target,
+              progress)
           .write(self.nodeId());
       target.complete();
     }

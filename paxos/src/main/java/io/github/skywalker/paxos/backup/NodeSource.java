@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.backup;
 
-import java.util.Optional;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Node;
 import java.io.IOException;
@@ -8,6 +7,7 @@ import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;

@@ -94,8 +94,9 @@ public final class Restore implements Closeable {
    *
    * @param dataDirectories one directory, or several of the same cluster
    * @throws IOException if a running node uses a directory, if it is damaged, or if nothing can be
-   *     recovered of a group, or only witnesses have it. Also if two directories have executed different values: the message
-   *     shows the conflict, and the caller must leave one of them out.
+   *     recovered of a group, or only witnesses have it. Also if two directories have executed
+   *     different values: the message shows the conflict, and the caller must leave one of them
+   *     out.
    */
   public static Restore fromSurvivors(Collection<Path> dataDirectories) throws IOException {
     Survivors survivors = new Survivors(dataDirectories);

@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.checkpoint;
 
-import java.util.function.IntPredicate;
 import com.google.protobuf.UnsafeByteOperations;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Applier;
@@ -19,6 +18,7 @@ import io.github.skywalker.util.Checksum;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,12 +1,12 @@
 package io.github.skywalker.paxos.copy;
 
-import io.github.skywalker.paxos.checkpoint.LastValueMark;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.MalformedValueException;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.checkpoint.CheckpointWithLog;
+import io.github.skywalker.paxos.checkpoint.LastValueMark;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.LogStore;

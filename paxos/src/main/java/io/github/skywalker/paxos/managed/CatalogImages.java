@@ -83,7 +83,10 @@ public final class CatalogImages {
     NodeCard.Builder card = NodeCard.newBuilder().setClusterId(clusterId);
     for (int id : Objects.requireNonNull(state.group(Catalog.GROUP)).getFoundersList()) {
       CatalogNode founder = Objects.requireNonNull(state.node(id));
-      card.addFoundersBuilder().setMember(founder.getMember()).setZone(founder.getZone());
+      card.addFoundersBuilder()
+          .setMember(founder.getMember())
+          .setZone(founder.getZone())
+          .setWitness(founder.getWitness());
     }
     state
         .nodes()
@@ -100,13 +103,16 @@ public final class CatalogImages {
    * Places the groups of a backup on new nodes.
    *
    * @param saved the groups whose state the backup holds. The others count as deleted.
-   * @throws IllegalArgumentException if there is no node, or there are too many
+   * @throws IllegalArgumentException if there is no full node, or there are too many
    */
   public static CatalogImage restored(
       CatalogImage former, Set<Integer> saved, List<PlacedNode> nodes) {
     if (nodes.isEmpty() || nodes.size() > CatalogCommands.MAX_NODES) {
       throw new IllegalArgumentException(
           "A cluster has 1 to " + CatalogCommands.MAX_NODES + " nodes; got " + nodes.size());
+    }
+    if (nodes.stream().allMatch(PlacedNode::getWitness)) {
+      throw new IllegalArgumentException("A cluster needs a node that is not a witness");
     }
     CatalogState state =
         new CatalogState(
@@ -121,19 +127,18 @@ public final class CatalogImages {
                 CatalogNode.newBuilder()
                     .setMember(node.getMember())
                     .setZone(node.getZone())
+                    .setWitness(node.getWitness())
                     .build()));
     // The nodes are placed by their positions, so that their shares do not depend on their ids.
     List<Placement.Site> positions =
-        IntStream.range(0, nodes.size())
-            .mapToObj(at -> new Placement.Site(at, nodes.get(at).getZone(), true, false, 0))
-            .toList();
+        IntStream.range(0, nodes.size()).mapToObj(at -> siteAt(at, nodes.get(at))).toList();
     IntUnaryOperator idAt = at -> nodes.get(at).getMember().getNode();
     for (CatalogGroup group : former.getGroupsList()) {
       if (group.getId() != Catalog.GROUP && saved.contains(group.getId())) {
         List<Integer> members =
             Placement.ofNewGroup(
                     group.getId(),
-                    Math.min(group.getReplicas(), nodes.size()),
+                    Math.min(group.getReplicas(), WitnessBounds.largestGroup(positions)),
                     positions,
                     at -> state.replicasOn(idAt.applyAsInt(at)))
                 .stream()
@@ -156,6 +161,11 @@ public final class CatalogImages {
     }
     state.put(newCatalog(state.nodes().map(node -> Placement.Site.of(node, true, false)).toList()));
     return state.image();
+  }
+
+  private static Placement.Site siteAt(int position, PlacedNode node) {
+    return new Placement.Site(
+        position, node.getZone(), true, false, 0, true, true, null, node.getWitness());
   }
 
   private static CatalogGroup newCatalog(List<Placement.Site> sites) {
@@ -200,7 +210,7 @@ public final class CatalogImages {
    * nodes hosts, and whose creation the former catalog has missed, gets a row, so that it is not
    * deleted. Rule G7.
    *
-   * @throws IOException if the former catalog knows none of the nodes
+   * @throws IOException if the former catalog knows none of the nodes, or only witnesses
    */
   public static CatalogImage recovered(CatalogImage former, Collection<CatalogCopy> copies)
       throws IOException {
@@ -219,6 +229,11 @@ public final class CatalogImages {
           "None of the nodes "
               + new TreeSet<>(remaining)
               + " has registered in the catalog. Add the file of a node that has.");
+    }
+    if (sites.stream().allMatch(Placement.Site::isWitness)) {
+      throw new IOException(
+          "Only witnesses remain, which have no state and cannot lead. Add the file of a full node,"
+              + " or restore a backup.");
     }
     state.put(newCatalog(sites));
     long next = former.getNextGroup();

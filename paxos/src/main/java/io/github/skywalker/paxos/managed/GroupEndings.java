@@ -171,7 +171,10 @@ final class GroupEndings {
               + row.getName()
               + "\". Start or repair one of the nodes "
               + view.catalog().fullMembers(row)
-              + ", or delete the group");
+              + ", or delete the group"
+              + (row.getMembersList().stream().anyMatch(view::isWitness)
+                  ? ". A witness has no state to recover"
+                  : ""));
     }
     RecoverGroup.Builder recovery =
         RecoverGroup.newBuilder().setGroup(group).setNode(newest.getNode());

@@ -1,10 +1,10 @@
 package io.github.skywalker.paxos.monitoring;
 
-import java.util.List;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.util.Clock;
 import java.util.Collection;
+import java.util.List;
 
 /** Counts the replicas of a group that work or are broken on the other nodes. Thread: any. */
 public final class PeerReplicas {

@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.operations;
 
-import java.util.function.IntPredicate;
 import io.github.skywalker.api.Cluster;
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.ControlResult;
@@ -21,6 +20,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -260,7 +260,9 @@ final class Effects {
         .exceptionally(ControlResult::ofFailure);
   }
 
-  /** Updates the addresses. The rows name the full members, each of which must run the operation. */
+  /**
+   * Updates the addresses. The rows name the full members, each of which must run the operation.
+   */
   static CompletableFuture<List<Row>> updateAddresses(Node node) {
     IntPredicate isWitness = Witnesses.knownTo(node);
     return node.control()

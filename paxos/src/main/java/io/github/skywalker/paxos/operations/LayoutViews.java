@@ -61,7 +61,8 @@ final class LayoutViews {
   }
 
   private static String state(Row node) {
-    String life = (node.is("up", true) ? "up" : "down") + (Views.isWitness(node) ? ", witness" : "");
+    String life =
+        (node.is("up", true) ? "up" : "down") + (Views.isWitness(node) ? ", witness" : "");
     if (node.is("state", Layout.State.DRAINING)) {
       return life + (node.number("replicas") == 0 ? ", drained" : ", draining");
     }

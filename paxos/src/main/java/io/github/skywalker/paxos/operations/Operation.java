@@ -97,7 +97,9 @@ public final class Operation {
     return this;
   }
 
-  /** Marks an operation that a witness cannot run. It skips a witness, or goes on to a full node. */
+  /**
+   * Marks an operation that a witness cannot run. It skips a witness, or goes on to a full node.
+   */
   Operation onFullNodes() {
     needsFullNode = true;
     return this;

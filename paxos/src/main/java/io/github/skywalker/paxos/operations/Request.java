@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.operations;
 
-import java.util.function.IntPredicate;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.github.skywalker.api.Catalog;
@@ -13,6 +12,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;

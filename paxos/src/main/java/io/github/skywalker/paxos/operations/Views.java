@@ -54,13 +54,15 @@ final class Views {
       List<String> problems = new ArrayList<>(row.all("problem"));
       row.all("warning").forEach(warning -> problems.add("warning: " + warning));
       for (String problem : problems.isEmpty() ? List.of("") : problems) {
-        lines.add(copy(row).with("problem", problem).with("role", isWitness(row) ? "witness" : "full"));
+        lines.add(
+            copy(row).with("problem", problem).with("role", isWitness(row) ? "witness" : "full"));
       }
     }
     boolean hasWitness = rows.stream().anyMatch(Views::isWitness);
     return table(
         lines,
-        ObjectArrays.concat(hasWitness ? ObjectArrays.concat(columns, "role") : columns, "problem"));
+        ObjectArrays.concat(
+            hasWitness ? ObjectArrays.concat(columns, "role") : columns, "problem"));
   }
 
   static boolean isWitness(Row node) {

@@ -1,11 +1,10 @@
 package io.github.skywalker.examples.journey;
 
-import io.github.skywalker.paxos.DataPaths;
-import java.nio.file.Files;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.examples.journey.protocol.ClusterName;
 import io.github.skywalker.examples.journey.server.Server;
 import io.github.skywalker.examples.service.cli.LaunchCommand;
+import io.github.skywalker.paxos.DataPaths;
 import io.github.skywalker.paxos.backup.ManagedRestore;
 import io.github.skywalker.paxos.backup.Restore;
 import io.github.skywalker.paxos.tool.DataLayout;
@@ -15,6 +14,7 @@ import io.github.skywalker.paxos.tool.RestoreCommand;
 import io.github.skywalker.paxos.tool.RestoreManagedCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

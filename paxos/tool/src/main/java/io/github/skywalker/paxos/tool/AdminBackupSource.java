@@ -1,10 +1,10 @@
 package io.github.skywalker.paxos.tool;
 
-import java.net.HttpURLConnection;
 import com.google.gson.JsonObject;
 import io.github.skywalker.paxos.backup.BackupSource;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.HttpURLConnection;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.HashMap;

@@ -117,7 +117,8 @@ final class AdminClient implements Transport {
   /** Makes further requests avoid the server of an answer. Returns false if there is no other. */
   boolean avoid(HttpResponse<?> answer) {
     String server = answer.uri().getAuthority();
-    List<URI> others = addresses.stream().filter(each -> !server.equals(each.getAuthority())).toList();
+    List<URI> others =
+        addresses.stream().filter(each -> !server.equals(each.getAuthority())).toList();
     if (others.isEmpty()) {
       return false;
     }

@@ -29,7 +29,9 @@ public interface DataLayout {
     return given;
   }
 
-  /** Writes the data directory of a full node of a new cluster, and prints how to start the node. */
+  /**
+   * Writes the data directory of a full node of a new cluster, and prints how to start the node.
+   */
   default void create(Restore restore, NewNodeFlags node, PrintWriter out) throws IOException {
     Path directory = Directories.resolve(node.data());
     out.printf(
@@ -51,7 +53,8 @@ public interface DataLayout {
   default void check(ManagedRestore restore) {}
 
   /**
-   * Writes the data directory of a full node of a new managed cluster, and prints how to start the node.
+   * Writes the data directory of a full node of a new managed cluster, and prints how to start the
+   * node.
    *
    * @param data the data directory, as the user has named it
    */

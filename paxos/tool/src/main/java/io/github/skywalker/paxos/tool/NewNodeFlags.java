@@ -1,8 +1,8 @@
 package io.github.skywalker.paxos.tool;
 
-import io.github.skywalker.storage.disk.Directories;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.paxos.backup.Restore;
+import io.github.skywalker.storage.disk.Directories;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -81,7 +81,8 @@ public final class NewNodeFlags {
     String clusterName = layout.clusterName(restore, name);
     Path directory = Directories.resolve(data);
     restore.createWitness(clusterName, founding(), id, directory);
-    WitnessCommand.printStart(clusterName, "--id " + id + " --members " + members(), directory, out);
+    WitnessCommand.printStart(
+        clusterName, "--id " + id + " --members " + members(), directory, out);
   }
 
   private List<Member> founding() {

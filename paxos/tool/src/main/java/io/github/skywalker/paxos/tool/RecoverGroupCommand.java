@@ -138,7 +138,7 @@ final class RecoverGroupCommand implements Callable<Integer> {
 
   private static String remark(Catalog.Outage outage) {
     if (outage.survivor() == 0) {
-      return "no running node has a replica with the state; a witness has none";
+      return "no running node has a replica with the state";
     }
     return outage.reportedUpTo() > outage.chosenUpTo()
         ? "other members had reached instance " + outage.reportedUpTo()

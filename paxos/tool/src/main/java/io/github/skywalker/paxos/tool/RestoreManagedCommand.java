@@ -1,7 +1,5 @@
 package io.github.skywalker.paxos.tool;
 
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.paxos.backup.BackupManifest;
 import io.github.skywalker.paxos.backup.ManagedRestore;
@@ -11,6 +9,8 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

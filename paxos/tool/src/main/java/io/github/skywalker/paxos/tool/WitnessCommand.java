@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.tool;
 
-import java.io.PrintWriter;
 import static java.util.Objects.requireNonNullElse;
 
 import io.github.skywalker.api.Address;
@@ -14,6 +13,7 @@ import io.github.skywalker.paxos.DataPaths;
 import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.paxos.admin.AdminOptions;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,5 +1,16 @@
 package io.github.skywalker.paxos.tool;
 
+import java.util.stream.IntStream;
+import java.util.function.IntFunction;
+import java.util.concurrent.TimeUnit;
+import java.util.Set;
+import java.util.List;
+import io.github.skywalker.paxos.admin.AdminServer;
+import io.github.skywalker.paxos.ManagedCluster;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.api.Layout;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static io.github.skywalker.paxos.tool.WitnessCluster.await;
 import static io.github.skywalker.paxos.tool.WitnessCluster.expect;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -22,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 class WitnessBackupTest {
   private static final String LARGE = "x".repeat(50_000);
+  private static final int WITNESS_PLACE = 2;
 
   @TempDir Path directory;
 
@@ -108,6 +120,84 @@ class WitnessBackupTest {
     }
     String from = "recover --from " + former.data(2) + "," + former.data(3);
     expect(1, from + new WitnessCluster(directory, "new", 1).flags(1), "LOST: later instances");
+  }
+
+  @Test
+  void aManagedClusterIsBackedUpThroughItsWitnessAndRestoredWithOne() throws Exception {
+    Path backup = directory.resolve("backup");
+    try (ManagedCluster cluster = managed("former", 3).startFirst(3);
+        AdminServer server = WitnessCluster.serve(cluster.node(WITNESS_PLACE))) {
+      String access = WitnessCluster.access(directory, List.of(server));
+      await(0, "create-group shop list 3" + access, "has the number");
+      write(cluster, LARGE);
+      await(0, "zones" + access, cluster.address(WITNESS_PLACE) + " up, witness");
+      await(0, "placement shop" + access, "(zone-2, witness)");
+      await(0, "can-stop " + cluster.id(0) + access, "can be stopped");
+      await(0, "backup --to " + backup + access, "2 groups");
+    }
+    try (ManagedCluster cluster = managed("restored", 3)) {
+      String restore =
+          "restore-managed --from %s --nodes %s=zone-0,%s=zone-1 --witnesses %s=zone-2"
+              .formatted(backup, cluster.address(0), cluster.address(1), cluster.address(2));
+      IntFunction<String> node =
+          place -> " --address " + cluster.address(place) + " --data " + cluster.dataDirectory(place);
+      String printed = expect(0, restore + node.apply(0), "--cluster-id ");
+      String id = printed.substring(printed.lastIndexOf("--cluster-id")).strip();
+      expect(0, restore + " " + id + node.apply(WITNESS_PLACE), "skywalker witness");
+      assertTrue(hasState(cluster.dataDirectory(0)));
+      assertFalse(hasState(cluster.dataDirectory(WITNESS_PLACE)));
+
+      cluster.start(0);
+      cluster.start(WITNESS_PLACE);
+      int group = write(cluster, "new");
+      byte[] values = cluster.node(0).query(group, new byte[0], ReadConsistency.LINEARIZABLE).join();
+      assertEquals(LARGE + ",new", ManagedCluster.text(values));
+    }
+  }
+
+  @Test
+  void neitherTheCatalogNorAManagedGroupIsRecoveredFromAWitnessAlone() throws Exception {
+    try (ManagedCluster cluster = managed("cluster", 4).startFirst(3)) {
+      cluster.catalog(0).createGroup("shop", ManagedCluster.TYPE, 3).join();
+      write(cluster, "a");
+      cluster.catalog(0).pauseMoves().join();
+      cluster.start(3).ready().get(60, TimeUnit.SECONDS);
+      cluster.awaitLayout(3, layout -> layout.nodes().size() == 4);
+      IntStream.range(0, 4).forEach(cluster::stop);
+
+      IntFunction<String> data = place -> " --data " + cluster.dataDirectory(place);
+      IntFunction<Path> file = place -> directory.resolve("catalog-" + place);
+      for (int place : List.of(WITNESS_PLACE, 3)) {
+        expect(0, "export-catalog --to " + file.apply(place) + data.apply(place), "");
+      }
+      String recover = "recover-catalog --accept-data-loss --from " + file.apply(WITNESS_PLACE);
+      expect(1, recover + data.apply(WITNESS_PLACE), "Only witnesses remain");
+      for (int place : List.of(WITNESS_PLACE, 3)) {
+        expect(0, recover + "," + file.apply(3) + data.apply(place), "The node is ready");
+      }
+      cluster.start(WITNESS_PLACE);
+      try (AdminServer server = WitnessCluster.serve(cluster.start(3))) {
+        String access = WitnessCluster.access(directory, List.of(server));
+        await(1, "recover-group shop" + access, "no running node has a replica with the state");
+        await(1, "recover-group shop --accept-data-loss" + access, "A witness has no state");
+      }
+    }
+  }
+
+  private ManagedCluster managed(String name, int places) throws IOException {
+    ManagedCluster cluster = new ManagedCluster(directory.resolve(name), places);
+    cluster.witnesses = Set.of(WITNESS_PLACE);
+    return cluster;
+  }
+
+  /** Writes to the group "shop", and returns its id. */
+  private static int write(ManagedCluster cluster, String value) throws Exception {
+    Layout layout =
+        cluster.awaitLayout(0, all -> all.group("shop").filter(it -> it.master() != 0).isPresent());
+    int group = layout.group("shop").orElseThrow().id();
+    cluster.node(0).ready().get(60, TimeUnit.SECONDS);
+    assertEquals(Status.OK, cluster.node(0).propose(group, value.getBytes(UTF_8)).join().status());
+    return group;
   }
 
   private static long deletedUpTo(GroupReport report) {

@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.tool;
 
-import io.github.skywalker.api.Health;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -9,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
@@ -132,8 +132,8 @@ final class WitnessCluster implements AutoCloseable {
   /** Waits until each running node has both groups, and is ready. */
   void awaitReady() throws Exception {
     for (Node node : nodes.values()) {
-      Await.seconds(Integer.getInteger("w", 60)).until(node::groups, groups -> groups.size() == 2);
-      Await.seconds(Integer.getInteger("w", 60)).until(node::health, Health::isReady);
+      Await.seconds(60).until(node::groups, groups -> groups.size() == 2);
+      Await.seconds(60).until(node::health, Health::isReady);
     }
   }
 
@@ -157,17 +157,26 @@ final class WitnessCluster implements AutoCloseable {
 
   /** Opens admin ports, and returns the options that use them in this order. */
   String access(int... ids) throws IOException {
-    List<String> ports = new ArrayList<>();
+    int first = servers.size();
     for (int id : ids) {
-      AdminServer server = AdminServer.start(node(id), AdminOptions.onLoopback(0).withToken(TOKEN));
-      servers.add(server);
-      ports.add("127.0.0.1:" + server.address().getPort());
+      servers.add(serve(node(id)));
     }
-    return " --admin " + String.join(",", ports) + tokenFile();
+    return access(directory, servers.subList(first, servers.size()));
+  }
+
+  static String access(Path directory, List<AdminServer> servers) throws IOException {
+    return servers.stream()
+            .map(server -> "127.0.0.1:" + server.address().getPort())
+            .collect(Collectors.joining(",", " --admin ", ""))
+        + tokenFile(directory);
+  }
+
+  static AdminServer serve(Node node) throws IOException {
+    return AdminServer.start(node, AdminOptions.onLoopback(0).withToken(TOKEN));
   }
 
   /** Returns the option with the token of the admin ports. */
-  String tokenFile() throws IOException {
+  static String tokenFile(Path directory) throws IOException {
     return " --admin-token-file " + Files.writeString(directory.resolve("token"), TOKEN);
   }
 
@@ -187,7 +196,7 @@ final class WitnessCluster implements AutoCloseable {
 
   /** Repeats a command that depends on elections or heartbeats. */
   static void await(int code, String line, String text) {
-    Await.slowly(Integer.getInteger("w", 60), line).untilAsserted(() -> expect(code, line, text));
+    Await.slowly(60, line).untilAsserted(() -> expect(code, line, text));
   }
 
   @Override

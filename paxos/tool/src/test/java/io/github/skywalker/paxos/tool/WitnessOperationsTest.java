@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.tool;
 
-import io.github.skywalker.api.Status;
 import static io.github.skywalker.paxos.tool.WitnessCluster.await;
 import static io.github.skywalker.paxos.tool.WitnessCluster.expect;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -9,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.Status;
 import io.github.skywalker.api.TestAuthority;
 import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.util.Await;
@@ -48,7 +48,8 @@ class WitnessOperationsTest {
       String line =
           "witness --stop-at-end-of-input --lease-ms 1000 --segment-mb 4 --admin-port " + port;
       List<String> words =
-          new ArrayList<>(List.of((line + cluster.flags(3) + cluster.tokenFile()).split(" ")));
+          new ArrayList<>(
+              List.of((line + cluster.flags(3) + WitnessCluster.tokenFile(directory)).split(" ")));
       words.addAll(TlsFlags.words(tls.apply(3)));
       Process witness =
           Jvm.of(Main.class, words.toArray())
@@ -68,14 +69,15 @@ class WitnessOperationsTest {
   }
 
   private void operateThroughWitness(WitnessCluster cluster, int port) throws IOException {
-    String access = " --admin 127.0.0.1:" + port + cluster.tokenFile();
+    String access = " --admin 127.0.0.1:" + port + WitnessCluster.tokenFile(directory);
     cluster.write(1, "a");
     await(0, "status" + access, " 2 0 witness");
     Await.slowly(60, "no warnings")
         .untilAsserted(
             () ->
                 assertEquals(
-                    List.of("node ready role problem", "1 true full", "2 true full", "3 true witness"),
+                    List.of(
+                        "node ready role problem", "1 true full", "2 true full", "3 true witness"),
                     expect(0, "health" + access, "").lines().map(String::strip).toList()));
     await(0, "report" + access, "0 3 witness");
     await(0, "members" + access, "witnesses");
@@ -137,7 +139,8 @@ class WitnessOperationsTest {
         cluster.write(1, "x".repeat(1_000_000));
       }
       cluster.start(2);
-      await(1, "can-stop 1" + cluster.access(1), "the other full members [2] lack values of node 1");
+      await(
+          1, "can-stop 1" + cluster.access(1), "the other full members [2] lack values of node 1");
     }
   }
 }
