@@ -80,17 +80,27 @@ final class GroupEndings {
         () -> {
           List<CatalogGroup> doubtful =
               view.catalog().groups().stream()
-                  .filter(row -> row.getId() != Catalog.GROUP && !view.hasMajority(row))
+                  .filter(row -> row.getId() != Catalog.GROUP)
+                  .filter(row -> !view.hasMajority(row) || hasWitnessButNoLeader(row))
                   .toList();
           return surveys
               .of(doubtful)
               .thenApply(
                   seen ->
                       doubtful.stream()
-                          .filter(row -> !seen.hasMajority(row))
+                          .filter(row -> !canContinue(row, seen))
                           .map(row -> outage(row, seen))
                           .toList());
         });
+  }
+
+  private boolean hasWitnessButNoLeader(CatalogGroup row) {
+    return row.getMembersList().stream().anyMatch(view::isWitness) && view.leader(row) == 0;
+  }
+
+  private boolean canContinue(CatalogGroup row, Sightings seen) {
+    return seen.hasMajority(row)
+        && !(hasWitnessButNoLeader(row) && seen.lacksValues(row, view::isWitness));
   }
 
   private Catalog.Outage outage(CatalogGroup row, Sightings seen) {
@@ -141,7 +151,7 @@ final class GroupEndings {
 
   private RecoverGroup recoveryOf(CatalogGroup row, Sightings seen) {
     int group = row.getId();
-    if (seen.hasMajority(row)) {
+    if (canContinue(row, seen)) {
       throw new NodeException(
           Status.CONFLICT,
           "the group \""

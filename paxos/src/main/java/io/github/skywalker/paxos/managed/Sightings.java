@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.managed;
 
+import java.util.Collection;
 import com.google.common.collect.Table;
 import com.google.common.collect.TreeBasedTable;
 import io.github.skywalker.api.Layout;
@@ -92,6 +93,25 @@ final class Sightings {
         .filter(replica -> replica.isVoting() && row.getMembersList().contains(replica.nodeId()))
         .map(Layout.Replica::nodeId)
         .toList();
+  }
+
+  /**
+   * Whether the running full replicas of a group can catch up only from a member that is down,
+   * because the witnesses have deleted the next value. Rule W8.
+   */
+  boolean lacksValues(CatalogGroup row, IntPredicate isWitness) {
+    Collection<SurveyAnswer.OpenReplica> all = replicas.row(row.getId()).values();
+    long reached =
+        all.stream()
+            .filter(replica -> !isWitness.test(replica.getNode()))
+            .mapToLong(SurveyAnswer.OpenReplica::getChosenUpTo)
+            .max()
+            .orElse(0);
+    List<SurveyAnswer.OpenReplica> ahead =
+        all.stream().filter(replica -> replica.getChosenUpTo() > reached).toList();
+    return row.getMembersList().stream().anyMatch(node -> !isWitness.test(node) && !runs(node))
+        && !ahead.isEmpty()
+        && ahead.stream().allMatch(witness -> witness.getDeletedUpTo() > reached);
   }
 
   boolean hasMajority(CatalogGroup row) {

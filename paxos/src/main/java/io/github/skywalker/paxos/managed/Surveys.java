@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.managed;
 
+import io.github.skywalker.api.GroupReport;
 import com.google.common.collect.Lists;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
@@ -201,11 +202,21 @@ final class Surveys {
               .setNode(node)
               .setIsOpening(!view.hasOpened(node, group))
               .setVotes(replica.isVoting())
-              .setChosenUpTo(replica.chosenUpTo());
+              .setChosenUpTo(replica.chosenUpTo())
+              .setDeletedUpTo(isSelf ? deletedByWitness(group) : 0);
         }
       }
     }
     return answer.build();
+  }
+
+  private long deletedByWitness(int group) {
+    Group own = view.local(group);
+    if (own == null || !own.isWitness()) {
+      return 0;
+    }
+    GroupReport report = own.readOnly().report();
+    return report.chosenUpTo() - report.logInstances();
   }
 
   boolean isStopped() {

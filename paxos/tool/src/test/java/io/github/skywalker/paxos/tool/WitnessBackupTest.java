@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.tool;
 
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.Node;
 import java.util.stream.IntStream;
 import java.util.function.IntFunction;
 import java.util.concurrent.TimeUnit;
@@ -150,8 +152,7 @@ class WitnessBackupTest {
       cluster.start(0);
       cluster.start(WITNESS_PLACE);
       int group = write(cluster, "new");
-      byte[] values = cluster.node(0).query(group, new byte[0], ReadConsistency.LINEARIZABLE).join();
-      assertEquals(LARGE + ",new", ManagedCluster.text(values));
+      assertEquals(LARGE + ",new", read(cluster.node(0), group));
     }
   }
 
@@ -184,6 +185,43 @@ class WitnessBackupTest {
     }
   }
 
+  @Test
+  void aManagedGroupIsRecoveredIfOnlyItsLostReplicaHadTheValuesThatTheWitnessHasDeleted()
+      throws Exception {
+    try (ManagedCluster cluster = managed("cluster", 3)) {
+      cluster.groupOptions = group -> group.maxProposalBytes(300_000).maxValueBytes(300_000);
+      cluster.nodeOptions = node -> node.segmentBytes(1 << 20).maxLogBytes(8 << 20);
+      cluster.startFirst(3).catalog(0).createGroup("shop", ManagedCluster.TYPE, 3).join();
+      int group = write(cluster, "kept");
+      long kept = cluster.node(0).report(group).chosenUpTo();
+      Await.seconds(60).until(() -> cluster.node(1).groups().contains(group));
+      Await.seconds(60).until(() -> cluster.node(1).report(group).appliedUpTo() >= kept);
+      cluster.stop(1);
+      write(cluster, "lost");
+      long missed = cluster.node(0).report(group).chosenUpTo();
+      Node witness = cluster.node(WITNESS_PLACE);
+      Await.seconds(60).until(() -> witness.groups().contains(group));
+      for (int i = 0; deletedUpTo(witness.report(group)) <= missed; i++) {
+        assertTrue(i < 1000);
+        write(cluster, LARGE.repeat(4));
+      }
+      cluster.stop(0);
+
+      try (AdminServer server = WitnessCluster.serve(cluster.start(1))) {
+        String access = WitnessCluster.access(directory, List.of(server));
+        await(1, "recover-group shop" + access, "other members had reached instance");
+        await(0, "recover-group shop --accept-data-loss" + access, "continues with the number");
+      }
+      int recovered = cluster.catalog(1).findGroup("shop").join();
+      cluster.awaitLayout(1, all -> all.group("shop").orElseThrow().master() != 0);
+      assertEquals("kept", read(cluster.node(1), recovered));
+    }
+  }
+
+  private static String read(Node node, int group) {
+    return ManagedCluster.text(node.query(group, new byte[0], ReadConsistency.LINEARIZABLE).join());
+  }
+
   private ManagedCluster managed(String name, int places) throws IOException {
     ManagedCluster cluster = new ManagedCluster(directory.resolve(name), places);
     cluster.witnesses = Set.of(WITNESS_PLACE);
@@ -196,7 +234,10 @@ class WitnessBackupTest {
         cluster.awaitLayout(0, all -> all.group("shop").filter(it -> it.master() != 0).isPresent());
     int group = layout.group("shop").orElseThrow().id();
     cluster.node(0).ready().get(60, TimeUnit.SECONDS);
-    assertEquals(Status.OK, cluster.node(0).propose(group, value.getBytes(UTF_8)).join().status());
+    Await.seconds(60).until(() -> cluster.node(0).groups().contains(group));
+    ProposeResult result = cluster.node(0).propose(group, value.getBytes(UTF_8)).join();
+    assertEquals(Status.OK, result.status(), result::detail);
+    Await.seconds(60).until(() -> cluster.node(0).report(group).chosenUpTo() >= result.instance());
     return group;
   }
 
