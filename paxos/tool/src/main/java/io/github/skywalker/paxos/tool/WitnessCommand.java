@@ -149,6 +149,14 @@ final class WitnessCommand implements Callable<Integer> {
       description = "name of the cluster in the certificates; default: that of --cluster")
   private @Nullable String tlsCluster;
 
+  @Option(
+      names = "--tls-id-digits",
+      paramLabel = "N",
+      description =
+          "for a service whose certificates name only the last N digits of a node id; default: all"
+              + " digits")
+  private @Nullable Integer tlsIdDigits;
+
   @Mixin private AdminFlags admin = new AdminFlags();
 
   @Mixin private ServerLifetime lifetime = new ServerLifetime();
@@ -192,8 +200,11 @@ final class WitnessCommand implements Callable<Integer> {
     }
     setLimits(node);
     TlsOptions files = tls.options();
+    require(
+        files != null || tlsIdDigits == null,
+        "--tls-id-digits needs --tls-cert, --tls-key and --tls-ca");
     if (files != null) {
-      node.tls(files);
+      node.tls(tlsIdDigits == null ? files : withIdDigits(files, tlsIdDigits));
     }
     if (tlsCluster != null) {
       require(files != null, "--tls-cluster needs --tls-cert, --tls-key and --tls-ca");
@@ -203,6 +214,11 @@ final class WitnessCommand implements Callable<Integer> {
     (cluster == null ? DataPaths.clusterName(directory) : Optional.of(cluster))
         .ifPresent(node::clusterName);
     return node.dataDirectory(directory).build();
+  }
+
+  private static TlsOptions withIdDigits(TlsOptions files, int digits) {
+    int modulus = (int) Math.pow(10, between("--tls-id-digits", digits, 1, 9));
+    return files.withCertifiedId(nodeId -> nodeId % modulus);
   }
 
   private void placeInStaticCluster(NodeOptions.Builder node) {

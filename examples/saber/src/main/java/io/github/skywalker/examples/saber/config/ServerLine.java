@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.saber.config;
 
+import com.google.common.base.Ascii;
 import com.google.common.base.Strings;
 import com.google.common.net.InetAddresses;
 import io.github.skywalker.api.Member;
@@ -16,13 +17,15 @@ import org.jspecify.annotations.Nullable;
  * @param clientPort 0 if the line has none
  */
 public record ServerLine(
-    int id,
-    String host,
-    int port,
-    int electionPort,
-    boolean isObserver,
-    String clientHost,
-    int clientPort) {
+    int id, String host, int port, int electionPort, Role role, String clientHost, int clientPort) {
+
+  /** The role in a line. ZooKeeper has only the first two. */
+  public enum Role {
+    PARTICIPANT,
+    OBSERVER,
+    /** Votes, but has no tree and no clients. The command {@code skywalker witness} runs it. */
+    WITNESS
+  }
 
   /** The node id of server 0, because the library counts from 1. No line can have this number. */
   public static final int NODE_OF_ZERO = 1_000_000_000;
@@ -35,7 +38,7 @@ public record ServerLine(
       Pattern.compile(
           "server\\.(\\d{1,9})=("
               + HOST
-              + ":\\d{1,5})(?::(\\d{1,5}))?(?::(participant|observer))?(?:\\s*;\\s*(?:("
+              + ":\\d{1,5})(?::(\\d{1,5}))?(?::(participant|observer|witness))?(?:\\s*;\\s*(?:("
               + HOST
               + "):)?(\\d{1,5}))?;*",
           Pattern.CASE_INSENSITIVE);
@@ -55,7 +58,9 @@ public record ServerLine(
           member.host(),
           member.port(),
           port(parts.group(3)),
-          "observer".equalsIgnoreCase(parts.group(4)),
+          parts.group(4) == null
+              ? Role.PARTICIPANT
+              : Role.valueOf(Ascii.toUpperCase(parts.group(4))),
           Strings.nullToEmpty(parts.group(5)).replaceAll("^\\[|]$", ""),
           port(parts.group(6)));
     } catch (IllegalArgumentException invalid) {
@@ -83,6 +88,19 @@ public record ServerLine(
     return nodeId < NODE_OF_ZERO ? nodeId : nodeId % 1000;
   }
 
+  /** Returns the line of a witness. */
+  public static ServerLine ofWitness(Member node) {
+    return new ServerLine(idOf(node.nodeId()), node.host(), node.port(), 0, Role.WITNESS, "", 0);
+  }
+
+  public boolean isObserver() {
+    return role == Role.OBSERVER;
+  }
+
+  public boolean isWitness() {
+    return role == Role.WITNESS;
+  }
+
   /** Returns the node with which this server founds a cluster. */
   public Member member() {
     return new Member(nodeOf(id), host, port);
@@ -94,7 +112,7 @@ public record ServerLine(
   }
 
   ServerLine withHost(String newHost) {
-    return new ServerLine(id, newHost, port, electionPort, isObserver, clientHost, clientPort);
+    return new ServerLine(id, newHost, port, electionPort, role, clientHost, clientPort);
   }
 
   /**
@@ -102,9 +120,9 @@ public record ServerLine(
    */
   public String addresses() {
     String peers =
-        shown(host) + ":" + port + ":" + electionPort + (isObserver ? ":observer" : ":participant");
+        shown(host) + ":" + port + ":" + electionPort + ":" + Ascii.toLowerCase(role.name());
     String clients = shown(clientHost.isEmpty() ? ALL_ADDRESSES : clientHost) + ":" + clientPort;
-    return clientPort == 0 ? peers : peers + ";" + clients;
+    return clientPort == 0 || isWitness() ? peers : peers + ";" + clients;
   }
 
   /** ZooKeeper writes all eight groups of an IPv6 address. */

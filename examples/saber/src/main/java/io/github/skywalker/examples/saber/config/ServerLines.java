@@ -32,9 +32,9 @@ final class ServerLines {
     if (lines.isEmpty()) {
       return single(file);
     }
-    if (lines.stream().allMatch(ServerLine::isObserver)) {
+    if (lines.stream().allMatch(line -> line.isObserver() || line.isWitness())) {
       throw new IllegalArgumentException(
-          "All server.N lines are observers. Add the lines of the servers that vote");
+          "All server.N lines are observers or witnesses. Add the lines of the participants");
     }
     if (file.text("myid", "").isEmpty()) {
       Path idFile = data.resolve("myid");
@@ -67,7 +67,8 @@ final class ServerLines {
     int port = file.number("clientPort", secure, 1, 65_535);
     int below = port - Addresses.CLIENT_PORT_OFFSET;
     int id = file.number("myid", 1, 0, Integer.MAX_VALUE);
-    return new ServerLine(id, "127.0.0.1", below >= 1024 ? below : port + 1024, 0, false, "", 0);
+    int forServers = below >= 1024 ? below : port + 1024;
+    return new ServerLine(id, "127.0.0.1", forServers, 0, ServerLine.Role.PARTICIPANT, "", 0);
   }
 
   /**
@@ -97,10 +98,15 @@ final class ServerLines {
     }
   }
 
-  /** Returns the content that ZooKeeper gives {@code /zookeeper/config} for these lines. */
+  /**
+   * Returns the content that ZooKeeper gives {@code /zookeeper/config} for these lines. It omits
+   * witnesses, because clients cannot parse their role.
+   */
   static String published(List<ServerLine> lines, ConfigFile file) {
     Map<Long, ServerLine> byId = new HashMap<>(); // ZooKeeper lists them in the order of this map.
-    lines.forEach(line -> byId.put((long) line.id(), line));
+    lines.stream()
+        .filter(line -> !line.isWitness())
+        .forEach(line -> byId.put((long) line.id(), line));
     StringBuilder text = new StringBuilder();
     byId.forEach((id, line) -> text.append(ServerLine.PREFIX + id + "=" + line.addresses() + "\n"));
     Matcher version = VERSIONED.matcher(file.text("dynamicConfigFile", ""));

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -81,8 +82,22 @@ public record Settings(
   public static Settings of(ConfigFile file) throws IOException {
     Protections.check(file);
     Path data = dataDirectory(file);
+    String clusterName = file.text("clusterName", "saber");
     List<ServerLine> lines = file.servers();
     ServerLine own = ServerLines.own(lines, file, data);
+    if (own.isWitness()) {
+      throw new IllegalArgumentException(
+          "server."
+              + own.id()
+              + " is a witness, which saber does not run. Correct myid, or run: skywalker witness"
+              + " --cluster "
+              + clusterName
+              + " --id "
+              + own.member().nodeId()
+              + " --members "
+              + members(lines).stream().map(Member::toString).collect(Collectors.joining(","))
+              + " --data DIRECTORY");
+    }
     ServerLine self = ServerLines.reachable(own, lines);
     boolean isStandalone =
         file.flag("standaloneEnabled", true) ? lines.size() <= 1 : lines.isEmpty();
@@ -109,7 +124,7 @@ public record Settings(
             : lines.stream().map(line -> line.equals(own) ? self : line).toList(),
         isStandalone ? "" : ServerLines.published(lines, file),
         DataPaths.resolve(data, SUBDIRECTORY + "/" + DataPaths.NODE_FILE).resolve(SUBDIRECTORY),
-        file.text("clusterName", "saber"),
+        clusterName,
         listenAddress(file, own),
         clients,
         clientTls,
@@ -213,9 +228,19 @@ public record Settings(
         new InetSocketAddress(host, file.number("admin.serverPort", 8080, 0, 65_535)));
   }
 
-  /** Returns the founding nodes of the servers that vote. */
+  /** Returns the founding nodes of the participants and witnesses. */
   public List<Member> members() {
-    return servers.stream().filter(line -> !line.isObserver()).map(ServerLine::member).toList();
+    return members(servers);
+  }
+
+  private static List<Member> members(List<ServerLine> lines) {
+    return lines.stream().filter(line -> !line.isObserver()).map(ServerLine::member).toList();
+  }
+
+  /** Whether the file lists a node as a witness. */
+  public boolean isWitness(Member node) {
+    return servers.stream()
+        .anyMatch(line -> line.isWitness() && line.member().nodeId() == node.nodeId());
   }
 
   public boolean isObserver() {

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -21,7 +22,7 @@ import java.util.stream.Stream;
  *
  * <p>Any one file can be outdated. So a file removes a member only if a majority of the present
  * members has the same news in its files. A member that does not answer never counts for that
- * majority, because it may have crashed or be cut off.
+ * majority, because it may have crashed or be cut off. A witness has no file, and never counts.
  */
 final class ChangePlanner {
 
@@ -42,6 +43,7 @@ final class ChangePlanner {
   private final Member self;
   private final Card own;
   private final Cluster cluster;
+  private final Predicate<Member> isWitness;
   private final CardReader reader;
 
   /**
@@ -49,10 +51,12 @@ final class ChangePlanner {
    *
    * @param own the card of {@code self}
    */
-  ChangePlanner(Member self, Card own, Cluster cluster, CardReader reader) {
+  ChangePlanner(
+      Member self, Card own, Cluster cluster, Predicate<Member> isWitness, CardReader reader) {
     this.self = self;
     this.own = own;
     this.cluster = cluster;
+    this.isWitness = isWitness;
     this.reader = reader;
   }
 
@@ -121,6 +125,13 @@ final class ChangePlanner {
         .filter(found -> cluster.followers().contains(found) || cluster.members().contains(found));
   }
 
+  /** Returns the node of a line, if it is a witness that votes or follows. */
+  private Optional<Member> witness(Member line) {
+    return Stream.concat(cluster.members().stream(), cluster.followers().stream())
+        .filter(node -> node.nodeId() == line.nodeId() && isWitness.test(node))
+        .findFirst();
+  }
+
   /**
    * Returns the changes that lead to the participants of the file, once all of them run with the
    * same list. Two different lists cannot both meet this condition for one server, so the
@@ -135,7 +146,7 @@ final class ChangePlanner {
     cards.values().removeIf(card -> !Servers.idsOf(card.listed()).equals(listed));
     List<Member> wanted =
         others.stream()
-            .flatMap(other -> candidate(other, cards).stream())
+            .flatMap(other -> witness(other).or(() -> candidate(other, cards)).stream())
             // Only the method replace gives a member's place to another node of its server.
             .filter(
                 node -> cluster.members().contains(node) || !members.contains(Servers.idOf(node)))

@@ -261,7 +261,7 @@ public final class Identity {
             self.host(),
             self.port(),
             own.electionPort(),
-            own.isObserver(),
+            own.role(),
             own.clientHost(),
             own.clientPort())
         .addresses();

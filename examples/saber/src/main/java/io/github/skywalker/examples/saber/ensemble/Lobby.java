@@ -42,6 +42,7 @@ public final class Lobby implements AutoCloseable {
         new Search(
             settings.self().member(),
             settings.members(),
+            settings::isWitness,
             joins,
             settings.guessesOwnHost(),
             new SecureRandom());

@@ -1,7 +1,10 @@
 package io.github.skywalker.examples.saber.ensemble;
 
+import static java.util.function.Predicate.not;
+
 import io.github.skywalker.api.Cluster;
 import io.github.skywalker.api.ControlResult;
+import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.Status;
@@ -46,7 +49,13 @@ public final class Roster {
     this.group = group;
     this.standing = new Standing(settings, node, group);
     identity.noteFile();
-    this.reader = CardReader.of(Visits.of(node, admitted -> card(admitted).encode()));
+    CardReader all = CardReader.of(Visits.of(node, admitted -> card(admitted).encode()));
+    // A witness shows no card.
+    this.reader = places -> all.read(places.stream().filter(not(this::isWitness)).toList());
+  }
+
+  private boolean isWitness(Member other) {
+    return node.control().isWitness(other.nodeId());
   }
 
   /** Thread: any. */
@@ -83,7 +92,7 @@ public final class Roster {
       return;
     }
     ChangePlanner.Plan plan =
-        new ChangePlanner(node.self(), card(Set.of()), cluster, reader).plan();
+        new ChangePlanner(node.self(), card(Set.of()), cluster, this::isWitness, reader).plan();
     if (plan.changes().isEmpty()) {
       report(plan.waitsFor());
       return;

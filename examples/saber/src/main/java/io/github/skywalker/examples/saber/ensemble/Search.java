@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * successive rounds with the same tokens prove such a moment, because a token ends with its process
  * and a process never becomes empty again. A founder shows these tokens, so that the other
  * processes of that moment become founders too. Every other process joins.
+ *
+ * <p>A witness takes no part in this. It shows no card, and calls the servers also when it is new.
+ * It cannot hold the only copy of the tree, and it refuses a second founder with the same node id.
  *
  * <p>Thread: any.
  */
@@ -49,6 +53,7 @@ final class Search {
 
   private final Member self;
   private final List<Member> listed;
+  private final Predicate<Member> isWitness;
   private final boolean joins;
   private final boolean guessesHost;
   private final RandomGenerator random;
@@ -68,18 +73,20 @@ final class Search {
    * Begins the search.
    *
    * @param self the node with which the server would found
-   * @param listed the participants in the file; an observer is not among them
+   * @param listed the participants and witnesses in the file; an observer is not among them
    * @param joins whether the operator has said that the server has an id that was never used
    * @param guessesHost whether the other servers know the host of this one better than its own file
    */
   Search(
       Member self,
       List<Member> listed,
+      Predicate<Member> isWitness,
       boolean joins,
       boolean guessesHost,
       RandomGenerator random) {
     this.self = self;
     this.listed = listed;
+    this.isWitness = isWitness;
     this.joins = joins;
     this.guessesHost = guessesHost;
     this.random = random;
@@ -97,7 +104,9 @@ final class Search {
 
   /** Called when a node has connected, and expects a node with this id here. */
   synchronized void called(Member caller, int expectedNode) {
-    if (ServerLine.idOf(expectedNode) == Servers.idOf(self) && callers.size() < MAX_CALLERS) {
+    if (ServerLine.idOf(expectedNode) == Servers.idOf(self)
+        && !isWitness.test(caller)
+        && callers.size() < MAX_CALLERS) {
       callers.add(Address.of(caller));
       isOwnIdCalled |= expectedNode == self.nodeId();
     }
@@ -111,7 +120,7 @@ final class Search {
   }
 
   private List<Member> others() {
-    return listed.stream().filter(other -> !other.equals(self)).toList();
+    return listed.stream().filter(other -> !other.equals(self) && !isWitness.test(other)).toList();
   }
 
   /** Whether an ensemble may lack this server, so that no further server should be stopped. */

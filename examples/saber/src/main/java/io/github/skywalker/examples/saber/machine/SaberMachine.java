@@ -72,6 +72,11 @@ public final class SaberMachine implements StateMachine, Checkpoint {
     return addresses.endsWith(":observer") || addresses.contains(":observer;");
   }
 
+  /** Whether the announced addresses are those of a witness. Only format 4 has witnesses. */
+  public static boolean isWitness(String addresses) {
+    return addresses.endsWith(":witness");
+  }
+
   /** Whether {@link Commands#limit} would change nothing. */
   public synchronized boolean hasLimit(int server, long bytes, Set<Integer> members) {
     return Long.valueOf(bytes).equals(limits.get(server)) && members.containsAll(limits.keySet());
@@ -221,7 +226,8 @@ public final class SaberMachine implements StateMachine, Checkpoint {
 
   /**
    * Updates the list of servers. Writes it to {@link Tree#CONFIG} only when the addresses of all
-   * members are known, because Curator replaces its own list with that one.
+   * members are known, because Curator replaces its own list with that one. Witnesses are left out
+   * there, because clients cannot parse their role.
    */
   private void announce(Decoder in, Map<Integer, String> observers, long time) throws IOException {
     Map<Integer, String> before = Map.copyOf(servers);
@@ -234,7 +240,8 @@ public final class SaberMachine implements StateMachine, Checkpoint {
     }
     if (!servers.equals(before) && !servers.containsValue("")) {
       StringBuilder lines = new StringBuilder();
-      servers.forEach((id, text) -> lines.append("server." + id + "=" + text + "\n"));
+      Maps.filterValues(servers, text -> !isWitness(text))
+          .forEach((id, text) -> lines.append("server." + id + "=" + text + "\n"));
       Transaction transaction = new Transaction(tree, time, List.of());
       transaction.setConfig(lines.toString());
       transaction.commit(clients);

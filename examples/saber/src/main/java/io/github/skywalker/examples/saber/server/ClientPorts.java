@@ -66,7 +66,8 @@ public final class ClientPorts implements AutoCloseable {
     }
   }
 
-  private synchronized void listen(Settings settings, ClientPort.Protocol inner) throws IOException {
+  private synchronized void listen(Settings settings, ClientPort.Protocol inner)
+      throws IOException {
     InetSocketAddress address = settings.clientAddresses().plain().orElse(null);
     if (address != null) {
       plain = ClientPort.open(address, protocol, tls);

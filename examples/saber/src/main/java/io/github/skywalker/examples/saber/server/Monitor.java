@@ -2,6 +2,7 @@ package io.github.skywalker.examples.saber.server;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.github.skywalker.api.Cluster;
+import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.NodeStatistics;
 import io.github.skywalker.examples.saber.config.Settings;
 import io.github.skywalker.examples.saber.tree.Tree;
@@ -100,7 +101,10 @@ record Monitor(Shared server) {
   /** Every server that serves clients has a lease, and the node knows the connected observers. */
   private void addLeaderValues(Map<String, Object> values) {
     Cluster cluster = server.node().cluster(Shared.GROUP);
-    int observers = cluster.followers().size();
+    ClusterControl control = server.node().control();
+    int observers =
+        (int)
+            cluster.followers().stream().filter(node -> !control.isWitness(node.nodeId())).count();
     int serving = server.machine().sessions().liveLeases() - observers;
     int followers = Math.max(0, Math.min(cluster.members().size(), serving) - 1);
     values.put("learners", followers + observers);

@@ -13,6 +13,7 @@ import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.examples.saber.config.ServerLine;
 import io.github.skywalker.examples.saber.ensemble.Servers;
+import io.github.skywalker.examples.saber.machine.SaberMachine;
 import io.github.skywalker.examples.saber.tree.Tree;
 import io.github.skywalker.examples.saber.tree.Znode;
 import io.github.skywalker.examples.saber.wire.RequestException;
@@ -99,6 +100,8 @@ final class Reconfiguration {
     Set<Integer> leaving = new HashSet<>();
     if (isComplete) {
       leaving.addAll(Sets.union(voters.keySet(), server.machine().servers().keySet()));
+      // A complete list is usually made from the published one, which has no witnesses.
+      leaving.removeIf(id -> voters.containsKey(id) && isWitness(voters.get(id)));
     }
     LIST.split(wanted.getLeavingServers()).forEach(id -> leaving.add(Integer.valueOf(id)));
     voters.keySet().removeAll(leaving);
@@ -106,6 +109,12 @@ final class Reconfiguration {
     for (String text : LIST.split(lines)) {
       ServerLine line = ServerLine.parse(text.startsWith("server.") ? text : "server." + text);
       Member node = nodeOf(line, cluster);
+      if (line.isWitness() != isWitness(node)) {
+        throw new IllegalArgumentException(
+            "server."
+                + line.id()
+                + (line.isWitness() ? " is no running witness" : " is a witness"));
+      }
       addresses.put(list.numberOf(node), line.addresses());
       if (!line.isObserver()) {
         voters.put(line.id(), node);
@@ -115,12 +124,18 @@ final class Reconfiguration {
         throw new IllegalArgumentException("observers need a finalized upgrade");
       }
     }
-    if (voters.isEmpty()) {
+    if (voters.values().stream().allMatch(this::isWitness)) {
       throw new IllegalArgumentException("no server would remain");
     }
     Membership present = cluster.membership();
     return new Plan(
         present.version(), Servers.changes(present, voters.values()), addresses, leaving);
+  }
+
+  /** The list also knows a witness that has been down since the start of this server. */
+  private boolean isWitness(Member node) {
+    return server.node().control().isWitness(node.nodeId())
+        || SaberMachine.isWitness(server.machine().servers().getOrDefault(list.numberOf(node), ""));
   }
 
   /** Returns the node of a server at the address in its line. A member keeps its node. */

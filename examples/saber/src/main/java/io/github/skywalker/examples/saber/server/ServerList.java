@@ -3,8 +3,10 @@ package io.github.skywalker.examples.saber.server;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.examples.saber.config.ServerLine;
 import io.github.skywalker.examples.saber.ensemble.Servers;
 import io.github.skywalker.examples.saber.machine.Commands;
+import io.github.skywalker.examples.saber.machine.SaberMachine;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +30,15 @@ record ServerList(Node node) {
     return node.membership(Shared.GROUP).members().stream()
         .map(this::numberOf)
         .collect(Collectors.toSet());
+  }
+
+  /** Returns the lines of the members that are known to be witnesses, but are not listed so. */
+  Map<Integer, String> unlistedWitnesses(Map<Integer, String> listed) {
+    return node.membership(Shared.GROUP).members().stream()
+        .filter(member -> node.control().isWitness(member.nodeId()))
+        .filter(member -> !SaberMachine.isWitness(listed.getOrDefault(numberOf(member), "")))
+        .collect(
+            Collectors.toMap(this::numberOf, member -> ServerLine.ofWitness(member).addresses()));
   }
 
   /** Lists the present members, sets some addresses, and removes some observers. */

@@ -141,8 +141,9 @@ final class Upkeep implements AutoCloseable {
                     entry ->
                         !members.contains(entry.getKey())
                             && !SaberMachine.isObserver(entry.getValue()));
-    if (hasOtherMembers && isMember()) {
-      list.publish(Map.of(), Set.of()).get();
+    Map<Integer, String> witnesses = list.unlistedWitnesses(listed); // They publish nothing.
+    if ((hasOtherMembers || !witnesses.isEmpty()) && isMember()) {
+      list.publish(witnesses, Set.of()).get();
     }
   }
 

@@ -93,6 +93,18 @@ class SettingsTest {
   }
 
   @Test
+  void aWitnessIsAFounderThatClientsDoNotSeeAndSaberDoesNotRun() throws IOException {
+    String lines = "server.1=127.0.0.1:2888:3888\nserver.2=127.0.0.1:2889:witness\n";
+    Settings settings = read(lines + "myid=1", UTF_8);
+    assertEquals(
+        List.of(false, true), settings.members().stream().map(settings::isWitness).toList());
+    assertEquals("server.1=127.0.0.1:2888:3888:participant\nversion=0", settings.published());
+    anInvalidSettingIsNamed(
+        lines + "myid=2",
+        "skywalker witness --cluster saber --id 2 --members 1=127.0.0.1:2888,2=127.0.0.1:2889");
+  }
+
+  @Test
   void aFileWithoutServersDescribesASingleServer() throws IOException {
     assertEquals("[1=127.0.0.1:1181]", read("", UTF_8).members().toString());
   }
@@ -109,6 +121,7 @@ class SettingsTest {
           reconfigEnabled=yes        | must be true or false
           server.1=host              | server.1=host must have the form
           server.1=host:1:2:observer | All server.N lines are observers
+          server.1=host:1:2:witness  | All server.N lines are observers or witnesses
           server.1=host:1:2          | The id of this server is missing
           sslQuorum=true             | sslQuorum needs the setting ssl.quorum.keyStore.location
           secureClientPort=2281      | secureClientPort needs the setting ssl.keyStore.location

@@ -29,6 +29,8 @@ class ChangePlannerTest {
   /** A later node of server 3, at another address than the first one. */
   private static final Member MOVED = new Member(1_000_001_003, "elsewhere", 2888);
 
+  private static final Member WITNESS = node(9);
+
   private final Map<Address, Card> running = new HashMap<>();
   private final SortedSet<Member> followers = new TreeSet<>();
   private List<Member> members = nodes(1, 2, 3);
@@ -60,7 +62,8 @@ class ChangePlannerTest {
           return cards;
         };
     Card own = running.get(Address.of(node(1)));
-    return new ChangePlanner(node(1), own, new Cluster(present, present, followers), reader).plan();
+    Cluster cluster = new Cluster(present, present, followers);
+    return new ChangePlanner(node(1), own, cluster, WITNESS::equals, reader).plan();
   }
 
   private void assertChanges(MembershipChange... expected) throws InterruptedException {
@@ -78,6 +81,20 @@ class ChangePlannerTest {
     assertChanges();
     run(node(2), NEW, nodes(1));
     assertChanges(new Remove(2), new Remove(3));
+  }
+
+  @Test
+  void aWitnessJoinsWithoutACardAndDoesNotAgreeToARemoval() throws Exception {
+    List<Member> listed = List.of(node(1), node(2), WITNESS);
+    nodes(1, 2).forEach(node -> run(node, NEW, listed));
+    assertChanges();
+    followers.add(WITNESS);
+    assertChanges(new Add(WITNESS), new Remove(3));
+
+    members = listed;
+    followers.clear();
+    run(node(1), NEW, List.of(node(1), WITNESS));
+    assertChanges();
   }
 
   @Test

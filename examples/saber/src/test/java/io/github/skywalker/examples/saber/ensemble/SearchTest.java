@@ -38,7 +38,7 @@ class SearchTest {
   }
 
   private Search search(int id, List<Member> listed, boolean joins) {
-    return new Search(node(id), listed, joins, false, random);
+    return new Search(node(id), listed, node -> false, joins, false, random);
   }
 
   private static Answer empty(int id, List<Member> listed) {
@@ -69,6 +69,15 @@ class SearchTest {
     assertFalse(rounds(third, empty(1, THREE), empty(1, THREE)).isPresent());
     assertTrue(third.waitsFor().contains("server 2 at host-2:2888: the server there has myid 1"));
     assertEquals(THREE, rounds(third, empty(1, THREE), empty(2, THREE)).orElseThrow().founders());
+  }
+
+  @Test
+  void aFoundingNeitherWaitsForAWitnessNorTakesItsCallsForAnEnsemble() {
+    Search second = new Search(node(2), THREE, node(3)::equals, false, false, random);
+    second.called(node(3), 2);
+    assertEquals(Set.of(Address.of(node(1))), second.addresses());
+    assertFalse(rounds(second, DOWN).isPresent());
+    assertEquals(THREE, rounds(second, empty(1, THREE)).orElseThrow().founders());
   }
 
   /** Between two visits of one round, the first server may found, and the second lose its votes. */
@@ -135,7 +144,8 @@ class SearchTest {
   @Test
   void aServerWithAWildcardHostTakesItsHostFromTheOthers() {
     Member guess = new Member(3, "guess", 2888);
-    Search third = new Search(guess, List.of(node(1), node(2), guess), false, true, random);
+    Search third =
+        new Search(guess, List.of(node(1), node(2), guess), node -> false, false, true, random);
     Member self = rounds(third, running(1, Card.Phase.READY)).orElseThrow().self();
     assertEquals("host-3", self.host());
     assertEquals(3, Servers.idOf(self));
@@ -217,7 +227,7 @@ class SearchTest {
     void empty() {
       node = null;
       round.clear();
-      search = new Search(self, THREE, false, false, order);
+      search = new Search(self, THREE, node -> false, false, false, order);
     }
 
     /** Makes one visit, or ends the round. Returns whether the server has started a node. */
