@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 
 /**
  * Takes the operations of the library to the client ports of the servers, as JOURNEY commands. It
- * asks each server itself, so it also works with servers of version 0.2.0.
+ * asks each server itself, so it also works with servers of version 0.2.0. A witness is asked
+ * through a server.
  */
 record ClientPortTransport(Servers servers) implements Transport {
 
@@ -35,6 +36,9 @@ record ClientPortTransport(Servers servers) implements Transport {
   @Override
   public Report call(Request request) throws IOException {
     servers.findNewServers();
+    if (servers.witnesses().contains(request.node())) {
+      return askWitness(request.node(), request);
+    }
     if (request.node() != 0) {
       InetSocketAddress address =
           servers
@@ -76,7 +80,31 @@ record ClientPortTransport(Servers servers) implements Transport {
     if (!servers.isAnyConnected()) {
       throw noAnswer("No server answers");
     }
+    for (int witness : servers.witnesses()) {
+      try {
+        rows.addAll(askWitness(witness, request).rows());
+      } catch (IOException failure) {
+        missing.add("The witness " + witness + " gives no result: " + failure.getMessage());
+      }
+    }
     return new Report(rows, missing);
+  }
+
+  /** Asks through the first server that reaches the witness. */
+  private Report askWitness(int id, Request request) throws IOException {
+    IOException refusal = null;
+    for (InetSocketAddress address : servers.all()) {
+      try {
+        Optional<Report> report =
+            ask(address, request, OperationWords.ON_NODE, Integer.toString(id));
+        if (report.isPresent()) {
+          return report.get();
+        }
+      } catch (IOException refused) {
+        refusal = refused;
+      }
+    }
+    throw refusal != null ? refusal : noAnswer("No server answers");
   }
 
   /**
@@ -112,14 +140,19 @@ record ClientPortTransport(Servers servers) implements Transport {
   /**
    * Sends a command to one server.
    *
+   * @param route the words between JOURNEY and the operation
    * @return empty if the server does not answer
    * @throws IOException if the server refuses the command
    */
-  private Optional<Report> ask(InetSocketAddress address, Request request) throws IOException {
+  private Optional<Report> ask(InetSocketAddress address, Request request, String... route)
+      throws IOException {
     List<byte[]> words =
-        Stream.concat(
-                Stream.of("JOURNEY", OperationWords.of(request.operation())),
-                request.arguments().stream())
+        Stream.of(
+                List.of("JOURNEY"),
+                List.of(route),
+                List.of(OperationWords.of(request.operation())),
+                request.arguments())
+            .flatMap(List::stream)
             .map(word -> word.getBytes(UTF_8))
             .toList();
     Answer answer;
@@ -141,6 +174,10 @@ record ClientPortTransport(Servers servers) implements Transport {
 
   @Override
   public List<Row> reportOf(Member node) throws IOException {
+    if (servers.witnesses().contains(node.nodeId())) {
+      Operation report = OperationWords.find("REPORT").orElseThrow();
+      return askWitness(node.nodeId(), new Request(report, List.of(), node.nodeId())).rows();
+    }
     return servers.inspect(clientAddress(node), "REPORT").stream().map(Fields::toRow).toList();
   }
 

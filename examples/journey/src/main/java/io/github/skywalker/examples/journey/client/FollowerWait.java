@@ -26,6 +26,7 @@ record FollowerWait(Servers servers, Router.Pause pause, PrintWriter out, PrintW
 
   /** Waits until a follower has learned everything that is chosen now. Prints its progress. */
   int awaitFollower(Member follower) throws ShellException, InterruptedException {
+    servers.findNewServers(); // The follower may be a witness.
     List<Fields> goals = askFirst("REPORT", follower);
     long before = -1;
     int idlePolls = 0;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.skywalker.api.Member;
 import io.github.skywalker.examples.journey.protocol.Fields;
+import io.github.skywalker.examples.journey.protocol.OperationWords;
 import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.examples.service.shell.ShellException;
 import java.io.IOException;
@@ -16,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * The servers that a client knows, with a connection to each server that it has used. The list
@@ -67,6 +70,9 @@ public final class Servers implements AutoCloseable {
   /** The default client addresses of nodes that have not answered there yet, by node id. */
   private final Map<Integer, InetSocketAddress> assumed = new HashMap<>();
 
+  /** The ids of the nodes without a client port. */
+  private final SortedSet<Integer> witnesses = new TreeSet<>();
+
   private final Map<InetSocketAddress, IOException> failures = new LinkedHashMap<>();
 
   public Servers(List<InetSocketAddress> given, Connector connector) {
@@ -77,6 +83,11 @@ public final class Servers implements AutoCloseable {
   /** Returns the addresses of all servers, the given ones first. */
   List<InetSocketAddress> all() {
     return List.copyOf(known);
+  }
+
+  /** Returns the ids of the witnesses that the servers have named. */
+  List<Integer> witnesses() {
+    return List.copyOf(witnesses);
   }
 
   /**
@@ -142,6 +153,10 @@ public final class Servers implements AutoCloseable {
 
   private void setClientAddress(int nodeId, InetSocketAddress address) {
     clientAddresses.put(nodeId, address);
+    forgetDefaultAddress(nodeId);
+  }
+
+  private void forgetDefaultAddress(int nodeId) {
     InetSocketAddress wrong = assumed.remove(nodeId);
     if (wrong != null) {
       known.remove(wrong);
@@ -150,6 +165,10 @@ public final class Servers implements AutoCloseable {
 
   private void findOthers(InetSocketAddress address) throws IOException {
     for (Fields group : inspect(address, "MEMBERS")) {
+      for (String id : group.all(OperationWords.WITNESS_FIELD)) {
+        witnesses.add(Integer.valueOf(id));
+        forgetDefaultAddress(Integer.parseInt(id));
+      }
       group.all("member").forEach(this::addDefaultAddress);
       group.all("follower").forEach(this::addDefaultAddress);
     }
@@ -157,6 +176,7 @@ public final class Servers implements AutoCloseable {
 
   /** Asks all servers for the nodes of the cluster, and adds those that are not known yet. */
   void findNewServers() {
+    witnesses.clear(); // One may have been removed.
     for (InetSocketAddress address : all()) {
       try {
         findOthers(address);
@@ -173,7 +193,9 @@ public final class Servers implements AutoCloseable {
   private void addDefaultAddress(String member) {
     Member parsed = Member.parse(member);
     int port = parsed.port() + Addresses.CLIENT_PORT_OFFSET;
-    if (!clientAddresses.containsKey(parsed.nodeId()) && port < 1 << 16) {
+    if (!clientAddresses.containsKey(parsed.nodeId())
+        && !witnesses.contains(parsed.nodeId())
+        && port < 1 << 16) {
       InetSocketAddress address = InetSocketAddress.createUnresolved(parsed.host(), port);
       if (known.add(address)) {
         assumed.put(parsed.nodeId(), address);

@@ -2,8 +2,10 @@ package io.github.skywalker.examples.journey.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.Ascii;
 import com.google.common.base.Throwables;
 import com.google.common.primitives.Ints;
+import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.examples.journey.protocol.Fields;
 import io.github.skywalker.examples.journey.protocol.OperationWords;
@@ -18,6 +20,7 @@ import io.github.skywalker.paxos.operations.Row;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,9 +50,6 @@ final class JourneyCommands {
    * @return the answer; any thread may complete it, and it never completes exceptionally
    */
   CompletableFuture<Reply> answer(String what, List<String> words) {
-    if (managed != null && what.equals("DELETE-GROUP")) {
-      return now(Reply.error("ERR that would delete keys; use \"journey reshard --groups\""));
-    }
     try {
       return switch (what + "/" + words.size()) {
         case "NODE/0" -> now(Reply.lines(List.of(self())));
@@ -58,10 +58,12 @@ final class JourneyCommands {
         case "BACKUP/1" -> backup.checkpoint(words.get(0));
         case "BACKUP/2" -> backup.checkpoint(words.get(0), words.get(1));
         case "READ/5" -> backup.read(words);
-        case "REMOVE-GROUP/1" -> now(Reply.error("ERR a server of journey needs all its groups"));
         case "RESHARD/0" -> progress(reshardStatic());
         case "RESHARD/1" -> progress(reshard(words.get(0)));
-        default -> operate(what, words);
+        default ->
+            what.equals(OperationWords.ON_NODE)
+                ? relay(words)
+                : operate(node.self().nodeId(), what, words);
       };
     } catch (IllegalArgumentException wrong) {
       return now(Reply.error("ERR " + wrong.getMessage()));
@@ -72,8 +74,23 @@ final class JourneyCommands {
     return CompletableFuture.completedFuture(reply);
   }
 
-  /** Runs an operation of the library on this node alone. */
-  private CompletableFuture<Reply> operate(String what, List<String> words) {
+  /** Runs an operation on a witness, which has no client port. The words begin with its id. */
+  private CompletableFuture<Reply> relay(List<String> words) {
+    Integer target = words.size() < 2 ? null : Ints.tryParse(words.get(0));
+    if (target == null || !node.control().isWitness(target)) {
+      throw new IllegalArgumentException("JOURNEY ON needs the id of a witness, and an operation");
+    }
+    return operate(target, Ascii.toUpperCase(words.get(1)), words.subList(2, words.size()));
+  }
+
+  /** Runs an operation of the library on one node alone. */
+  private CompletableFuture<Reply> operate(int target, String what, List<String> words) {
+    if (managed != null && what.equals("DELETE-GROUP")) {
+      return now(Reply.error("ERR that would delete keys; use \"journey reshard --groups\""));
+    }
+    if (what.equals("REMOVE-GROUP")) {
+      return now(Reply.error("ERR a server of journey needs all its groups"));
+    }
     Operation operation =
         OperationWords.find(what)
             .filter(found -> found.accepts(words.size()))
@@ -85,19 +102,27 @@ final class JourneyCommands {
                   + operation.name()
                   + " needs a managed cluster, and journey has static groups"));
     }
-    return new Request(operation, words, node.self().nodeId())
-        .runOn(node)
+    return new Request(operation, words, target)
+        .runThrough(node)
         .handle(
-            (rows, failure) ->
+            (report, failure) ->
                 failure == null
-                    ? Reply.lines(rows.stream().map(row -> line(operation, row)).toList())
+                    ? Reply.lines(report.rows().stream().map(row -> line(operation, row)).toList())
                     : Reply.error("ERR " + Request.reason(failure)));
   }
 
   private String line(Operation operation, Row row) {
     Fields fields = Fields.of(row);
-    boolean showsMasters = OperationWords.of(operation).equals("MASTER");
-    return (showsMasters ? fields.with("distribution", store.distribution()) : fields).toString();
+    String word = OperationWords.of(operation);
+    if (word.equals("MASTER")) {
+      fields.with("distribution", store.distribution());
+    } else if (word.equals("MEMBERS")) {
+      Stream.concat(fields.all("member").stream(), fields.all("follower").stream())
+          .map(text -> Member.parse(text).nodeId())
+          .filter(node.control()::isWitness)
+          .forEach(id -> fields.with(OperationWords.WITNESS_FIELD, id));
+    }
+    return fields.toString();
   }
 
   private static IllegalArgumentException unknown() {

@@ -152,6 +152,7 @@ class ClientPortTest {
         "JOURNEY        | -ERR wrong number of arguments for 'journey' command",
         "JOURNEY NOWHERE| -ERR unknown JOURNEY command; the commands are NODE,",
         "JOURNEY REMOVE-GROUP 0| -ERR a server of journey needs all its groups",
+        "JOURNEY ON 1 HEALTH| -ERR JOURNEY ON needs the id of a witness",
         "JOURNEY DELETE-GROUP a| -ERR delete-group needs a managed cluster, and journey has static",
         "JOURNEY ZONES| -ERR zones needs a managed cluster, and journey has static groups",
         "JOURNEY NODE 1 | -ERR unknown JOURNEY command; the commands are NODE,",

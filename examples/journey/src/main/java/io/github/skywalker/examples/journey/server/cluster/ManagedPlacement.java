@@ -40,7 +40,7 @@ record ManagedPlacement(GroupDirectory cluster) implements SlotPlacement {
   @Override
   public Collection<Member> servers() {
     return cluster.hosts().stream()
-        .filter(host -> host.state() != Layout.State.LOST)
+        .filter(host -> host.state() != Layout.State.LOST && !host.isWitness())
         .map(Layout.Host::member)
         .toList();
   }

@@ -17,7 +17,7 @@ interface SlotPlacement {
   /** Returns the group that serves a slot; empty while the slot is moving. */
   OptionalInt groupOf(int slot);
 
-  /** Returns all servers, with those that hold no group. */
+  /** Returns all servers, with those that hold no group. A witness is not a server. */
   Collection<Member> servers();
 
   Collection<Member> members(int group);

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.server.cluster;
 
+import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.examples.journey.keyspace.SlotPlan;
@@ -31,12 +32,17 @@ record StaticPlacement(Groups groups) implements SlotPlacement {
 
   @Override
   public Collection<Member> servers() {
-    return groups.node().control().nodes();
+    return withoutWitnesses(groups.node().control().nodes());
   }
 
   @Override
   public Collection<Member> members(int group) {
-    return groups.node().membership(group).members();
+    return withoutWitnesses(groups.node().membership(group).members());
+  }
+
+  private List<Member> withoutWitnesses(Collection<Member> nodes) {
+    ClusterControl control = groups.node().control();
+    return nodes.stream().filter(node -> !control.isWitness(node.nodeId())).toList();
   }
 
   @Override
