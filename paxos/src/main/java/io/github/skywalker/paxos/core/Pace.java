@@ -15,7 +15,7 @@ final class Pace {
   /** With fewer open rounds, the next one begins at once. */
   private static final int EAGER_ROUNDS = 4;
 
-  /** The most rounds in one round trip. A call then waits for 4 % of it at most. */
+  /** The most rounds in one round trip. With as many, a call waits for 4 % of it at most. */
   private static final int MAX_ROUNDS = 24;
 
   private static final long MIN_PAUSE_NANOS = 250_000;
