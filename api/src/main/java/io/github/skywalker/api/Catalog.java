@@ -144,8 +144,8 @@ public interface Catalog {
 
   /**
    * A group in which no majority of the members votes, as its running members and those of the
-   * catalog see it. Also a group whose running full replicas lack values that a witness has deleted,
-   * and that only a member which is down has.
+   * catalog see it. Also a group whose running full replicas lack values that a witness has
+   * deleted, and that only a member which is down has.
    *
    * @param survivor the running node with the newest replica; 0 if no running node has one
    * @param chosenUpTo the last instance that the survivor has reported as chosen

@@ -1,12 +1,12 @@
 package io.github.skywalker.paxos.managed;
 
-import java.util.Collection;
 import com.google.common.collect.Table;
 import com.google.common.collect.TreeBasedTable;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.SurveyAnswer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

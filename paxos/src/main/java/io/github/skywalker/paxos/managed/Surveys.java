@@ -1,8 +1,8 @@
 package io.github.skywalker.paxos.managed;
 
-import io.github.skywalker.api.GroupReport;
 import com.google.common.collect.Lists;
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;

@@ -1,31 +1,31 @@
 package io.github.skywalker.paxos.tool;
 
-import io.github.skywalker.api.ProposeResult;
-import io.github.skywalker.api.Node;
-import java.util.stream.IntStream;
-import java.util.function.IntFunction;
-import java.util.concurrent.TimeUnit;
-import java.util.Set;
-import java.util.List;
-import io.github.skywalker.paxos.admin.AdminServer;
-import io.github.skywalker.paxos.ManagedCluster;
-import io.github.skywalker.api.ReadConsistency;
-import io.github.skywalker.api.Status;
-import io.github.skywalker.api.Layout;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static io.github.skywalker.paxos.tool.WitnessCluster.await;
 import static io.github.skywalker.paxos.tool.WitnessCluster.expect;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.ManagedCluster;
+import io.github.skywalker.paxos.admin.AdminServer;
 import io.github.skywalker.paxos.backup.ClusterBackup;
 import io.github.skywalker.util.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -142,7 +142,8 @@ class WitnessBackupTest {
           "restore-managed --from %s --nodes %s=zone-0,%s=zone-1 --witnesses %s=zone-2"
               .formatted(backup, cluster.address(0), cluster.address(1), cluster.address(2));
       IntFunction<String> node =
-          place -> " --address " + cluster.address(place) + " --data " + cluster.dataDirectory(place);
+          place ->
+              " --address " + cluster.address(place) + " --data " + cluster.dataDirectory(place);
       String printed = expect(0, restore + node.apply(0), "--cluster-id ");
       String id = printed.substring(printed.lastIndexOf("--cluster-id")).strip();
       expect(0, restore + " " + id + node.apply(WITNESS_PLACE), "skywalker witness");
