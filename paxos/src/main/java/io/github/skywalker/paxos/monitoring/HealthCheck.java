@@ -177,9 +177,8 @@ public final class HealthCheck {
   /** Whether a group that has halted or hangs on this node is broken everywhere. */
   private boolean isBroken(ReadOnlyGroup group) {
     PeerReplicas.Count others = others(group);
-    return group.membership().contains(self) && !group.isWitness()
-        ? others.shareFault()
-        : others.working() == 0 && others.blockGroup();
+    boolean isFullMember = group.membership().contains(self) && !group.isWitness();
+    return isFullMember ? others.shareFault() : (others.working() == 0 && others.blockGroup());
   }
 
   private PeerReplicas.Count others(ReadOnlyGroup group) {

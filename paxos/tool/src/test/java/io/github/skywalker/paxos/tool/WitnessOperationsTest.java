@@ -97,8 +97,8 @@ class WitnessOperationsTest {
     await(0, "can-stop 3" + access, "can be stopped");
     cluster.stop(2);
     await(1, "health" + access, "node 1 is the only working full member");
-    expect(1, "can-stop 1" + access, "Do not stop");
-    expect(1, "can-stop 3" + access, "Do not stop");
+    await(1, "can-stop 1" + access, "Do not stop");
+    await(1, "can-stop 3" + access, "Do not stop");
   }
 
   @Test
