@@ -181,7 +181,8 @@ public final class Operation {
     return saves;
   }
 
-  boolean needsFullNode() {
+  /** Whether a witness cannot run the operation. */
+  public boolean needsFullNode() {
     return needsFullNode;
   }
 

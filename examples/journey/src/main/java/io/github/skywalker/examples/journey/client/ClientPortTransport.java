@@ -80,7 +80,8 @@ record ClientPortTransport(Servers servers) implements Transport {
     if (!servers.isAnyConnected()) {
       throw noAnswer("No server answers");
     }
-    for (int witness : servers.witnesses()) {
+    List<Integer> witnesses = request.operation().needsFullNode() ? List.of() : servers.witnesses();
+    for (int witness : witnesses) {
       try {
         rows.addAll(askWitness(witness, request).rows());
       } catch (IOException failure) {

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.skywalker.api.Member;
 import io.github.skywalker.examples.journey.protocol.Fields;
-import io.github.skywalker.examples.journey.protocol.OperationWords;
 import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.examples.service.shell.ShellException;
 import java.io.IOException;
@@ -165,7 +164,7 @@ public final class Servers implements AutoCloseable {
 
   private void findOthers(InetSocketAddress address) throws IOException {
     for (Fields group : inspect(address, "MEMBERS")) {
-      for (String id : group.all(OperationWords.WITNESS_FIELD)) {
+      for (String id : group.all("witnesses")) {
         witnesses.add(Integer.valueOf(id));
         forgetDefaultAddress(Integer.parseInt(id));
       }

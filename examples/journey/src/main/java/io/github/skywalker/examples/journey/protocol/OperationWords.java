@@ -12,9 +12,6 @@ public final class OperationWords {
   /** {@code JOURNEY ON id operation …} passes an operation to a witness. */
   public static final String ON_NODE = "ON";
 
-  /** The field with the id of a witness, in the answer to {@code JOURNEY MEMBERS}. */
-  public static final String WITNESS_FIELD = "witnessId";
-
   /** The words that are not the wire name of their operation in capitals. */
   private static final Map<String, String> SHORT =
       Map.of(

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.base.Ascii;
 import com.google.common.base.Throwables;
 import com.google.common.primitives.Ints;
-import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.examples.journey.protocol.Fields;
 import io.github.skywalker.examples.journey.protocol.OperationWords;
@@ -20,7 +19,6 @@ import io.github.skywalker.paxos.operations.Row;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,16 +111,8 @@ final class JourneyCommands {
 
   private String line(Operation operation, Row row) {
     Fields fields = Fields.of(row);
-    String word = OperationWords.of(operation);
-    if (word.equals("MASTER")) {
-      fields.with("distribution", store.distribution());
-    } else if (word.equals("MEMBERS")) {
-      Stream.concat(fields.all("member").stream(), fields.all("follower").stream())
-          .map(text -> Member.parse(text).nodeId())
-          .filter(node.control()::isWitness)
-          .forEach(id -> fields.with(OperationWords.WITNESS_FIELD, id));
-    }
-    return fields.toString();
+    boolean showsMasters = OperationWords.of(operation).equals("MASTER");
+    return (showsMasters ? fields.with("distribution", store.distribution()) : fields).toString();
   }
 
   private static IllegalArgumentException unknown() {
