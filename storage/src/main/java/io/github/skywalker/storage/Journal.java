@@ -107,6 +107,10 @@ public final class Journal implements LogStore {
   private volatile boolean lacksSpace;
 
   private volatile boolean nearLimit;
+
+  /** Whether {@link #measureHeadroom} has updated {@link #nearLimit} since the start. */
+  private volatile boolean isMeasured;
+
   private boolean closed;
   private DamagedLogReader damagedLog = DamagedLogReader.EMPTY;
   private long recoveredBatch;
@@ -293,7 +297,7 @@ public final class Journal implements LogStore {
     }
     SegmentFile file = segment.file();
     if (newestBatch > 0) { // The log needs its first batch to open, even on a full disk.
-      secureSpace(file, size, frees(records));
+      secureSpace(file, size, records);
     }
     ownership.check();
     unsynced = true;
@@ -323,8 +327,12 @@ public final class Journal implements LogStore {
     }
   }
 
-  private void secureSpace(SegmentFile file, int size, boolean frees) throws IOException {
+  private void secureSpace(SegmentFile file, int size, List<LogRecord> records) throws IOException {
+    boolean frees = frees(records);
     try {
+      if (!frees && !records.isEmpty()) {
+        files.claimForMachines(size, nearLimit || !isMeasured);
+      }
       nearLimit |= files.secure(file, end, end + size, frees);
       lacksSpace = false;
     } catch (NoSpaceException full) {
@@ -551,6 +559,11 @@ public final class Journal implements LogStore {
   }
 
   @Override
+  public void keepFree(long bytes) {
+    files.keepFree(bytes);
+  }
+
+  @Override
   public boolean isDiskNearlyFull() {
     return nearLimit && files.wasDiskNearlyFull();
   }
@@ -558,6 +571,7 @@ public final class Journal implements LogStore {
   @Override
   public long measureHeadroom() throws IOException {
     nearLimit = files.isNearLimit() || lacksSpace;
+    isMeasured = true;
     return files.headroom();
   }
 

@@ -135,6 +135,16 @@ public interface LogStore extends Closeable {
   default void keepRoom(long bytes, long leadBytes) {}
 
   /**
+   * Sets the space that must stay free for the files of machines. They may still store each record
+   * that is appended after this call, so its size is added. A batch that would leave less is
+   * refused with {@link NoSpaceException}, unless it frees space. Thread: any.
+   *
+   * @param bytes 0 if no machine has files. The disk must count as {@linkplain #keepRoom nearly
+   *     full} before only this space is left.
+   */
+  default void keepFree(long bytes) {}
+
+  /**
    * Looks at the free space, which changes without a write of the log if machines have files. This
    * updates {@link #isDiskNearlyFull} and {@link #groupsToClean}. Thread: any that may wait for the
    * disk.

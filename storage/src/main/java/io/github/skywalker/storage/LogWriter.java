@@ -273,6 +273,9 @@ public final class LogWriter implements AutoCloseable {
             "The log has lost its end, which may contain votes, so nothing more is written to it."
                 + " Replace the node by a new one with a new id and an empty data directory.");
       }
+      if (whenClosed != null) {
+        store.keepFree(0); // The node may have reported the waiting values as chosen. Rule C16.
+      }
       List<LogRecord> records = lackOfSpace == null ? null : appends.takeCleaning();
       if (records == null) {
         records = takeUpkeep(lackOfSpace != null);

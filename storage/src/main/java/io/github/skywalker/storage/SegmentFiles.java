@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,6 +66,9 @@ final class SegmentFiles {
   private volatile long roomBytes;
   private volatile long leadBytes;
   private volatile boolean wasDiskNearlyFull;
+
+  /** The value of {@link #keepFree}, and the size of the batches since then; 0 for no limit. */
+  private final AtomicLong machineBytes = new AtomicLong();
 
   /**
    * Locked while files are created and deleted in the background, so that {@link #close} waits for
@@ -334,6 +338,37 @@ final class SegmentFiles {
   void keepRoom(long bytes, long lead) {
     roomBytes = bytes;
     leadBytes = lead;
+  }
+
+  /** See {@link LogStore#keepFree}. */
+  void keepFree(long bytes) {
+    machineBytes.set(bytes);
+  }
+
+  /**
+   * Notes that machines may store the content of a batch in their own files. Without this limit,
+   * the log would reuse its files while the machines fill the disk.
+   *
+   * @param isNearLimit false if the disk is known to have the space
+   * @throws NoSpaceException if the disk has no space for that content
+   */
+  void claimForMachines(int bytes, boolean isNearLimit) throws IOException {
+    long kept = machineBytes.get();
+    if (kept == 0) {
+      return;
+    }
+    long usable = isNearLimit ? usableBytes() : Long.MAX_VALUE;
+    if (usable < kept + bytes) {
+      throw new NoSpaceException(
+          "The log in "
+              + directory
+              + " must leave "
+              + (kept + bytes)
+              + " bytes for the files of the state machines, and only "
+              + Math.max(0, usable)
+              + " bytes are free");
+    }
+    machineBytes.updateAndGet(before -> before == 0 ? 0 : before + bytes);
   }
 
   /** Returns whether the last {@link #isNearLimit} has found too little free space. */

@@ -511,6 +511,29 @@ class JournalTest {
     assertEquals("\7y", text(again.read(0, synced.size() + 1L)));
   }
 
+  /** Rule C16. The log has space for all these values in its own files. */
+  @Test
+  void aLogTakesOnlyValuesThatTheFilesOfMachinesHaveSpaceFor() throws IOException {
+    fixture.segmentBytes = 1 << 20;
+    fixture.disk.setCapacity(4 << 20);
+    Journal journal = fixture.open();
+    String large = "x".repeat(100_000);
+    write(journal, value(0, 1, large));
+    long kept = journal.spareBytes() + fixture.reserveBytes / 2 - 250_000;
+    journal.keepRoom(0, kept);
+    journal.keepFree(kept);
+    journal.measureHeadroom();
+
+    write(journal, value(0, 2, large));
+    write(journal, value(0, 3, large));
+    assertThrows(NoSpaceException.class, () -> write(journal, value(0, 4, large)));
+    write(journal, clean(0, 1));
+
+    journal.keepFree(kept);
+    write(journal, value(0, 4, large));
+    assertEquals(4, fixture.crashAndOpen().last(0));
+  }
+
   /** A segment file gets its blocks when it is written. */
   @Test
   void aLogPausesIfOtherDataHasUsedTheSpaceOfItsSegment() throws IOException {

@@ -20,7 +20,7 @@ import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.util.concurrent.Executor;
-import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,7 +53,7 @@ public final class CheckpointFetcher {
   private final PieceWindow window;
   private final FetchProgress ofNode;
   private final long periodNanos;
-  private final LongPredicate hasRoomFor;
+  private final Predicate<StagedCheckpoint> hasRoomFor;
 
   /** The checkpoint that is being received; null if there is none. */
   private @Nullable StagedCheckpoint staged;
@@ -87,7 +87,7 @@ public final class CheckpointFetcher {
    * @param loop the loop for transfers
    * @param sealing the loop that verifies and syncs a complete checkpoint
    * @param periodNanos the time after which missing pieces are requested again
-   * @param hasRoomFor returns whether the disk has room for a number of bytes
+   * @param hasRoomFor returns whether the disk has room for the lacked files of a checkpoint
    */
   CheckpointFetcher(
       CheckpointReceiver group,
@@ -100,7 +100,7 @@ public final class CheckpointFetcher {
       PieceBudget budget,
       FetchProgress ofNode,
       long periodNanos,
-      LongPredicate hasRoomFor) {
+      Predicate<StagedCheckpoint> hasRoomFor) {
     this.group = group;
     this.checkpoints = checkpoints;
     this.loop = loop;
@@ -206,7 +206,7 @@ public final class CheckpointFetcher {
         check(manifest);
       }
       if (into.isPlanned() && !wasPlanned) {
-        checkRoom(into.lackedBytes());
+        checkRoom(into);
         askAgainFrom(into);
       } else if (window.isEmpty()) {
         askAgainFrom(into); // The piece may answer an earlier, longer request.
@@ -232,9 +232,9 @@ public final class CheckpointFetcher {
     }
   }
 
-  private void checkRoom(long bytes) throws DamagedException {
-    if (!hasRoomFor.test(bytes)) {
-      throw new DamagedException("the disk has no room for its " + bytes + " bytes");
+  private void checkRoom(StagedCheckpoint into) throws DamagedException {
+    if (!hasRoomFor.test(into)) {
+      throw new DamagedException("the disk has no room for its " + into.lackedBytes() + " bytes");
     }
   }
 

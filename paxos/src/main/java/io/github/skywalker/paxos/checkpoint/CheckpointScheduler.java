@@ -154,10 +154,13 @@ public final class CheckpointScheduler {
     return 0.75 + 0.5 * random.nextDouble();
   }
 
-  /** Called when a value was decided. */
+  /** Called when the value of an instance was decided. */
   @SuppressWarnings("NonAtomicVolatileUpdate") // Only the group loop writes the field.
-  public void decided(int valueBytes) {
+  public void decided(long instance, int valueBytes) {
     bytes += valueBytes;
+    if (instance > applier.heldUpTo()) {
+      space.decided(valueBytes);
+    }
   }
 
   /**
@@ -172,6 +175,7 @@ public final class CheckpointScheduler {
     String reason = whyNot();
     if (reason != null) {
       awaitsHint = null;
+      space.forgetOwed();
       refuseAll(reason);
       return;
     }
@@ -336,6 +340,7 @@ public final class CheckpointScheduler {
     asked = new ArrayList<>();
     Start began = new Start(clock.nanos(), kept.copiedBytes(), bytes);
     running = true;
+    space.checkpointBegins();
     bytes = 0;
     countsFrom = image.instance();
     share = drawShare();
@@ -475,6 +480,7 @@ public final class CheckpointScheduler {
 
   private void over() {
     running = false;
+    space.checkpointEnded();
     hasTried = true;
     spaceNeeded = false;
     List<Runnable> waiting = whenEnded;
@@ -495,6 +501,7 @@ public final class CheckpointScheduler {
     awaitsHint = null;
     countsFrom = instance;
     bytes = 0;
+    space.forgetOwed();
     inUse.hold(instance);
     applier.restore(
         instance,

@@ -4,6 +4,7 @@ import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -11,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The disk space that the checkpoints of one group need next, and the space that they can give up.
- * Rules C13 and C14.
+ * Rules C13, C14 and C16.
  *
  * <p>Thread: any, unless a method says otherwise.
  */
@@ -37,6 +38,12 @@ public final class CheckpointSpace {
   /** The size of the values since the last capture. */
   private final LongSupplier loggedBytes;
 
+  /** The size of the values that machines with own files may not have written to them yet. */
+  private final AtomicLong owedBytes = new AtomicLong();
+
+  /** The part of that size that the checkpoint in progress covers. Thread: group loop. */
+  private long coveredBytes;
+
   CheckpointSpace(
       GroupCheckpoints kept,
       CheckpointPins inUse,
@@ -60,6 +67,39 @@ public final class CheckpointSpace {
   void written(long copiedBefore, long valueBytes) {
     double rate = (double) (kept.copiedBytes() - copiedBefore) / Math.max(1, valueBytes);
     growthRate = Math.max(0, Math.min(1, rate));
+  }
+
+  /** Notes a value that the files of the machines lack. Thread: group loop. */
+  void decided(int valueBytes) {
+    if (storesOwnState) {
+      owedBytes.addAndGet(valueBytes);
+    }
+  }
+
+  /** Thread: group loop. */
+  void checkpointBegins() {
+    coveredBytes = owedBytes.get();
+  }
+
+  /** Also after a failure, so that a broken machine cannot stop the log. Thread: group loop. */
+  void checkpointEnded() {
+    owedBytes.addAndGet(-coveredBytes);
+    coveredBytes = 0;
+  }
+
+  /** Called if a checkpoint has replaced the state, or none can be taken. Thread: group loop. */
+  void forgetOwed() {
+    owedBytes.set(0);
+    coveredBytes = 0;
+  }
+
+  /**
+   * Returns the space that machines with their own files may still need for the decided values.
+   * Only a checkpoint shows that they have written a value, so this is an upper estimate. It is 0
+   * if the node cannot take a checkpoint to lower it. Rule C16.
+   */
+  public long owedBytes() {
+    return mayDelete() ? owedBytes.get() : 0;
   }
 
   /** Returns the space that the next checkpoint probably needs for its copies. */

@@ -5,7 +5,9 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.World;
+import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
+import io.github.skywalker.storage.checkpoint.StagedCheckpoint;
 import io.github.skywalker.storage.checkpoint.ImmutableFileScan.Damage;
 import java.io.IOException;
 import java.util.function.Consumer;
@@ -15,6 +17,9 @@ public final class CheckpointTransport {
 
   /** A piece that has not arrived is asked for again after this many retry periods. */
   private static final int RETRY_PERIODS = 4;
+
+  /** A checkpoint that frees space leaves one of this many bytes of the reserve. Rule C16. */
+  private static final int UNUSED_RESERVE_SHARE = 16;
 
   private final NodeOptions options;
   private final World world;
@@ -71,17 +76,22 @@ public final class CheckpointTransport {
         budget,
         progress,
         retryNanos * RETRY_PERIODS,
-        this::hasRoomFor);
+        staged -> hasRoomFor(staged, kept));
   }
 
   public FetchProgress progress() {
     return progress;
   }
 
-  private boolean hasRoomFor(long bytes) {
+  /** A checkpoint that replaces larger linked files frees space, and may use the reserve. */
+  private boolean hasRoomFor(StagedCheckpoint staged, GroupCheckpoints kept) {
+    CheckpointManifest manifest = staged.manifest();
+    boolean frees =
+        manifest != null && manifest.totalBytes() < kept.newestBytes() - kept.copiedBytes();
+    long reserve = options.diskReserveBytes() / (frees ? UNUSED_RESERVE_SHARE : 1);
     try {
       long left = world.disk().usableBytes(options.dataDirectory().toAbsolutePath());
-      return left - options.diskReserveBytes() >= bytes;
+      return left - reserve >= staged.lackedBytes();
     } catch (IOException unknown) {
       return false;
     }

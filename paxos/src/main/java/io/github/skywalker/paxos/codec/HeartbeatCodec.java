@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.codec;
 import io.github.skywalker.machine.MachineVersions;
 import io.github.skywalker.machine.feed.FullTargets;
 import io.github.skywalker.paxos.codec.MessageCodec.MalformedMessageException;
+import io.github.skywalker.paxos.peers.FullDisks;
 import io.github.skywalker.paxos.peers.Heartbeats;
 import io.github.skywalker.paxos.peers.Hosting;
 import io.github.skywalker.paxos.peers.LinkReport;
@@ -72,11 +73,25 @@ public final class HeartbeatCodec {
     return encoded.toBuilder().setHeartbeat(out).build();
   }
 
-  /** Adds to an encoded heartbeat that this node has no space for a larger state. */
-  public static Envelope withDiskFull(Envelope encoded) {
+  /** Adds to an encoded heartbeat the space that this node has for a larger state. */
+  public static Envelope withSpace(Envelope encoded, FullDisks.Space space) {
+    if (space == FullDisks.Space.AMPLE) {
+      return encoded;
+    }
     return encoded.toBuilder()
-        .setHeartbeat(encoded.getHeartbeat().toBuilder().setDiskFull(true))
+        .setHeartbeat(
+            encoded.getHeartbeat().toBuilder()
+                .setDiskFull(space == FullDisks.Space.FULL)
+                .setDiskTight(space == FullDisks.Space.TIGHT))
         .build();
+  }
+
+  /** Returns the space that the sender of a heartbeat has for a larger state. */
+  public static FullDisks.Space readSpace(io.github.skywalker.proto.Heartbeat heartbeat) {
+    if (heartbeat.getDiskFull()) {
+      return FullDisks.Space.FULL;
+    }
+    return heartbeat.getDiskTight() ? FullDisks.Space.TIGHT : FullDisks.Space.AMPLE;
   }
 
   /** Adds to an encoded heartbeat the targets for whose messages this node has no memory. */

@@ -98,7 +98,7 @@ final class OutcomeHandler implements Outcome.Handler {
       group.newMachines().decided(value, outcome.verdicts());
     }
     if (checkpoints != null) {
-      checkpoints.decided(value.bytes().length);
+      checkpoints.decided(outcome.instance(), value.bytes().length);
     }
     observer.decided(options.id(), outcome.instance(), outcome.verdicts().size());
     group.announce();

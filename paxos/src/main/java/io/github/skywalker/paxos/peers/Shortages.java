@@ -54,6 +54,6 @@ public final class Shortages {
         full = isUp.test(member) ? full.and(fullTargets(member)) : full;
       }
     }
-    return new Marks(disks.areNeededBy(members), full);
+    return new Marks(disks.stopGrowthOf(members), full);
   }
 }

@@ -147,7 +147,7 @@ final class GroupHandlers {
    * @param first runs on the group loop just before the step, unless the message is dropped
    */
   private void step(Group group, int node, Message message, long cost, Runnable first) {
-    if (dropsForLog(node)) {
+    if (dropsForLog(node) || dropsForState(group, node, message)) {
       return;
     }
     Event event = new Event.Received(node, message);
@@ -171,6 +171,23 @@ final class GroupHandlers {
       refuse(node, "more than " + maxBytes + " bytes wait for the log");
     }
     return isFull;
+  }
+
+  /**
+   * Refuses values for machines with their own files while the log lacks space. The machines do not
+   * wait for a log that has stalled, so they would fill the disk. Rule C16.
+   */
+  private boolean dropsForState(Group group, int node, Message message) {
+    boolean drops =
+        resources.writer().lackOfSpace() != null
+            && group.applier().storesOwnState()
+            && (message instanceof Message.Accept
+                || message instanceof Message.Learned
+                || message instanceof Message.Forward);
+    if (drops) {
+      refuse(node, "the disk has no space for further values");
+    }
+    return drops;
   }
 
   private void toDirectory(Group group, int node, Envelope message)

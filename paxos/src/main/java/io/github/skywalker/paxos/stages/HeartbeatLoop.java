@@ -181,9 +181,7 @@ final class HeartbeatLoop {
     if (grants.isWitness(node)) {
       encoded = HeartbeatCodec.withStored(encoded, beat);
     }
-    if (peers.fullDisks.contains(self)) {
-      encoded = HeartbeatCodec.withDiskFull(encoded);
-    }
+    encoded = HeartbeatCodec.withSpace(encoded, peers.fullDisks.spaceOf(self));
     FullTargets full = peers.shortages.fullTargets(self);
     if (!full.isEmpty()) {
       encoded = HeartbeatCodec.withFullTargets(encoded, full);

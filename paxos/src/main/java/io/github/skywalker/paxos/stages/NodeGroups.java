@@ -55,6 +55,7 @@ public final class NodeGroups {
   private final HeartbeatLoop heartbeatLoop;
   private final GroupHandlers handlers;
   private final ImmutableFileCheck fileCheck;
+  private final SpaceWatch space;
 
   /**
    * Opens the groups of the options. They take part when their members have answered.
@@ -93,6 +94,7 @@ public final class NodeGroups {
             this::handOver);
     this.clockWatch =
         new ClockWatch(options.self(), peers.clocks, clock, balancer, options.observer());
+    this.space = new SpaceWatch(resources, open.values(), peers);
     this.fileCheck = new ImmutableFileCheck(resources, open.values());
     Map<Integer, Long> fetched =
         options.managed().isPresent()
@@ -141,7 +143,6 @@ public final class NodeGroups {
   }
 
   private void start() throws IOException {
-    SpaceWatch space = new SpaceWatch(resources, open.values(), peers);
     new LogWatch(resources, open.values(), space).start();
     // Rule D7. A group that is being opened notices the failure at its first write.
     var unused =
@@ -171,6 +172,7 @@ public final class NodeGroups {
   }
 
   private void afterBeat() {
+    space.afterBeat();
     fileCheck.afterBeat();
     if (resources.storage().directory().awaitsFormat()) {
       resources.loops().background().execute(peers.formatUpgrade::finalizeIfNew);

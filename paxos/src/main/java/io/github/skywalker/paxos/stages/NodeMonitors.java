@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeMonitors {
   static final String FULL_DISK =
-      "the disk has no space for a larger state. Groups that need this node for their majority may"
-          + " refuse commands that add data. Delete data, or enlarge the disk";
+      "the disk has no space for a larger state. Its groups may refuse commands that add data, or"
+          + " continue without this node. Delete data, or enlarge the disk";
 
   private static final int NAMED_TARGETS = 5;
 

@@ -149,7 +149,7 @@ public final class NodePeers {
   private void receivedHeartbeat(int node, int boot, Envelope message) {
     admission.reported(node, message.getHeartbeat());
     clocks.heardJump(node, message.getHeartbeat().getClockJumpMillis());
-    fullDisks.set(node, message.getHeartbeat().getDiskFull());
+    fullDisks.set(node, HeartbeatCodec.readSpace(message.getHeartbeat()));
     shortages.setFullTargets(node, HeartbeatCodec.readFullTargets(message.getHeartbeat()));
   }
 

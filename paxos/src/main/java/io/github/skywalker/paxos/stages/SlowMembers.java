@@ -4,7 +4,9 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.paxos.monitoring.PeerGroups;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -24,6 +26,7 @@ final class SlowMembers {
 
   private final int self;
   private final PeerGroups peers;
+  private final Set<Integer> leftBehind = new HashSet<>();
   private Map<Replica, Position> before = new HashMap<>();
   private Map<Replica, Position> lagging = new HashMap<>();
 
@@ -36,6 +39,12 @@ final class SlowMembers {
   void beginRound() {
     before = lagging;
     lagging = new HashMap<>();
+    leftBehind.clear();
+  }
+
+  /** Returns the nodes that are left behind in a group of this round. Rule C15. */
+  Set<Integer> leftBehind() {
+    return Set.copyOf(leftBehind);
   }
 
   /**
@@ -50,7 +59,7 @@ final class SlowMembers {
     long least = Long.MAX_VALUE;
     for (Member member : membership.members()) {
       PeerGroups.Hosted hosted = peers.find(member.nodeId(), group);
-      if (member.nodeId() == self || (hosted != null && hosted.chosenUpTo() < cleanedUpTo)) {
+      if (member.nodeId() == self) {
         continue;
       }
       long instance = hosted == null ? 0 : hosted.chosenUpTo();
@@ -61,7 +70,9 @@ final class SlowMembers {
       if (position.instance < chosenUpTo) {
         lagging.put(replica, position);
       }
-      if (now - position.since < MAX_STALL_NANOS) {
+      if (now - position.since >= MAX_STALL_NANOS) {
+        leftBehind.add(member.nodeId());
+      } else if (hosted == null || instance >= cleanedUpTo) {
         least = Math.min(least, position.instance);
       }
     }

@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.stages;
 
+import io.github.skywalker.api.Member;
+import io.github.skywalker.machine.Applier;
 import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.checkpoint.CheckpointSpace;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
@@ -38,6 +40,16 @@ record SpaceHolder(
                   call.run();
                   checkpoints.afterRunning(end);
                 }));
+  }
+
+  /** Returns the size of the values that machines with their own files have not executed yet. */
+  long unappliedBytes() {
+    Applier applier = group.applier();
+    return applier.storesOwnState() && !applier.isStopped() ? applier.unappliedBytes() : 0;
+  }
+
+  int[] memberIds() {
+    return group.view().membership().members().stream().mapToInt(Member::nodeId).toArray();
   }
 
   CheckpointSpace space() {

@@ -3,6 +3,7 @@ package io.github.skywalker.paxos.stages;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.peers.FullDisks;
+import io.github.skywalker.paxos.peers.FullDisks.Space;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogStore;
@@ -55,6 +56,7 @@ final class SpaceSurvey {
   private final long recoveryBytes;
 
   private volatile long headroom;
+  private volatile boolean isTight;
   private volatile boolean isRunning;
 
   /** The earliest time of the next look at all groups. */
@@ -85,7 +87,7 @@ final class SpaceSurvey {
     this.dueAt = clock.nanos();
   }
 
-  /** Returns the result of the last {@link LogStore#measureHeadroom}. Thread: any. */
+  /** Returns the last {@link LogStore#measureHeadroom}, minus the unapplied values. Thread: any. */
   long headroom() {
     return headroom;
   }
@@ -95,19 +97,25 @@ final class SpaceSurvey {
     return fullDisks.contains(self.nodeId());
   }
 
+  /** Returns whether the files of the machines cannot grow by a half. Thread: any. */
+  boolean isTight() {
+    return isTight;
+  }
+
   /** Starts a survey, unless one is running. Thread: heartbeat loop. */
-  void start(boolean hasStateFiles) {
+  void start(StateFiles files) {
     if (!isRunning) {
       isRunning = true;
-      loops.slowTasks().execute(() -> survey(hasStateFiles));
+      loops.slowTasks().execute(() -> survey(files));
     }
   }
 
-  private void survey(boolean hasStateFiles) {
+  private void survey(StateFiles files) {
     try {
-      headroom = store.measureHeadroom();
+      headroom = store.measureHeadroom() - (files.exist() ? files.unappliedBytes() : 0);
+      isTight = files.exist() && headroom < files.bytes() / 2;
       if (store.isDiskNearlyFull()) {
-        surveyNearlyFullDisk(hasStateFiles);
+        surveyNearlyFullDisk(files);
       } else {
         wasShort = false;
         setFull(false);
@@ -122,17 +130,15 @@ final class SpaceSurvey {
     }
   }
 
-  private void surveyNearlyFullDisk(boolean hasStateFiles) throws IOException {
-    if (hasStateFiles) {
+  private void surveyNearlyFullDisk(StateFiles files) throws IOException {
+    if (files.exist()) {
       store.releaseUnusedFiles();
     }
     long spareBytes = store.spareBytes();
     turns.setRoom(spareBytes / 2);
     // Checkpoints need free space to free more. Files that keep growing would take the last of it.
-    boolean lacksRoom = hasStateFiles && spareBytes < (isFull() ? recoveryBytes : 0);
-    if (lacksRoom) {
-      setFull(true);
-    }
+    boolean lacksRoom = files.exist() && spareBytes - files.unappliedBytes() < (isFull() ? recoveryBytes : 0);
+    setFull(lacksRoom || isFull());
     long began = clock.nanos();
     if (began - dueAt >= 0) {
       surveyGroups(SpaceHolder.allOf(groups, loops), spareBytes, lacksRoom);
@@ -208,10 +214,11 @@ final class SpaceSurvey {
   }
 
   private void setFull(boolean full) {
-    if (full == isFull()) {
+    boolean wasFull = isFull();
+    fullDisks.set(self.nodeId(), full ? Space.FULL : isTight ? Space.TIGHT : Space.AMPLE);
+    if (full == wasFull) {
       return;
     }
-    fullDisks.set(self.nodeId(), full);
     if (full) {
       log.warn("Node {}: {}.", self, NodeMonitors.FULL_DISK);
     } else {

@@ -4,10 +4,12 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.paxos.checkpoint.CheckpointSpace;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupView;
+import io.github.skywalker.paxos.peers.FullDisks;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.util.Clock;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -18,21 +20,17 @@ import org.slf4j.LoggerFactory;
  * Divides a nearly full disk between the log, the checkpoints and the state. The node first gives
  * up old checkpoints and the log behind them (Rule C13), and the files that only a checkpoint still
  * has (Rule C14). If that is too little, it tells the groups that their state must not grow (Rule
- * C15). The {@link SpaceSurvey} applies the last two rules.
+ * C15). The {@link SpaceSurvey} applies these two rules. Meanwhile, the log takes only values for
+ * which the files of the machines have space (Rule C16).
  *
  * <p>Thread: heartbeat loop.
  */
 final class SpaceWatch {
-  /** Machines get room to rewrite one of this many bytes of their linked files. */
-  private static final int REWRITTEN_SHARE = 8;
+  /** The values in the log leave one of this many bytes of the reserve. */
+  private static final int FLOOR_SHARE = 2;
 
-  /**
-   * A small state gets that room twice, up to this limit, because its files are relatively large.
-   */
-  private static final long MAX_EXTRA_BYTES = 512 << 20;
-
-  /** The files of machines grow during a checkpoint, so it begins up to this much earlier. */
-  private static final long MAX_LEAD_BYTES = 1 << 30;
+  /** The same while growth is refused, so that a full disk still takes deletions. */
+  private static final int LAST_FLOOR_SHARE = 8;
 
   private static final Logger log = LoggerFactory.getLogger(SpaceWatch.class);
 
@@ -40,6 +38,8 @@ final class SpaceWatch {
   private final LogStore store;
   private final Collection<Group> groups;
   private final SlowMembers slowMembers;
+  private final FullDisks fullDisks;
+  private final long reserveBytes;
   private final Loops loops;
   private final Clock clock;
   private final CheckpointTurns turns;
@@ -48,8 +48,9 @@ final class SpaceWatch {
   /** The newest batch of the log when the room for checkpoints was last set. */
   private long roomSetAtBatch = -1;
 
-  /** Whether machines have files on this disk, which can grow without a write of the log. */
-  private boolean hasStateFiles;
+  private StateFiles files = StateFiles.NONE;
+
+  private boolean hasBegun;
 
   /** Whether it was logged that groups clean their logs early. */
   private boolean cleaningLogged;
@@ -60,10 +61,21 @@ final class SpaceWatch {
     this.store = resources.storage().log();
     this.groups = groups;
     this.slowMembers = new SlowMembers(self.nodeId(), peers.hosted);
+    this.fullDisks = peers.fullDisks;
+    this.reserveBytes = resources.options().diskReserveBytes();
     this.loops = resources.loops();
     this.clock = resources.clock();
     this.turns = new CheckpointTurns(clock);
     this.survey = new SpaceSurvey(resources, groups, peers.fullDisks, turns);
+  }
+
+  /** Called after each heartbeat. The first one precedes the values of other nodes. */
+  void afterBeat() {
+    if (!hasBegun) {
+      hasBegun = true;
+      keepRoom(SpaceHolder.allOf(groups, loops));
+      roomSetAtBatch = -1;
+    }
   }
 
   /** Called periodically. An idle node with enough space does not visit its groups. */
@@ -77,13 +89,13 @@ final class SpaceWatch {
       if (isNearlyFull) {
         dropOld(all);
       }
-      cleanLogs(all, toClean);
+      cleanLogs(all, toClean, logLacksSpace);
       if (logLacksSpace && needsOnlyTheLog(all, toClean)) {
         store.lendReserve();
       }
     }
-    if (isNearlyFull || hasStateFiles) {
-      survey.start(hasStateFiles);
+    if (isNearlyFull || files.exist() || survey.isTight()) {
+      survey.start(files);
     }
   }
 
@@ -100,20 +112,28 @@ final class SpaceWatch {
 
   private void keepRoom(List<SpaceHolder> all) {
     long copied = 0;
-    long linked = 0;
     boolean isSettled = true;
-    long stored = 0;
     for (SpaceHolder each : all) {
-      isSettled &= !each.checkpoints().isRunning();
+      isSettled &= !each.checkpoints().isRunning() && each.unappliedBytes() == 0;
       copied = Math.max(copied, each.space().roomBytes());
-      stored += each.space().storedBytes();
-      linked += each.space().linkedBytes();
     }
     roomSetAtBatch = isSettled ? store.newestBatch() : -1;
-    hasStateFiles = linked + stored >= SpaceSurvey.MIN_BYTES;
-    long rewritten = linked / REWRITTEN_SHARE;
-    long lead = hasStateFiles ? Math.min(MAX_LEAD_BYTES, Math.max(stored, linked / 4)) : 0;
-    store.keepRoom(copied + rewritten + Math.min(rewritten, MAX_EXTRA_BYTES), lead);
+    files = StateFiles.of(all);
+    store.keepRoom(copied + files.rewrittenBytes(), files.leadBytes());
+    store.keepFree(files.exist() ? files.owedBytes() + floorBytes(all) : 0);
+  }
+
+  /**
+   * Returns the space that stays free when the machines have stored all values. If all groups grow
+   * without this node, it keeps more, for the checkpoints that arrive after a deletion.
+   */
+  private long floorBytes(List<SpaceHolder> all) {
+    boolean awaitsDeletions =
+        survey.isFull()
+            && all.stream()
+                .filter(each -> each.group().applier().storesOwnState())
+                .anyMatch(each -> !fullDisks.arePassedBy(each.memberIds()));
+    return reserveBytes / (awaitsDeletions ? LAST_FLOOR_SHARE : FLOOR_SHARE);
   }
 
   /**
@@ -122,10 +142,13 @@ final class SpaceWatch {
    */
   private void keepLogs(List<SpaceHolder> all) {
     slowMembers.beginRound();
+    boolean hasFullNode = !fullDisks.isEmpty();
     for (SpaceHolder each : all) {
       boolean isLarge = each.space().linksMuch() && each.space().linkedBytes() > survey.headroom();
-      each.cleaner().keepAfter(isLarge ? leastInstance(each.group()) : Long.MAX_VALUE);
+      long least = isLarge || hasFullNode ? leastInstance(each.group()) : Long.MAX_VALUE;
+      each.cleaner().keepAfter(isLarge ? least : Long.MAX_VALUE);
     }
+    fullDisks.setLeftBehind(slowMembers.leftBehind());
   }
 
   private long leastInstance(Group group) {
@@ -148,13 +171,19 @@ final class SpaceWatch {
     }
   }
 
-  /** Asks the groups that keep the most log space in use to clean their logs. */
-  private void cleanLogs(List<SpaceHolder> all, Set<Integer> toClean) {
-    List<CheckpointTurns.Request> requests =
-        all.stream()
-            .filter(each -> toClean.contains(each.group().id()))
-            .map(each -> each.turnFor(each.checkpoints()::freeSpace))
-            .toList();
+  /**
+   * Asks the groups that keep the most log space in use to clean their logs. If the log waits, it
+   * also asks for the checkpoints that show how much space the machines still need.
+   */
+  private void cleanLogs(List<SpaceHolder> all, Set<Integer> toClean, boolean logLacksSpace) {
+    List<CheckpointTurns.Request> requests = new ArrayList<>();
+    for (SpaceHolder each : all) {
+      if (logLacksSpace && files.exist() && each.space().owedBytes() > 0) {
+        requests.add(each.turnFor(each.checkpoints()::takeForSpace));
+      } else if (toClean.contains(each.group().id())) {
+        requests.add(each.turnFor(each.checkpoints()::freeSpace));
+      }
+    }
     if (!requests.isEmpty()) {
       logCleaning();
     }

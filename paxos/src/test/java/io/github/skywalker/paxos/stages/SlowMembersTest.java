@@ -8,6 +8,7 @@ import io.github.skywalker.paxos.monitoring.PeerGroups;
 import io.github.skywalker.paxos.peers.Heartbeats;
 import io.github.skywalker.paxos.peers.Participation;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -67,5 +68,21 @@ final class SlowMembersTest {
     report(CLEANED - 1);
 
     assertEquals(NOTHING_STAYS, keptAfter(0));
+  }
+
+  /** Rule C15. */
+  @Test
+  void aMemberIsLeftBehindAfterThirtySecondsUntilItMakesProgress() {
+    report(CLEANED - 1);
+    keptAfter(0);
+    keptAfter(29);
+    assertEquals(Set.of(), slow.leftBehind());
+    keptAfter(30);
+    assertEquals(Set.of(2), slow.leftBehind());
+
+    report(CHOSEN - 1);
+    keptAfter(31);
+
+    assertEquals(Set.of(), slow.leftBehind());
   }
 }

@@ -134,7 +134,8 @@ final class SharedVolume {
       Demand demand = each.getValue();
       long others = claimed - demand.runningBytes();
       Permit permit;
-      if (needsCheckpoints && free - others < demand.comfortableBytes()) {
+      // A checkpoint first executes the waiting commands, so they keep half of the space.
+      if (needsCheckpoints && free - others < Math.max(obsolete, demand.comfortableBytes())) {
         permit = Permit.AFTER_CHECKPOINTS;
       } else if (isExhausted || (others > 0 && others + demand.compactionBytes() > share)) {
         permit = Permit.AFTER_OTHERS;

@@ -165,14 +165,24 @@ final class SpaceControl {
       setAutomatic(false);
       return Optional.empty();
     }
-    long room = free - volume.baseLevelBytes(); // Flushes continue during a compaction.
-    Optional<TopLevels.Step> step =
-        top.bytes() > room ? top.nextStep(volume, room) : Optional.empty();
+    Optional<TopLevels.Step> step = nextStep(free - volume.baseLevelBytes());
     setAutomatic(step.isEmpty() && (isAutomatic || isCompactionPending()));
     if (step.isPresent()) {
       return begin(isRunning ? null : () -> step.get().run(db, volume));
     }
     return begin(deleted.isDue() ? deleted::compactSlice : null);
+  }
+
+  /**
+   * Returns a step if the whole compaction would take more than half of the room. The other half is
+   * for the commands that must be executed before a checkpoint can free the input.
+   *
+   * @param room the free space, except that for the flushes during a compaction
+   */
+  private Optional<TopLevels.Step> nextStep(long room) {
+    return top.bytes() <= room / 2
+        ? Optional.empty()
+        : top.nextStep(volume, room / 2).or(() -> top.nextStep(volume, room));
   }
 
   private Optional<Work> begin(@Nullable Work work) {

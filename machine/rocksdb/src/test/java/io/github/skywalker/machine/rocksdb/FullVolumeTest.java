@@ -24,10 +24,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -41,6 +44,8 @@ class FullVolumeTest {
   private static final int VALUE_BYTES = 32 << 10;
   private static final int VOLUME_KEYS = (VOLUME_MEBIBYTES << 20) / VALUE_BYTES;
   private static final int IN_FLIGHT = 32;
+  private static final int MANY_IN_FLIGHT = 256;
+  private static final long RESERVE_BYTES = 32 << 20;
   private static final String PADDING = " ".repeat(VALUE_BYTES);
   private static final Codecs<String, String, String> CODECS =
       new Codecs<>(Codec.text(), Codec.text(), Codec.text());
@@ -61,6 +66,7 @@ class FullVolumeTest {
           state.put(key(words[1]), value);
         }
         case "delete" -> state.delete(key(words[1]));
+        case "empty" -> state.deleteRange(bytes("0"), bytes("A"));
         default -> state.deleteRange(bytes("0"), bytes("5"));
       }
       return "done";
@@ -83,6 +89,7 @@ class FullVolumeTest {
   private final RocksEngine.Builder engines = RocksEngine.builder();
   private Closer running = Closer.create();
   private int groups = 1;
+  private int segmentMebibytes = 8;
 
   /** The load ends after this many refused batches. */
   private int refusals = 1;
@@ -92,10 +99,14 @@ class FullVolumeTest {
   }
 
   private void create(int count) throws Exception {
-    for (int id = 1; id <= count; id++) {
+    create(Collections.nCopies(count, VOLUME_MEBIBYTES));
+  }
+
+  private void create(List<Integer> mebibytes) throws Exception {
+    for (int id = 1; id <= mebibytes.size(); id++) {
       Member member = new Member(id, "127.0.0.1", FreePorts.find());
       members.add(member);
-      volumes.register(SmallMount.at(Files.createDirectory(volume(member)), VOLUME_MEBIBYTES));
+      volumes.register(SmallMount.at(Files.createDirectory(volume(member)), mebibytes.get(id - 1)));
     }
     restart();
   }
@@ -111,8 +122,8 @@ class FullVolumeTest {
           NodeOptions.builder()
               .self(member)
               .dataDirectory(volume(member).resolve("node"))
-              .segmentBytes(8 << 20)
-              .diskReserveBytes(32 << 20);
+              .segmentBytes(segmentMebibytes << 20)
+              .diskReserveBytes(RESERVE_BYTES);
       for (int group = 0; group < groups; group++) {
         Blobs machine = new Blobs(engine.open(volume(member).resolve("state/" + group)));
         options.group(
@@ -150,12 +161,16 @@ class FullVolumeTest {
                         .map(CompletableFuture::join)
                         .toList(),
                 all -> all.stream().allMatch(each -> each.status() == Status.OK));
+    return results.stream().noneMatch(FullVolumeTest::isRefusal);
+  }
+
+  private static boolean isRefusal(ProposeResult result) {
     try {
-      results.forEach(CODECS::result);
-      return true;
+      CODECS.result(result);
+      return false;
     } catch (RefusedException refused) {
       assertTrue(refused.getMessage().contains("are full; delete data"), refused::getMessage);
-      return false;
+      return true;
     }
   }
 
@@ -198,6 +213,71 @@ class FullVolumeTest {
     fillAndDelete(1, false);
   }
 
+  /** The load is faster than the flushes, and the log shrinks only after hundreds of checkpoints. */
+  @Test
+  void aFastLoadOnManyGroupsIsRefusedBeforeTheVolumeIsFull() throws Exception {
+    groups = 401;
+    segmentMebibytes = 4;
+    create(1);
+    Semaphore places = new Semaphore(MANY_IN_FLIGHT);
+    AtomicInteger refused = new AtomicInteger();
+    long leastFree = Long.MAX_VALUE;
+    int keys = 0;
+    for (; refused.get() < 4 * MANY_IN_FLIGHT; keys++) {
+      assertTrue(places.tryAcquire(60, TimeUnit.SECONDS), "no answers");
+      if (!nodes.get(0).health().isReady()) {
+        Await.slowly(120, "the end of a pause").until(() -> nodes.get(0).health().isReady());
+      }
+      var unused =
+          nodes
+              .get(0)
+              .propose(keys % groups, CODECS.command("put " + keys + PADDING))
+              .thenAccept(
+                  result -> {
+                    refused.addAndGet(result.status() == Status.OK && isRefusal(result) ? 1 : 0);
+                    places.release();
+                  });
+      leastFree = Math.min(leastFree, freeBytes(members.get(0)));
+    }
+    assertTrue(leastFree > RESERVE_BYTES / 16, leastFree + " bytes were left");
+    restart();
+
+    assertTrue(run(IntStream.range(0, groups).mapToObj(group -> "clear " + group).toList()));
+
+    putWhenPossible(keys);
+    awaitHealth();
+  }
+
+  @Test
+  void aMemberWithATooSmallVolumeFallsBehindAndReturnsAfterADeletion() throws Exception {
+    create(List.of(4 * VOLUME_MEBIBYTES, 4 * VOLUME_MEBIBYTES, VOLUME_MEBIBYTES / 2));
+    for (int keys = 0; keys < VOLUME_KEYS * 3 / 4; keys += IN_FLIGHT) {
+      assertTrue(put(keys), "after " + keys + " values");
+    }
+    restart();
+    long free = freeBytes(members.get(2));
+    assertTrue(free > RESERVE_BYTES / 8, free + " bytes are left");
+
+    assertTrue(run(List.of("empty")));
+    // The member receives a checkpoint, because the others have deleted their logs.
+    for (Node node : nodes.subList(0, 2)) {
+      Await.slowly(60, "a small checkpoint")
+          .until(
+              () -> {
+                assertTrue(run(List.of("empty")));
+                node.control().local().checkpoint(0).get(60, TimeUnit.SECONDS);
+                return true;
+              });
+    }
+
+    awaitHealth();
+    assertEquals("absent", ask(nodes.get(2), 15));
+  }
+
+  private long freeBytes(Member member) {
+    return volume(member).toFile().getUsableSpace();
+  }
+
   private void fillAndDelete(int count, boolean byRange) throws Exception {
     create(count);
     int keys = 0;
@@ -223,16 +303,18 @@ class FullVolumeTest {
     for (int added = 0; added < VOLUME_KEYS / 8; added += IN_FLIGHT) {
       putWhenPossible(keys + added);
     }
-    Await.slowly(60, "healthy nodes")
-        .until(
-            () ->
-                nodes.stream()
-                    .allMatch(
-                        node -> node.health().isReady() && node.health().warnings().isEmpty()));
+    awaitHealth();
     for (Node node : nodes) {
       assertEquals("absent", ask(node, 14));
       assertEquals("present", ask(node, 15));
     }
+  }
+
+  private void awaitHealth() {
+    Await.slowly(60, "healthy nodes")
+        .until(
+            () -> nodes.stream().map(Node::health).toList(),
+            all -> all.stream().allMatch(each -> each.isReady() && each.warnings().isEmpty()));
   }
 
   private String ask(Node node, int key) {

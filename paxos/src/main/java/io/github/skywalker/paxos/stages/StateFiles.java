@@ -1,0 +1,71 @@
+package io.github.skywalker.paxos.stages;
+
+import java.util.List;
+
+/**
+ * The files that the machines of a node keep on its disk, and the space that they need next. They
+ * can grow without a write of the log. Rules C13 and C16.
+ *
+ * @param linkedBytes the size of the files that the newest checkpoints have linked
+ * @param storedBytes the size of the values since the last captures
+ * @param unprovenBytes the size of the values that no complete checkpoint shows to be in the files
+ * @param unappliedBytes the size of the values that the machines have not executed
+ */
+record StateFiles(long linkedBytes, long storedBytes, long unprovenBytes, long unappliedBytes) {
+  static final StateFiles NONE = new StateFiles(0, 0, 0, 0);
+
+  /** Machines get room to rewrite one of this many bytes of their linked files. */
+  private static final int REWRITTEN_SHARE = 8;
+
+  /**
+   * A small state gets that room twice, up to this limit, because its files are relatively large.
+   */
+  private static final long MAX_EXTRA_BYTES = 512 << 20;
+
+  /** The most that machines are expected to buffer, or to write during a checkpoint. */
+  private static final long MAX_LEAD_BYTES = 1 << 30;
+
+  static StateFiles of(List<SpaceHolder> all) {
+    long linked = 0;
+    long stored = 0;
+    long unproven = 0;
+    long unapplied = 0;
+    for (SpaceHolder each : all) {
+      linked += each.space().linkedBytes();
+      stored += each.space().storedBytes();
+      unproven += each.space().owedBytes();
+      unapplied += each.unappliedBytes();
+    }
+    return new StateFiles(linked, stored, unproven, unapplied);
+  }
+
+  /** Returns whether the files are large enough to count. */
+  boolean exist() {
+    return bytes() >= SpaceSurvey.MIN_BYTES;
+  }
+
+  /** Returns the approximate size of the files. */
+  long bytes() {
+    return linkedBytes + Math.max(storedBytes, unprovenBytes);
+  }
+
+  /** Returns the room for compactions. */
+  long rewrittenBytes() {
+    long rewritten = linkedBytes / REWRITTEN_SHARE;
+    return rewritten + Math.min(rewritten, MAX_EXTRA_BYTES);
+  }
+
+  /**
+   * Returns the space that the machines may need before their next checkpoints free any. Unapplied
+   * values count twice, because compactions continue while a capture waits behind these values.
+   */
+  long owedBytes() {
+    return unappliedBytes + Math.max(unappliedBytes, Math.min(MAX_LEAD_BYTES, unprovenBytes));
+  }
+
+  /** Returns how much earlier checkpoints begin, because the files grow during a checkpoint. */
+  long leadBytes() {
+    long growth = Math.min(MAX_LEAD_BYTES, Math.max(storedBytes, linkedBytes / 4));
+    return exist() ? Math.max(growth, owedBytes()) : 0;
+  }
+}
