@@ -188,7 +188,7 @@ public final class DamageRepair {
     context.loop().at(context.clock().nanos() + pause, () -> ask(instance, attempt + 1));
   }
 
-  /** Answers the request of a member that is being repaired. Thread: the loop for transfers. */
+  /** Answers the request of a damaged or full member. Thread: the loop for transfers. */
   public void serve(int node, long instance) {
     if (instance > 0) {
       checkpointing().sending().offer(node, instance);

@@ -87,8 +87,8 @@ public final class FullDisks {
     return hasFull && (hasFullFollowing ? ample : ample + tight) <= members.length / 2;
   }
 
-  /** Returns whether a group with these members keeps growing while one of them is full. */
-  public boolean arePassedBy(int[] members) {
-    return isUsed.getAsBoolean() && !stopGrowthOf(members);
+  /** Returns whether all nodes know the marks, and the requests for checkpoints. */
+  public boolean isUsed() {
+    return isUsed.getAsBoolean();
   }
 }

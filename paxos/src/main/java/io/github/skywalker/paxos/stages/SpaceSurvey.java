@@ -87,7 +87,7 @@ final class SpaceSurvey {
     this.dueAt = clock.nanos();
   }
 
-  /** Returns the last {@link LogStore#measureHeadroom}, minus the unapplied values. Thread: any. */
+  /** Returns the last {@link LogStore#measureHeadroom}, minus the space that is owed. Thread: any. */
   long headroom() {
     return headroom;
   }
@@ -112,7 +112,7 @@ final class SpaceSurvey {
 
   private void survey(StateFiles files) {
     try {
-      headroom = store.measureHeadroom() - (files.exist() ? files.unappliedBytes() : 0);
+      headroom = store.measureHeadroom() - files.certainBytes();
       isTight = files.exist() && headroom < files.bytes() / 2;
       if (store.isDiskNearlyFull()) {
         surveyNearlyFullDisk(files);
@@ -137,7 +137,7 @@ final class SpaceSurvey {
     long spareBytes = store.spareBytes();
     turns.setRoom(spareBytes / 2);
     // Checkpoints need free space to free more. Files that keep growing would take the last of it.
-    boolean lacksRoom = files.exist() && spareBytes - files.unappliedBytes() < (isFull() ? recoveryBytes : 0);
+    boolean lacksRoom = files.exist() && spareBytes - files.certainBytes() < (isFull() ? recoveryBytes : 0);
     setFull(lacksRoom || isFull());
     long began = clock.nanos();
     if (began - dueAt >= 0) {

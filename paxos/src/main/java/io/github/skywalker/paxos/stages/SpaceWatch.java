@@ -44,6 +44,7 @@ final class SpaceWatch {
   private final Clock clock;
   private final CheckpointTurns turns;
   private final SpaceSurvey survey;
+  private final SmallerCheckpoints smaller;
 
   /** The newest batch of the log when the room for checkpoints was last set. */
   private long roomSetAtBatch = -1;
@@ -65,6 +66,7 @@ final class SpaceWatch {
     this.reserveBytes = resources.options().diskReserveBytes();
     this.loops = resources.loops();
     this.clock = resources.clock();
+    this.smaller = new SmallerCheckpoints(peers.network, clock);
     this.turns = new CheckpointTurns(clock);
     this.survey = new SpaceSurvey(resources, groups, peers.fullDisks, turns);
   }
@@ -93,6 +95,7 @@ final class SpaceWatch {
       if (logLacksSpace && needsOnlyTheLog(all, toClean)) {
         store.lendReserve();
       }
+      smaller.check(logLacksSpace && survey.isFull() && fullDisks.isUsed(), all);
     }
     if (isNearlyFull || files.exist() || survey.isTight()) {
       survey.start(files);
@@ -132,7 +135,7 @@ final class SpaceWatch {
         survey.isFull()
             && all.stream()
                 .filter(each -> each.group().applier().storesOwnState())
-                .anyMatch(each -> !fullDisks.arePassedBy(each.memberIds()));
+                .anyMatch(each -> !fullDisks.isUsed() || fullDisks.stopGrowthOf(each.memberIds()));
     return reserveBytes / (awaitsDeletions ? LAST_FLOOR_SHARE : FLOOR_SHARE);
   }
 
@@ -162,7 +165,9 @@ final class SpaceWatch {
   }
 
   private void dropOld(List<SpaceHolder> all) {
-    if (all.stream().mapToLong(each -> each.space().oldBytes()).sum() >= SpaceSurvey.MIN_BYTES) {
+    long bytes = all.stream().mapToLong(each -> each.space().oldBytes()).sum();
+    // The estimate is far too low if a small checkpoint of another node has replaced a large one.
+    if (bytes >= SpaceSurvey.MIN_BYTES || (bytes > 0 && survey.isFull())) {
       logCleaning();
       all.stream()
           .map(SpaceHolder::space)

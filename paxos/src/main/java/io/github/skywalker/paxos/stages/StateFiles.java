@@ -10,9 +10,14 @@ import java.util.List;
  * @param storedBytes the size of the values since the last captures
  * @param unprovenBytes the size of the values that no complete checkpoint shows to be in the files
  * @param unappliedBytes the size of the values that the machines have not executed
+ * @param groups the number of groups with such machines
  */
-record StateFiles(long linkedBytes, long storedBytes, long unprovenBytes, long unappliedBytes) {
-  static final StateFiles NONE = new StateFiles(0, 0, 0, 0);
+record StateFiles(
+    long linkedBytes, long storedBytes, long unprovenBytes, long unappliedBytes, int groups) {
+  static final StateFiles NONE = new StateFiles(0, 0, 0, 0, 0);
+
+  /** The space for the small files that a group writes at a start or a checkpoint. */
+  private static final long BYTES_PER_GROUP = 16 << 10;
 
   /** Machines get room to rewrite one of this many bytes of their linked files. */
   private static final int REWRITTEN_SHARE = 8;
@@ -30,13 +35,15 @@ record StateFiles(long linkedBytes, long storedBytes, long unprovenBytes, long u
     long stored = 0;
     long unproven = 0;
     long unapplied = 0;
+    int groups = 0;
     for (SpaceHolder each : all) {
       linked += each.space().linkedBytes();
       stored += each.space().storedBytes();
       unproven += each.space().owedBytes();
       unapplied += each.unappliedBytes();
+      groups += each.group().applier().storesOwnState() ? 1 : 0;
     }
-    return new StateFiles(linked, stored, unproven, unapplied);
+    return new StateFiles(linked, stored, unproven, unapplied, groups);
   }
 
   /** Returns whether the files are large enough to count. */
@@ -55,12 +62,17 @@ record StateFiles(long linkedBytes, long storedBytes, long unprovenBytes, long u
     return rewritten + Math.min(rewritten, MAX_EXTRA_BYTES);
   }
 
+  /** Returns the part of {@link #owedBytes} that is no estimate, so that it can stop growth. */
+  long certainBytes() {
+    return exist() ? unappliedBytes + groups * BYTES_PER_GROUP : 0;
+  }
+
   /**
    * Returns the space that the machines may need before their next checkpoints free any. Unapplied
    * values count twice, because compactions continue while a capture waits behind these values.
    */
   long owedBytes() {
-    return unappliedBytes + Math.max(unappliedBytes, Math.min(MAX_LEAD_BYTES, unprovenBytes));
+    return certainBytes() + Math.max(unappliedBytes, Math.min(MAX_LEAD_BYTES, unprovenBytes));
   }
 
   /** Returns how much earlier checkpoints begin, because the files grow during a checkpoint. */

@@ -218,12 +218,13 @@ class FullVolumeTest {
   void aFastLoadOnManyGroupsIsRefusedBeforeTheVolumeIsFull() throws Exception {
     groups = 401;
     segmentMebibytes = 4;
+    engines.memoryBytes(512 << 20);
     create(1);
     Semaphore places = new Semaphore(MANY_IN_FLIGHT);
     AtomicInteger refused = new AtomicInteger();
     long leastFree = Long.MAX_VALUE;
     int keys = 0;
-    for (; refused.get() < 4 * MANY_IN_FLIGHT; keys++) {
+    for (; refused.get() < MANY_IN_FLIGHT; keys++) {
       assertTrue(places.tryAcquire(60, TimeUnit.SECONDS), "no answers");
       if (!nodes.get(0).health().isReady()) {
         Await.slowly(120, "the end of a pause").until(() -> nodes.get(0).health().isReady());
@@ -251,24 +252,18 @@ class FullVolumeTest {
   @Test
   void aMemberWithATooSmallVolumeFallsBehindAndReturnsAfterADeletion() throws Exception {
     create(List.of(4 * VOLUME_MEBIBYTES, 4 * VOLUME_MEBIBYTES, VOLUME_MEBIBYTES / 2));
-    for (int keys = 0; keys < VOLUME_KEYS * 3 / 4; keys += IN_FLIGHT) {
+    for (int keys = 0; keys < VOLUME_KEYS * 5 / 8; keys += IN_FLIGHT) {
       assertTrue(put(keys), "after " + keys + " values");
     }
     restart();
+    Await.slowly(60, "a full disk").until(() -> !nodes.get(2).health().warnings().isEmpty());
     long free = freeBytes(members.get(2));
     assertTrue(free > RESERVE_BYTES / 8, free + " bytes are left");
 
-    assertTrue(run(List.of("empty")));
-    // The member receives a checkpoint, because the others have deleted their logs.
-    for (Node node : nodes.subList(0, 2)) {
-      Await.slowly(60, "a small checkpoint")
-          .until(
-              () -> {
-                assertTrue(run(List.of("empty")));
-                node.control().local().checkpoint(0).get(60, TimeUnit.SECONDS);
-                return true;
-              });
-    }
+    // Each further instance lets the others take a new checkpoint, after their compactions.
+    Await.slowly(120, "the return of the member")
+        .pollInterval(Duration.ofSeconds(1))
+        .until(() -> run(List.of("empty")) && nodes.get(2).health().warnings().isEmpty());
 
     awaitHealth();
     assertEquals("absent", ask(nodes.get(2), 15));
