@@ -285,7 +285,7 @@ final class Budget {
             .toList();
     long excess = largestFirst.stream().mapToLong(Buffer::bytes).sum() - bufferLimit;
     for (int i = 0; excess > 0; i++) {
-      largestFirst.get(i).database().releaseBuffer();
+      largestFirst.get(i).database().writer.releaseBuffer();
       excess -= largestFirst.get(i).bytes();
     }
   }

@@ -119,7 +119,7 @@ final class DatabaseFiles {
     try {
       budget.add(db);
       db.requireAllFiles();
-      var unused = db.storedInstance();
+      var unused = db.reader.storedInstance();
       return db;
     } catch (IOException damaged) {
       db.close();

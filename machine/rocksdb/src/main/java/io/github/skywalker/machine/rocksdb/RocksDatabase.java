@@ -65,7 +65,7 @@ public final class RocksDatabase implements AutoCloseable {
     this.db = db;
     this.writers = writers;
     try {
-      this.committedInstance = db.storedInstance();
+      this.committedInstance = db.reader.storedInstance();
     } catch (IOException unreadable) {
       db.close();
       throw unreadable;
@@ -91,7 +91,7 @@ public final class RocksDatabase implements AutoCloseable {
     }
     requireUsable();
     try {
-      return db.get(key, null);
+      return db.reader.get(key, null);
     } catch (IOException error) {
       throw fail(error);
     }
@@ -104,7 +104,7 @@ public final class RocksDatabase implements AutoCloseable {
   public List<Row> page(byte[] from, byte[] to, int limit) {
     await(lastWrite);
     try {
-      return db.page(from, to, limit, pending);
+      return db.reader.page(from, to, limit, pending);
     } catch (IOException error) {
       throw fail(error);
     }
@@ -223,10 +223,10 @@ public final class RocksDatabase implements AutoCloseable {
     isIncomplete = instance == 0;
     return () -> {
       try {
-        db.write(changes, instance);
+        db.writer.write(changes, instance);
         unwritten = null;
         if (completes) {
-          db.startFlush(); // The files may have the incomplete state.
+          db.writer.startFlush(); // The files may have the incomplete state.
         }
       } catch (IOException error) {
         throw fail(error);
@@ -249,7 +249,7 @@ public final class RocksDatabase implements AutoCloseable {
     var unused =
         afterCommit(
                 open -> {
-                  open.startFlush();
+                  open.writer.startFlush();
                   return true;
                 })
             .exceptionally(
@@ -263,7 +263,7 @@ public final class RocksDatabase implements AutoCloseable {
   public void flush() {
     await(writing);
     try {
-      db.flush();
+      db.writer.flush();
     } catch (IOException error) {
       throw failIfDamaged(error);
     }
@@ -405,7 +405,7 @@ public final class RocksDatabase implements AutoCloseable {
    * Thread: any.
    */
   public void beginStop() {
-    db.beginStop();
+    db.writer.beginStop();
   }
 
   /**
@@ -414,7 +414,7 @@ public final class RocksDatabase implements AutoCloseable {
    */
   @Override
   public void close() {
-    db.beginStop();
+    db.writer.beginStop();
     var unused = writing.handle((written, failure) -> true).join();
     closed = true;
     db.close();

@@ -21,13 +21,13 @@ public final class RocksSnapshot implements AutoCloseable {
 
   RocksSnapshot(RocksDatabase database) {
     this.database = database;
-    this.moment = database.afterCommit(RocksFiles::snapshot);
+    this.moment = database.afterCommit(db -> db.reader.snapshot());
   }
 
   /** Like {@link RocksDatabase#get}. */
   public byte @Nullable [] get(byte[] key) {
     try {
-      return RocksFiles.isReserved(key) ? null : database.db().get(key, moment());
+      return RocksFiles.isReserved(key) ? null : database.db().reader.get(key, moment());
     } catch (IOException failure) {
       throw database.failIfDamaged(failure);
     }
@@ -36,7 +36,7 @@ public final class RocksSnapshot implements AutoCloseable {
   /** Like {@link RocksDatabase#page}. It fails after {@link RocksDatabase#beginStop}. */
   public List<Row> page(byte[] from, byte[] to, int limit) {
     try {
-      return database.db().page(from, to, limit, moment());
+      return database.db().reader.page(from, to, limit, moment());
     } catch (IOException failure) {
       throw database.failIfDamaged(failure);
     }
@@ -57,6 +57,6 @@ public final class RocksSnapshot implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    var unused = moment.thenAccept(database.db()::release);
+    var unused = moment.thenAccept(database.db().reader::release);
   }
 }

@@ -116,7 +116,7 @@ class RocksFilesTest {
     DatabaseFiles files = new DatabaseFiles(data.resolve("0"), budget);
     RocksFiles db = files.open();
     try {
-      db.write(change(10), 7);
+      db.writer.write(change(10), 7);
       Path links = files.newLinks();
       db.link(links);
       db.verify(links);
@@ -127,7 +127,7 @@ class RocksFilesTest {
 
     RocksFiles again = files.open();
     try {
-      assertEquals(7, again.storedInstance());
+      assertEquals(7, again.reader.storedInstance());
     } finally {
       again.close();
     }
@@ -153,11 +153,11 @@ class RocksFilesTest {
     RocksFiles db = open();
     try {
       for (int instance = 2; instance <= 6; instance += 2) {
-        db.write(change(4 << 20), instance - 1);
-        db.startFlush();
-        db.write(change(1), instance);
-        db.startFlush();
-        db.startFlush();
+        db.writer.write(change(4 << 20), instance - 1);
+        db.writer.startFlush();
+        db.writer.write(change(1), instance);
+        db.writer.startFlush();
+        db.writer.startFlush();
       }
     } finally {
       db.close();
@@ -169,7 +169,7 @@ class RocksFilesTest {
   void aDatabaseThatIsInUseIsNotReplaced() throws Exception {
     RocksFiles db = open();
     try {
-      db.write(change(1), 1);
+      db.writer.write(change(1), 1);
       IOException refused = assertThrows(IOException.class, () -> open().close());
       assertTrue(refused.getMessage().contains("stop the program"), refused::getMessage);
     } finally {
@@ -210,12 +210,12 @@ class RocksFilesTest {
     withoutSpaceForACompaction(
         DELAYING_FILES,
         db -> {
-          db.write(change(1), 2); // RocksDB delays a write by the size of the previous one.
+          db.writer.write(change(1), 2); // RocksDB delays a write by the size of the previous one.
           Path links = directory.resolve("links");
           start(() -> db.link(links)).get(60, SECONDS);
           RocksFiles captured = new DatabaseFiles(links, budget).open();
           try {
-            assertEquals(2, captured.storedInstance());
+            assertEquals(2, captured.reader.storedInstance());
           } finally {
             captured.close();
           }
@@ -228,11 +228,11 @@ class RocksFilesTest {
     withoutSpaceForACompaction(
         STOPPING_FILES,
         db -> {
-          db.startFlush();
-          Future<?> write = start(() -> db.write(change(1), 2));
+          db.writer.startFlush();
+          Future<?> write = start(() -> db.writer.write(change(1), 2));
           await("a write that waits", () -> write.isDone() || isWaiting());
           assertFalse(write.isDone());
-          db.beginStop();
+          db.writer.beginStop();
           assertFails(write);
         });
   }
@@ -250,9 +250,9 @@ class RocksFilesTest {
                 .filter(file -> TableFiles.isTable(file.toString()))
                 .toList();
         await("the compaction of level 0", () -> first.stream().filter(Files::exists).count() < 4);
-        start(() -> db.write(change(1), 2)).get(60, SECONDS);
+        start(() -> db.writer.write(change(1), 2)).get(60, SECONDS);
         for (int i = 0; i < STOPPING_FILES; i++) {
-          assertEquals((80 << 20) / STOPPING_FILES, db.get(bytes("key" + i), null).length);
+          assertEquals((80 << 20) / STOPPING_FILES, db.reader.get(bytes("key" + i), null).length);
         }
       } finally {
         db.close();
@@ -275,7 +275,7 @@ class RocksFilesTest {
         db.adaptToSpace(SpaceControl.Permit.UNLIMITED, LITTLE_SPACE);
         awaitFailedCompaction();
         scenario.run(db);
-        long instance = db.storedInstance();
+        long instance = db.reader.storedInstance();
         start(db::close).get(60, SECONDS);
         assertEquals(instance, storedInstance());
       } finally {
@@ -291,12 +291,12 @@ class RocksFilesTest {
     try (SmallMount disk = SmallMount.at(directory, 160)) {
       RocksFiles db = open();
       try {
-        db.write(change(1 << 20), 1);
+        db.writer.write(change(1 << 20), 1);
         Path filler = disk.fill(100 << 10);
-        Future<?> flush = start(db::flush);
+        Future<?> flush = start(db.writer::flush);
         await("a flush that waits", () -> flush.isDone() || isWaiting());
         for (int i = 0; i < 200; i++) {
-          db.startFlush(); // If RocksDB queued these, each would delay its recovery by a second.
+          db.writer.startFlush(); // If RocksDB queued these, each would delay its recovery by a second.
         }
         Files.delete(filler);
         flush.get(60, SECONDS);
@@ -313,7 +313,7 @@ class RocksFilesTest {
   private long storedInstance() throws IOException {
     RocksFiles db = open();
     try {
-      return db.storedInstance();
+      return db.reader.storedInstance();
     } finally {
       db.close();
     }
@@ -363,9 +363,9 @@ class RocksFilesTest {
     assertTrue(failure.getMessage().contains("disk is full"), failure::toString);
   }
 
-  /** Returns whether a thread waits to repeat a call of {@link RocksFiles}. */
+  /** Returns whether a thread waits to repeat a call of {@link RocksWriter}. */
   private static boolean isWaiting() {
     return Thread.getAllStackTraces().values().stream()
-        .anyMatch(stack -> Arrays.toString(stack).matches(".*parkNanos[^,]*, [^,]*RocksFiles.*"));
+        .anyMatch(stack -> Arrays.toString(stack).matches(".*parkNanos[^,]*, [^,]*RocksWriter.*"));
   }
 }

@@ -267,7 +267,7 @@ class RocksMachineTest {
   }
 
   private static boolean isWritten(Scripted machine) throws IOException {
-    return machine.files.storedInstance() == machine.executedUpTo();
+    return machine.files.reader.storedInstance() == machine.executedUpTo();
   }
 
   /** Does the work of the timer until RocksDB has all instances. */
@@ -371,7 +371,7 @@ class RocksMachineTest {
               .andThen(state -> state.delete(state.range(bytes(""), null, 1).get(0).key())));
     }
 
-    assertTrue(machine.files.storedInstance() > 700);
+    assertTrue(machine.files.reader.storedInstance() > 700);
   }
 
   @Test

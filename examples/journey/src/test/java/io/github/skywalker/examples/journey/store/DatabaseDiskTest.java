@@ -120,6 +120,6 @@ class DatabaseDiskTest {
   /** Returns whether a thread waits to repeat a call of RocksDB. */
   private static boolean isWaiting() {
     return Thread.getAllStackTraces().values().stream()
-        .anyMatch(stack -> Arrays.toString(stack).matches(".*parkNanos[^,]*, [^,]*RocksFiles.*"));
+        .anyMatch(stack -> Arrays.toString(stack).matches(".*parkNanos[^,]*, [^,]*RocksWriter.*"));
   }
 }

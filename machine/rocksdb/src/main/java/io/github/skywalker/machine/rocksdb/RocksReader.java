@@ -1,0 +1,186 @@
+package io.github.skywalker.machine.rocksdb;
+
+import com.google.common.primitives.Longs;
+import io.github.skywalker.machine.rocksdb.PageReader.Page;
+import io.github.skywalker.machine.rocksdb.RocksFailure.Kind;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.MutableDBOptions;
+import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Snapshot;
+import org.rocksdb.Status;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the records of an open RocksDB and of its snapshots. Starts a compaction if deleted keys
+ * slow the reads down. Thread: any.
+ */
+final class RocksReader {
+  private final RocksDB db;
+  private final RocksGuard guard;
+  private final SpaceControl space;
+  private final RocksWriter writer;
+  private final Tombstones tombstones;
+  private final CompactRangeOptions compacting;
+  private final Set<Snapshot> snapshots = ConcurrentHashMap.newKeySet();
+
+  RocksReader(RocksDB db, RocksGuard guard, Budget budget, SpaceControl space, RocksWriter writer) {
+    this.db = db;
+    this.guard = guard;
+    this.space = space;
+    this.writer = writer;
+    this.tombstones = new Tombstones(budget.compactions);
+    this.compacting =
+        new CompactRangeOptions()
+            .setExclusiveManualCompaction(false)
+            .setAllowWriteStall(true)
+            // Otherwise a file can move to the last level together with its tombstones.
+            .setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized)
+            .setCanceled(false);
+  }
+
+  /** Returns the last stored instance; 0 for an empty database. */
+  long storedInstance() throws IOException {
+    byte[] record = get(RocksFiles.APPLIED, null);
+    if (record == null && !isEmpty()) {
+      throw new DamageException("the record of its last instance is missing");
+    }
+    if (record != null && Longs.fromByteArray(record) == 0) {
+      throw new DamageException("the node has stopped in the middle of a large change");
+    }
+    return record == null ? 0 : Longs.fromByteArray(record);
+  }
+
+  private boolean isEmpty() throws IOException {
+    return guard.use(
+        () -> {
+          try (RocksIterator disk = db.newIterator()) {
+            disk.seekToFirst();
+            disk.status();
+            return !disk.isValid();
+          }
+        });
+  }
+
+  byte @Nullable [] get(byte[] key, @Nullable Snapshot snapshot) throws IOException {
+    return guard.<byte @Nullable []>use(
+        () -> {
+          if (snapshot == null) {
+            return db.get(key);
+          }
+          try (ReadOptions reading = new ReadOptions().setSnapshot(snapshot).setFillCache(false)) {
+            return db.get(reading, key);
+          }
+        });
+  }
+
+  /** Like {@link RocksDatabase#page}, for the records of a snapshot. */
+  List<Row> page(byte[] from, byte[] to, int limit, Snapshot snapshot) throws IOException {
+    if (writer.isStopping()) {
+      throw new IOException("the node is stopping");
+    }
+    if (limit <= 0 || !Keys.isBefore(from, to)) {
+      return List.of();
+    }
+    return guard.use(
+        () -> {
+          try (ReadOptions reading = new ReadOptions().setSnapshot(snapshot).setFillCache(false)) {
+            return new PageReader(from, to, limit, new Changes()).read(db, reading).rows();
+          }
+        });
+  }
+
+  /** Like {@link RocksDatabase#page}, for the stored records with some changes. */
+  List<Row> page(byte[] from, byte[] to, int limit, Changes changes) throws IOException {
+    if (limit <= 0 || !Keys.isBefore(from, to)) {
+      return List.of();
+    }
+    PageReader reader = new PageReader(from, to, limit, changes);
+    return guard.use(
+        () -> {
+          try (ReadOptions reading =
+              new ReadOptions().setMaxSkippableInternalKeys(Tombstones.TOLERATED)) {
+            return reader.read(db, reading).rows();
+          } catch (RocksDBException failure) {
+            Status status = failure.getStatus();
+            if (status == null || status.getCode() != Status.Code.Incomplete) {
+              throw failure;
+            }
+            return readOverTombstones(reader);
+          }
+        });
+  }
+
+  private List<Row> readOverTombstones(PageReader reader) throws RocksDBException {
+    long began = System.nanoTime();
+    try (ReadOptions reading = new ReadOptions()) {
+      Page page = reader.read(db, reading);
+      byte[] from = reader.from();
+      byte[] end = page.end();
+      tombstones.onSlowRead(System.nanoTime() - began, () -> compact(from, end));
+      return page.rows();
+    }
+  }
+
+  private void compact(byte[] from, byte[] to) throws IOException {
+    if (space.waitsForCheckpoints()) {
+      return; // Further slow reads ask again.
+    }
+    guard.call(
+        () -> {
+          writer.requireNoBackgroundError(); // The compaction begins with a flush.
+          db.compactRange(db.getDefaultColumnFamily(), from, to, compacting);
+        });
+  }
+
+  Snapshot snapshot() throws IOException {
+    return guard.use(
+        () -> {
+          Snapshot snapshot = db.getSnapshot();
+          snapshots.add(snapshot);
+          return snapshot;
+        });
+  }
+
+  void release(Snapshot snapshot) {
+    guard.ifOpen(
+        () -> {
+          if (snapshots.remove(snapshot)) {
+            db.releaseSnapshot(snapshot);
+          }
+        });
+  }
+
+  /** Ends a running compaction, so that the database can be closed. */
+  void cancelCompaction() {
+    compacting.setCanceled(true);
+  }
+
+  /** Releases all snapshots. No other call may run. */
+  void close() {
+    snapshots.forEach(db::releaseSnapshot);
+    snapshots.clear();
+    compacting.close();
+  }
+}
