@@ -18,10 +18,10 @@ import java.util.Optional;
  * @param version the version in which the machine must execute the value: the group's version of
  *     this machine before the instance. It is the same on every node and after a restart, never
  *     decreases, and is at most {@link StateMachine#version}. Each group begins with 0.
- * @param isDiskFull whether the state of the group should stop growing, because a member has no disk
- *     space for more, and no majority has ample space. It is the same on every node and after a restart. A machine
- *     that then refuses commands which add data keeps the group running, so that data can be
- *     deleted. Otherwise the disks fill up, and the group pauses.
+ * @param isDiskFull whether the state of the group should stop growing, because a member has no
+ *     disk space for more, and no majority has ample space. It is the same on every node and after
+ *     a restart. A machine that then refuses commands which add data keeps the group running, so
+ *     that data can be deleted. Otherwise the disks fill up, and the group pauses.
  * @param effects takes the events and messages of a machine with {@link StateMachine#feedOptions}
  * @param sender the name of the group that has {@linkplain Effects#send sent} the value; empty for
  *     a proposal. The output returns to that group.

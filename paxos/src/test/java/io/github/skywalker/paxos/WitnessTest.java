@@ -45,7 +45,8 @@ final class WitnessTest {
   private void create(int founders) throws IOException {
     cluster = new TestCluster(directory, founders, 3);
     // A small window leaves few values in memory.
-    cluster.groupOptions = group -> group.maxProposalBytes(200_000).keptInstances(0).windowInstances(2);
+    cluster.groupOptions =
+        group -> group.maxProposalBytes(200_000).keptInstances(0).windowInstances(2);
     cluster.nodeOptions = node -> node.segmentBytes(SEGMENT_BYTES).maxLogBytes(MAX_LOG_BYTES);
   }
 

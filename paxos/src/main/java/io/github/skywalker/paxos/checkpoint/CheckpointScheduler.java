@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.checkpoint;
 
-import io.github.skywalker.paxos.runtime.NoMachine;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeObserver;
@@ -11,6 +10,7 @@ import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.paxos.runtime.GroupContext;
+import io.github.skywalker.paxos.runtime.NoMachine;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.Disk;
@@ -506,7 +506,9 @@ public final class CheckpointScheduler {
     applier.restore(
         instance,
         time,
-        NoMachine.isIn(options) ? new EmptyCheckpoint() : new LoadedCheckpoint(kept, instance, newMachines, applier::skips, disk),
+        NoMachine.isIn(options)
+            ? new EmptyCheckpoint()
+            : new LoadedCheckpoint(kept, instance, newMachines, applier::skips, disk),
         trusted);
     applier.inOrder(() -> inUse.release(instance));
   }

@@ -1,16 +1,16 @@
 package io.github.skywalker.paxos.checkpoint;
 
-import java.util.function.IntPredicate;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.World;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
-import io.github.skywalker.storage.checkpoint.StagedCheckpoint;
 import io.github.skywalker.storage.checkpoint.ImmutableFileScan.Damage;
+import io.github.skywalker.storage.checkpoint.StagedCheckpoint;
 import java.io.IOException;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 
 /** Makes the senders and the fetchers of checkpoints for the groups of one node. */
 public final class CheckpointTransport {

@@ -188,7 +188,7 @@ public final class HeartbeatCodec {
                   ? VersionReport.NONE
                   : reports.computeIfAbsent(mark.getVersionsList(), HeartbeatCodec::readVersions),
               mark.getMachinesStopped(),
- mark.getStoredUpTo()));
+              mark.getStoredUpTo()));
     }
     return new Heartbeats.Heartbeat(
         in.getSentNanos(),

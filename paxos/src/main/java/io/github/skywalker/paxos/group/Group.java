@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.group;
 
-import io.github.skywalker.paxos.checkpoint.LogHint;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.MembershipChange;
@@ -15,6 +14,7 @@ import io.github.skywalker.paxos.checkpoint.CheckpointScheduler;
 import io.github.skywalker.paxos.checkpoint.CheckpointTransport;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
 import io.github.skywalker.paxos.checkpoint.LogCleaner;
+import io.github.skywalker.paxos.checkpoint.LogHint;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.machines.NewMachines;
@@ -176,7 +176,15 @@ public final class Group {
             this::logFailed);
     return new GroupCheckpointing(
         new CheckpointScheduler(
-            context, kept, replica, applier, newMachines, cleaner, inUse, new Hint(), resources.world().seed()),
+            context,
+            kept,
+            replica,
+            applier,
+            newMachines,
+            cleaner,
+            inUse,
+            new Hint(),
+            resources.world().seed()),
         cleaner,
         transport.sender(
             kept,

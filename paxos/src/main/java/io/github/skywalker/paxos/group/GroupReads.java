@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.group;
 
-import io.github.skywalker.paxos.runtime.NoMachine;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.QueryMachine;
@@ -13,6 +12,7 @@ import io.github.skywalker.paxos.core.WaitingReads;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.Interrupts;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
+import io.github.skywalker.paxos.runtime.NoMachine;
 import io.github.skywalker.paxos.runtime.Quota;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.MemoryAlarm;

@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.group;
 
-import io.github.skywalker.paxos.runtime.NoMachine;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.github.skywalker.api.GroupOptions;
@@ -15,6 +14,7 @@ import io.github.skywalker.machine.SupportedVersions;
 import io.github.skywalker.machine.VersionRaise;
 import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.paxos.peers.VersionReport;
+import io.github.skywalker.paxos.runtime.NoMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -112,7 +112,8 @@ public final class GroupVersions implements ProposalCheck.VersionCheck {
   /** Returns whether a machine of this node has a lower version than the group. Rule U4. */
   public boolean isTooOld() {
     MachineVersions reached = group.get().versions();
-    return !NoMachine.isIn(options) && machineIds().anyMatch(machine -> supported.get(machine) < reached.get(machine));
+    return !NoMachine.isIn(options)
+        && machineIds().anyMatch(machine -> supported.get(machine) < reached.get(machine));
   }
 
   private IntStream machineIds() {

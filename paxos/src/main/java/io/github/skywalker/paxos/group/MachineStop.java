@@ -249,7 +249,10 @@ public final class MachineStop {
     }
   }
 
-  /** Whether a majority of the full members has failed at the instance, by the answers of the others. */
+  /**
+   * Whether a majority of the full members has failed at the instance, by the answers of the
+   * others.
+   */
   boolean isMajority(MachineFailure failure, Map<Integer, MachinesTold> answers) {
     int lead = 0;
     for (Member member : group.view().membership().members()) {
@@ -481,7 +484,9 @@ public final class MachineStop {
     return () -> {
       GroupView view = group.view();
       for (Skip skip : skips.all()) {
-        if (!group.isWitness() && view.phase() != Phase.HALTED && skip.decidedAt() > view.chosenUpTo()) {
+        if (!group.isWitness()
+            && view.phase() != Phase.HALTED
+            && skip.decidedAt() > view.chosenUpTo()) {
           learn(skip, view.chosenUpTo());
         }
       }

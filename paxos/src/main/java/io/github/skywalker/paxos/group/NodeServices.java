@@ -64,7 +64,7 @@ public record NodeServices(
       CheckpointTransport checkpoints,
       StateComparison comparison,
       PeerVersions versions,
- WitnessRetention witnessLog) {}
+      WitnessRetention witnessLog) {}
 
   /**
    * The bounds of all groups together.

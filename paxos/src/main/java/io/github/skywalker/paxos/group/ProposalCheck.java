@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.group;
 
-import io.github.skywalker.paxos.runtime.NoMachine;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Membership;
@@ -9,6 +8,7 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.machines.NewMachines;
+import io.github.skywalker.paxos.runtime.NoMachine;
 import io.github.skywalker.paxos.runtime.Quota;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -36,7 +36,7 @@ public final class PeerGroups {
       boolean fastFailover,
       VersionReport versions,
       boolean machinesStopped,
- long storedUpTo) {}
+      long storedUpTo) {}
 
   /** One process of a peer. */
   private static final class Peer {
@@ -177,7 +177,7 @@ public final class PeerGroups {
             mark.fastFailover(),
             mark.versions(),
             mark.machinesStopped(),
- mark.storedUpTo()));
+            mark.storedUpTo()));
   }
 
   /** Returns whether any peer has ever reported a machine with a version. */

@@ -250,7 +250,9 @@ public final class Heartbeats {
     Map<Integer, Integer> able = new TreeMap<>();
     peers.forEach(
         (node, peer) -> {
-          if (grants.hears(node, now) && peer.masterPriority != CLOSING && !grants.isWitness(node)) {
+          if (grants.hears(node, now)
+              && peer.masterPriority != CLOSING
+              && !grants.isWitness(node)) {
             able.put(node, peer.masterPriority);
           }
         });

@@ -210,7 +210,7 @@ final class HeartbeatLoop {
               group.readOnly().hasFastFailover(),
               group.versions().report(),
               group.machineStop().reason() != null || group.readOnly().hangs(),
- group.storedUpTo()));
+              group.storedUpTo()));
       busy.add(group);
       raiser.changed(group);
     }

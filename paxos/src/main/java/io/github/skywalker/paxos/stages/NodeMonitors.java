@@ -54,7 +54,11 @@ public final class NodeMonitors {
   private final WitnessLog witnessLog;
   private final Collection<ReadOnlyGroup> groups;
 
-  NodeMonitors(NodeServices services, NodePeers peers, Map<Integer, ReadOnlyGroup> groups, WitnessLog witnessLog) {
+  NodeMonitors(
+      NodeServices services,
+      NodePeers peers,
+      Map<Integer, ReadOnlyGroup> groups,
+      WitnessLog witnessLog) {
     this.witnessLog = witnessLog;
     NodeResources resources = services.resources();
     int self = resources.nodeId();

@@ -87,7 +87,9 @@ final class SpaceSurvey {
     this.dueAt = clock.nanos();
   }
 
-  /** Returns the last {@link LogStore#measureHeadroom}, minus the space that is owed. Thread: any. */
+  /**
+   * Returns the last {@link LogStore#measureHeadroom}, minus the space that is owed. Thread: any.
+   */
   long headroom() {
     return headroom;
   }
@@ -137,7 +139,8 @@ final class SpaceSurvey {
     long spareBytes = store.spareBytes();
     turns.setRoom(spareBytes / 2);
     // Checkpoints need free space to free more. Files that keep growing would take the last of it.
-    boolean lacksRoom = files.exist() && spareBytes - files.certainBytes() < (isFull() ? recoveryBytes : 0);
+    boolean lacksRoom =
+        files.exist() && spareBytes - files.certainBytes() < (isFull() ? recoveryBytes : 0);
     setFull(lacksRoom || isFull());
     long began = clock.nanos();
     if (began - dueAt >= 0) {

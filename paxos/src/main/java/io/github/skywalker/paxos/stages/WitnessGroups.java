@@ -1,12 +1,12 @@
 package io.github.skywalker.paxos.stages;
 
-import io.github.skywalker.paxos.group.Group;
-import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.paxos.core.Event;
+import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupOpener;
 import io.github.skywalker.paxos.group.GroupView;
 import io.github.skywalker.paxos.group.NodeServices;

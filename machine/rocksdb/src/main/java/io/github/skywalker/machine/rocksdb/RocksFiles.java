@@ -1,40 +1,20 @@
 package io.github.skywalker.machine.rocksdb;
 
-import com.google.common.primitives.Longs;
-import io.github.skywalker.machine.rocksdb.PageReader.Page;
-import io.github.skywalker.machine.rocksdb.RocksFailure.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.locks.ReadWriteLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
-import org.jspecify.annotations.Nullable;
-import org.rocksdb.CompactRangeOptions;
-import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
-import org.rocksdb.FlushOptions;
 import org.rocksdb.MutableDBOptions;
 import org.rocksdb.Options;
-import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.Snapshot;
-import org.rocksdb.Status;
-import org.rocksdb.WriteBatch;
-import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An open RocksDB, with its reader and its writer. Opens and closes it, links its files, and applies
- * the decisions of the {@link Budget}. All methods fail after {@link #close}. Thread: any.
+ * An open RocksDB, with its reader and its writer. Opens and closes it, links its files, and
+ * applies the decisions of the {@link Budget}. All methods fail after {@link #close}. Thread: any.
  */
 final class RocksFiles {
 
@@ -108,12 +88,14 @@ final class RocksFiles {
 
   /** Returns nothing if the database is closed. Thread: the timer of the budget. */
   Optional<SpaceControl.Demand> spaceDemand() {
-    return guard.forBudget("measure its tables", () -> Optional.of(space.demand()), Optional.empty());
+    return guard.forBudget(
+        "measure its tables", () -> Optional.of(space.demand()), Optional.empty());
   }
 
   /** Pauses, continues or starts compactions. Thread: the timer of the budget. */
   void adaptToSpace(SpaceControl.Permit permit, long free) {
-    guard.forBudget(
+    guard
+        .forBudget(
             "control its compactions",
             () -> space.update(permit, free),
             Optional.<SpaceControl.Work>empty())

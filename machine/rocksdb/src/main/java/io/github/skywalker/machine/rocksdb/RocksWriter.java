@@ -1,32 +1,14 @@
 package io.github.skywalker.machine.rocksdb;
 
 import com.google.common.primitives.Longs;
-import io.github.skywalker.machine.rocksdb.PageReader.Page;
 import io.github.skywalker.machine.rocksdb.RocksFailure.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.locks.ReadWriteLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
-import org.jspecify.annotations.Nullable;
-import org.rocksdb.CompactRangeOptions;
-import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.FlushOptions;
-import org.rocksdb.MutableDBOptions;
-import org.rocksdb.Options;
-import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.Snapshot;
-import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
@@ -63,7 +45,12 @@ final class RocksWriter {
   private volatile boolean isStopping;
 
   RocksWriter(
-      RocksDB db, RocksGuard guard, Path directory, Budget budget, SharedVolume volume, SpaceControl space) {
+      RocksDB db,
+      RocksGuard guard,
+      Path directory,
+      Budget budget,
+      SharedVolume volume,
+      SpaceControl space) {
     this.db = db;
     this.guard = guard;
     this.directory = directory;

@@ -213,7 +213,9 @@ class FullVolumeTest {
     fillAndDelete(1, false);
   }
 
-  /** The load is faster than the flushes, and the log shrinks only after hundreds of checkpoints. */
+  /**
+   * The load is faster than the flushes, and the log shrinks only after hundreds of checkpoints.
+   */
   @Test
   void aFastLoadOnManyGroupsIsRefusedBeforeTheVolumeIsFull() throws Exception {
     groups = 401;

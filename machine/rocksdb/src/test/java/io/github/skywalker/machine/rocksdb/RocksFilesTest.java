@@ -296,7 +296,8 @@ class RocksFilesTest {
         Future<?> flush = start(db.writer::flush);
         await("a flush that waits", () -> flush.isDone() || isWaiting());
         for (int i = 0; i < 200; i++) {
-          db.writer.startFlush(); // If RocksDB queued these, each would delay its recovery by a second.
+          db.writer
+              .startFlush(); // If RocksDB queued these, each would delay its recovery by a second.
         }
         Files.delete(filler);
         flush.get(60, SECONDS);
