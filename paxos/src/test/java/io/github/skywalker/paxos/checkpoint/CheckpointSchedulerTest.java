@@ -151,7 +151,7 @@ final class CheckpointSchedulerTest {
   }
 
   private long newestAfterDeciding(int mebibytes) {
-    scheduler.decided(mebibytes << 20);
+    scheduler.decided(1, mebibytes << 20);
     scheduler.consider();
     apply();
     return scheduler.newest();
