@@ -564,6 +564,11 @@ public final class Journal implements LogStore {
   }
 
   @Override
+  public boolean keepsFree() {
+    return files.keepsFree();
+  }
+
+  @Override
   public boolean isDiskNearlyFull() {
     return nearLimit && files.wasDiskNearlyFull();
   }

@@ -144,6 +144,11 @@ public interface LogStore extends Closeable {
    */
   default void keepFree(long bytes) {}
 
+  /** Returns whether {@link #keepFree} has set any space. Thread: any. */
+  default boolean keepsFree() {
+    return false;
+  }
+
   /**
    * Looks at the free space, which changes without a write of the log if machines have files. This
    * updates {@link #isDiskNearlyFull} and {@link #groupsToClean}. Thread: any that may wait for the

@@ -345,6 +345,10 @@ final class SegmentFiles {
     machineBytes.set(bytes);
   }
 
+  boolean keepsFree() {
+    return machineBytes.get() > 0;
+  }
+
   /**
    * Notes that machines may store the content of a batch in their own files. Without this limit,
    * the log would reuse its files while the machines fill the disk.

@@ -180,6 +180,7 @@ final class GroupHandlers {
   private boolean dropsForState(Group group, int node, Message message) {
     boolean drops =
         resources.writer().lackOfSpace() != null
+            && resources.storage().log().keepsFree()
             && group.applier().storesOwnState()
             && (message instanceof Message.Accept
                 || message instanceof Message.Learned
