@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Judges the placement in a layout, without the code that has made it. Rule G4. */
+/** Judges the placement in a layout, without the code that has made it. Rules G4, W6. */
 public final class Evenness {
 
   private final Layout layout;
@@ -48,6 +48,11 @@ public final class Evenness {
     return group.replicas().stream().map(Layout.Replica::nodeId).toList();
   }
 
+  /** Whether a number of witnesses is less than a majority, and leaves two full members. */
+  public static boolean mayHave(int members, long witnesses) {
+    return witnesses == 0 || (2 * witnesses <= members && members - witnesses >= 2);
+  }
+
   private String flawOfMembers(Layout.Group group) {
     List<Integer> members = members(group);
     boolean isComplete =
@@ -61,6 +66,7 @@ public final class Evenness {
 
   private String flawOfPlaces(Layout.Group group) {
     List<Integer> members = members(group);
+    long witnesses = members.stream().filter(layout::isWitness).count();
     for (int from : members) {
       List<String> others =
           members.stream().filter(member -> member != from).map(zones::get).toList();
@@ -70,7 +76,11 @@ public final class Evenness {
         boolean evensCounts =
             group.id() != Catalog.GROUP
                 && loads.getOrDefault(from, 0) > loads.getOrDefault(to, 0) + 1;
-        if (!members.contains(to) && (there < crowd || (there == crowd && evensCounts))) {
+        int moreWitnesses = Boolean.compare(layout.isWitness(to), layout.isWitness(from));
+        boolean isBetter = moreWitnesses == 0 ? evensCounts : moreWitnesses < 0;
+        if (!members.contains(to)
+            && mayHave(members.size(), witnesses + moreWitnesses)
+            && (there < crowd || (there == crowd && isBetter))) {
           return "a move of "
               + group
               + " from "

@@ -195,7 +195,12 @@ public final class CatalogOperator implements Bookings.Names {
     groups.stream().filter(group -> group.id == 0).forEach(group -> create(host, group));
   }
 
-  public void create(Host host, Created group) {
+  /** Creates a group on a host, or on the first host in place of a witness, which has no types. */
+  public void create(Host asked, Created group) {
+    Host host = managed.isWitness(asked) ? script.hosts.get(0) : asked;
+    if (!host.isOpen()) {
+      return;
+    }
     call(
         host,
         "create",

@@ -90,13 +90,13 @@ final class GroupRecovery {
     checkEnd(chosen);
   }
 
-  private List<Host> awaitEqualMembers(Host witness) {
+  private List<Host> awaitEqualMembers(Host observer) {
     List<Host> members = new ArrayList<>();
     script.await(
         "two members with all values",
         () -> {
           GroupOracle group = oracle.group(id());
-          Layout.Group row = catalog(witness).layout().group(NAME).orElseThrow();
+          Layout.Group row = catalog(observer).layout().group(NAME).orElseThrow();
           members.clear();
           script.hosts.stream()
               .filter(host -> Evenness.members(row).contains(host.nodeId()))

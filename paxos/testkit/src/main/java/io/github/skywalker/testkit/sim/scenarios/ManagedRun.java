@@ -8,6 +8,7 @@ import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.testkit.sim.checks.ChosenLog;
 import io.github.skywalker.testkit.sim.checks.CountingMachine;
 import io.github.skywalker.testkit.sim.checks.Evenness;
+import io.github.skywalker.testkit.sim.checks.GroupOracle;
 import io.github.skywalker.testkit.sim.checks.HostedMachines;
 import io.github.skywalker.testkit.sim.checks.Oracle;
 import io.github.skywalker.testkit.sim.faults.FaultInjector;
@@ -129,11 +130,45 @@ final class ManagedRun {
     return group;
   }
 
+  boolean isWitness(Host host) {
+    return managed.isWitness(host);
+  }
+
   void play() {
     if (hosted != null) {
       playExperiment();
-      return;
+    } else {
+      playWithFaults();
+      oracle.groups().forEach(this::checkWitnesses);
     }
+  }
+
+  /** Checks all memberships that a group has had. Rule W6. */
+  private void checkWitnesses(GroupOracle group) {
+    group
+        .chosen()
+        .memberships()
+        .forEach(
+            (version, members) -> {
+              long witnesses = members.stream().filter(managed::wasWitness).count();
+              if (witnesses > 0) {
+                fabric.figures().count("memberships with witnesses");
+              }
+              if (!Evenness.mayHave(members.size(), witnesses)) {
+                fabric
+                    .judge()
+                    .fail(
+                        "enough full members",
+                        "group %d has %d witnesses among %s in version %d",
+                        group.group(),
+                        witnesses,
+                        members,
+                        version);
+              }
+            });
+  }
+
+  private void playWithFaults() {
     for (Host host : hosts) {
       boolean isLate = host.id() > 3 && random.nextBoolean();
       fabric
@@ -164,7 +199,10 @@ final class ManagedRun {
         feeds.end(this::awaitSilence);
       } else {
         awaitSilence();
-        playLastTask();
+        if (managed.fullHosts().equals(hosts)
+            || new WitnessTasks(script, managed, clients, convergence).play()) {
+          playLastTask();
+        }
       }
     }
   }
@@ -266,7 +304,7 @@ final class ManagedRun {
       new CatalogLoss(script, oracle, managed, clients).play();
     } else if (rareTask == 0) {
       new GroupRecovery(script, oracle, clients).play();
-    } else if (task == 1 && sizes.getMax() + 2 <= hosts.size() && rareTask < 3) {
+    } else if (task == 1 && sizes.getMax() + 2 <= managed.fullHosts().size() && rareTask < 3) {
       drainPastBrokenTarget(host);
     } else if (task == 0 && keepsMajorities && managed.mayLoseDisk(host)) {
       replaceAtAddress(host);
@@ -275,7 +313,7 @@ final class ManagedRun {
       convergence.await(host.nodeId());
     } else if (managed.joinHosts().contains(last)) {
       fabric.figures().count("last task: none");
-    } else if (random.nextBoolean()) {
+    } else if (random.nextBoolean() || managed.isWitness(last)) { // A witness founds no cluster.
       new EmptyJoinHosts(script, managed).play();
     } else {
       addStranger(last);
@@ -287,23 +325,23 @@ final class ManagedRun {
    */
   private void stopTwo(Host returning, Host lost) {
     fabric.figures().count("last task: two nodes down");
-    Host witness =
+    Host observer =
         hosts.stream().filter(host -> host != returning && host != lost).findFirst().orElseThrow();
-    List<List<Integer>> before = members(witness);
+    List<List<Integer>> before = members(observer);
     returning.kill();
     lost.kill();
     script.pass(2 * managed.replaceNanos());
-    if (!before.equals(members(witness))) {
+    if (!before.equals(members(observer))) {
       fabric
           .judge()
-          .fail("no moves while many nodes are down", "%s became %s", before, members(witness));
+          .fail("no moves while many nodes are down", "%s became %s", before, members(observer));
     }
     returning.start();
     convergence.await(0);
   }
 
-  private static List<List<Integer>> members(Host witness) {
-    return ManagedHosts.layout(witness).groups().stream().map(Evenness::members).toList();
+  private static List<List<Integer>> members(Host observer) {
+    return ManagedHosts.layout(observer).groups().stream().map(Evenness::members).toList();
   }
 
   /** The first target of a move cannot open any group, and the drain must end anyway. Rule G8. */

@@ -280,9 +280,9 @@ final class ManagedScript {
   }
 
   /** Returns the members of a group, as a host knows them. The catalog has the empty name. */
-  List<Host> members(Host witness, String name) {
+  List<Host> members(Host observer, String name) {
     List<Integer> ids =
-        ManagedHosts.layout(witness).group(name).map(Evenness::members).orElse(List.of());
+        ManagedHosts.layout(observer).group(name).map(Evenness::members).orElse(List.of());
     return script.hosts.stream().filter(host -> ids.contains(host.nodeId())).toList();
   }
 

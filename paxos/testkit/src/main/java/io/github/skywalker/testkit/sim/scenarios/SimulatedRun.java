@@ -262,7 +262,7 @@ public final class SimulatedRun {
       case ZONES -> new ZonesRun(script, scripted).play();
       case LINKS -> new SlowLink(script).play();
       case SITES -> new Sites(script).play();
-      case MANAGED, RETURNS, FEEDS -> managed.play();
+      case MANAGED, RETURNS, FEEDS, MANAGED_WITNESSES -> managed.play();
       case RELEASES, ROLLOUTS -> releases.play();
       default -> playRandomly();
     }
@@ -373,7 +373,9 @@ public final class SimulatedRun {
       node.maxBacklogBytes(2 << 10); // A few transfers fill a target.
     }
     if (managed != null) {
-      return node.managed(managed.options(process, this::limit)).build();
+      return node.witness(managed.isWitness(process.host()))
+          .managed(managed.options(process, this::limit))
+          .build();
     }
     if (releases != null && swarm.seed.scenario().isManaged()) {
       return node.managed(releases.options(process, this::limit)).build();

@@ -36,6 +36,12 @@ public final class ManagedHosts {
   private final int maxDownPercent;
   private final boolean replacesSoon;
 
+  /** The hosts whose ids are multiples of three are witnesses, up to this id. */
+  private final int lastWitness;
+
+  /** The ids of all nodes that have run as witnesses. */
+  private final Set<Integer> witnessIds = new HashSet<>();
+
   /** The hosts whose present disks hold the id of the cluster. */
   private final Set<Host> joined = new HashSet<>();
 
@@ -58,6 +64,25 @@ public final class ManagedHosts {
     this.maxMovesPerNode = 1 << random.nextInt(4);
     this.maxDownPercent = random.nextBoolean() ? FEW_DOWN_PERCENT : 50;
     this.replacesSoon = random.nextInt(3) != 0;
+    boolean hasWitnesses = script.swarm.seed.scenario() == Scenario.MANAGED_WITNESSES;
+    this.lastWitness = !hasWitnesses ? 0 : random.nextInt(4) == 0 ? 3 : 6;
+  }
+
+  /** With three zones, all witnesses are in one of them. */
+  public boolean isWitness(Host host) {
+    return host.id() % 3 == 0 && host.id() <= lastWitness;
+  }
+
+  public boolean wasWitness(int nodeId) {
+    return witnessIds.contains(nodeId);
+  }
+
+  public List<Host> fullHosts() {
+    return script.hosts.stream().filter(host -> !isWitness(host)).toList();
+  }
+
+  public boolean hasThreeZones() {
+    return zones == 3;
   }
 
   public String zone(Host host) {
@@ -98,10 +123,10 @@ public final class ManagedHosts {
             .replaceAfter(Duration.ofNanos(replaceNanos()))
             .maxDownPercent(maxDownPercent)
             .maxMovesPerNode(maxMovesPerNode)
-            .moveTimeout(Duration.ofNanos(MOVE_LEASES * script.swarm.leaseNanos))
-            .clientsMaySubscribe(true)
-            .groupType(TYPE, type)
-            .groupType("unknown", type);
+            .moveTimeout(Duration.ofNanos(MOVE_LEASES * script.swarm.leaseNanos));
+    if (!isWitness(host)) {
+      options.clientsMaySubscribe(true).groupType(TYPE, type).groupType("unknown", type);
+    }
     nextOptions.getOrDefault(host, same -> {}).accept(options);
     nextOptions.remove(host);
     return options.build();
@@ -147,6 +172,9 @@ public final class ManagedHosts {
   public void watch() {
     for (Host host : script.hosts) {
       String id = host.isOpen() && host != stranger ? clusterOf(host) : "";
+      if (host.isOpen() && isWitness(host)) {
+        witnessIds.add(host.nodeId());
+      }
       if (!id.isEmpty()) {
         joined.add(host);
         clusterId = clusterId.isEmpty() ? id : clusterId;

@@ -107,7 +107,10 @@ public enum Scenario {
   ZONES,
 
   /** Like {@link #MANAGED}, with transfers between groups and subscribers; see {@code FeedsRun}. */
-  FEEDS;
+  FEEDS,
+
+  /** Like {@link #MANAGED}, with one or two witnesses; see also {@code WitnessTasks}. */
+  MANAGED_WITNESSES;
 
   /** Finds a scenario by its name in lower case. */
   public static Scenario named(String name) {
@@ -125,7 +128,11 @@ public enum Scenario {
 
   /** Whether the cluster places its groups itself. */
   public boolean isManaged() {
-    return this == MANAGED || this == RETURNS || this == ROLLOUTS || this == FEEDS;
+    return this == MANAGED
+        || this == RETURNS
+        || this == ROLLOUTS
+        || this == FEEDS
+        || this == MANAGED_WITNESSES;
   }
 
   /** Whether machines throw and have versions. */
@@ -283,7 +290,8 @@ public enum Scenario {
       case WITNESSES ->
           new Bias()
               .sometimes(Fault.values())
-              .never(Fault.ROLLBACKS, Fault.SECOND_PROCESSES, Fault.WRONG_VALUES, Fault.FORGED_NAMES)
+              .never(
+                  Fault.ROLLBACKS, Fault.SECOND_PROCESSES, Fault.WRONG_VALUES, Fault.FORGED_NAMES)
               .often(Fault.KILLS, Fault.POWER_CUTS, Fault.RESTARTS, Fault.WANDERING_CUTS)
               .part("cluster", 0, 0.65)
               .no("many groups")
@@ -303,7 +311,7 @@ public enum Scenario {
               .part("disk", 0.5, 1)
               .part("strikes of KILLS", 0.5, 1)
               .part("writes that attract a crash", 0.5, 1);
-      case MANAGED ->
+      case MANAGED, MANAGED_WITNESSES ->
           managed()
               .often(Fault.KILLS, Fault.LOST_DISKS, Fault.RETIREMENTS)
               .sometimes(
@@ -581,6 +589,8 @@ public enum Scenario {
       case LINKS -> List.of("kilobytes caught up over slow links");
       case MANAGED ->
           List.of("membership changes", "replicas dropped", "routed proposal: OK", "query: OK");
+      case MANAGED_WITNESSES ->
+          List.of("memberships with witnesses", "routed proposal: OK", "query: OK");
       case FEEDS ->
           List.of(
               "transfer: CONFIRMED",

@@ -157,7 +157,8 @@ public final class Swarm {
         }
       }
     }
-    if (seed.scenario() == Scenario.MANAGED && chance("former directories", 5)) {
+    if ((seed.scenario() == Scenario.MANAGED || seed.scenario() == Scenario.MANAGED_WITNESSES)
+        && chance("former directories", 5)) {
       // As in the scenarios of these two faults, the other nodes stay up and connected.
       faults.retainAll(
           Set.of(Fault.CHANGES, Fault.REPETITION, Fault.REORDERING, Fault.RETIREMENTS));
@@ -256,7 +257,11 @@ public final class Swarm {
     maxReads = chance("few reads", 4) ? 1 << below("pending reads", 5) : 1 << 16;
     writesForOneCrash = (int) (150 * Math.pow(20, share("writes that attract a crash")));
     aimsAtLeaders = !chance("aims at anybody", 3);
-    tellsStarts = !has(Fault.ROLLBACKS) || seed.scenario().isManaged() || seed.scenario() == Scenario.WITNESSES || !chance("format 1", 2);
+    tellsStarts =
+        !has(Fault.ROLLBACKS)
+            || seed.scenario().isManaged()
+            || seed.scenario() == Scenario.WITNESSES
+            || !chance("format 1", 2);
 
     checkpointInstances = chance("no checkpoints", 4) ? 1 << 20 : 4L << below("distance", 6);
     keptCheckpoints = 1 + below("kept checkpoints", 3);
