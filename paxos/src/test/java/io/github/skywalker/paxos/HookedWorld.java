@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos;
 
+import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.machine.Ballot;
@@ -7,12 +8,14 @@ import io.github.skywalker.network.Admission;
 import io.github.skywalker.network.BoundAddress;
 import io.github.skywalker.network.Flow;
 import io.github.skywalker.network.Network;
+import io.github.skywalker.network.Visitors;
 import io.github.skywalker.paxos.codec.MessageCodec;
 import io.github.skywalker.paxos.core.Message;
 import io.github.skywalker.paxos.runtime.SystemWorld;
 import io.github.skywalker.paxos.runtime.World;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Hello;
+import io.github.skywalker.proto.NodeCard;
 import io.github.skywalker.proto.StartRecord;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.index.SegmentIndex;
@@ -32,6 +35,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -301,6 +305,11 @@ public final class HookedWorld implements World {
     }
 
     @Override
+    public CompletableFuture<NodeCard> visit(Address address, NodeCard own) {
+      return network.visit(address, own);
+    }
+
+    @Override
     public void forget(int node) {
       network.forget(node);
     }
@@ -356,6 +365,11 @@ public final class HookedWorld implements World {
     @Override
     public void refusedBy(int node, Hello refusal) {
       admission.refusedBy(node, refusal);
+    }
+
+    @Override
+    public Visitors visitors() {
+      return admission.visitors();
     }
   }
 

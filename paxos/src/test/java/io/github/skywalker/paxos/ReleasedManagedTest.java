@@ -8,12 +8,14 @@ import static io.github.skywalker.paxos.ReleasedManagedWriter.PLACEMENT;
 import static io.github.skywalker.paxos.ReleasedManagedWriter.data;
 import static io.github.skywalker.paxos.ReleasedNodes.bytes;
 import static java.util.concurrent.TimeUnit.SECONDS;
+import static java.util.stream.Collectors.toMap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
@@ -29,6 +31,7 @@ import io.github.skywalker.util.Releases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +43,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -97,6 +101,41 @@ class ReleasedManagedTest {
     assertEquals(changed, ReleasedNodes.content(nodes.get(2)));
     Await.slowly(60, "the reports of the disks").until(() -> reportedDisks() == NODES);
     assertANewGroupGetsAnUnusedId();
+  }
+
+  /** Rule W9. */
+  @Test
+  @Tag("extended")
+  void aWitnessJoinsOnlyWhenFormat4IsFinalized() throws Exception {
+    Releases.unpack(
+        releases().filter(release -> release.endsWith("0.3.0.zip")).findAny().orElseThrow(),
+        directory);
+    Node full = start(directory, NODES);
+    NodeOptions options =
+        NodeOptions.builder()
+            .witness(true)
+            .dataDirectory(directory.resolve("witness"))
+            .lease(Duration.ofSeconds(1))
+            .segmentBytes(4 << 20)
+            .diskReserveBytes(0)
+            .managed(
+                ManagedOptions.builder()
+                    .address("127.0.0.1:" + FreePorts.find())
+                    .join(addresses.get(0))
+                    .build())
+            .build();
+    HookedWorld world = new HookedWorld();
+    world.places = nodes.stream().map(Node::self).collect(toMap(Member::nodeId, member -> member));
+    Node witness = new PaxosNode(PaxosNode.withNodeId(options, world), world, Probe.NONE);
+    nodes.add(witness);
+
+    Await.slowly(60, "the reason")
+        .until(() -> witness.health().problems().toString(), all -> all.contains("lacks format 4"));
+    assertEquals("", witness.control().catalog().layout().clusterId());
+
+    full.control().finalizeUpgrade().get(30, SECONDS);
+    witness.ready().get(60, SECONDS);
+    assertTrue(witness.control().catalog().layout().isWitness(witness.self().nodeId()));
   }
 
   @ParameterizedTest
