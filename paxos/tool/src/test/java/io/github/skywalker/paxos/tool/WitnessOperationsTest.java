@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.tool;
 
 import static io.github.skywalker.paxos.tool.WitnessCluster.await;
 import static io.github.skywalker.paxos.tool.WitnessCluster.expect;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -17,6 +18,7 @@ import io.github.skywalker.util.Jvm;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,11 +53,14 @@ class WitnessOperationsTest {
           new ArrayList<>(
               List.of((line + cluster.flags(3) + WitnessCluster.tokenFile(directory)).split(" ")));
       words.addAll(TlsFlags.words(tls.apply(3)));
+      Path output = directory.resolve("witness.log");
       Process witness =
           Jvm.of(Main.class, words.toArray())
               .options("-Xmx256m", "-XX:TieredStopAtLevel=1")
-              .start(directory.resolve("witness.log"));
+              .start(output);
       try {
+        // A busy machine can take a minute to start a JVM.
+        Await.seconds(150).until(() -> Files.readString(output, ISO_8859_1).contains("admin page"));
         cluster.start(1, 2);
         cluster.awaitReady();
         operateThroughWitness(cluster, port);
