@@ -197,7 +197,7 @@ public final class Replica {
         new ElectionTimer(options, promised, state, instances, learner, electionLimit);
     ReplicaState shared = new ReplicaState(options, state, instances, time, shortages, out);
     Election election = new Election(electionTimer, lease, failover, releases);
-    this.requests = Requests.of(shared, acceptor, learner);
+    this.requests = Requests.of(shared, acceptor, grants::isWitness);
     this.proposer = new Proposer(shared, acceptor, learner, election, requests);
     this.executor = new ValueExecutor(shared, proposer, requests);
     this.dispatcher =

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.core;
 
+import java.util.function.IntPredicate;
 import io.github.skywalker.api.Status;
 
 /**
@@ -19,7 +20,7 @@ record Requests(
     DirectLearners learners,
     Distance distance) {
 
-  static Requests of(ReplicaState state, Acceptor acceptor, Learner learner) {
+  static Requests of(ReplicaState state, Acceptor acceptor, IntPredicate isWitness) {
     Replica.Options options = state.options();
     int self = options.self();
     long retry = options.retryNanos();
@@ -36,7 +37,7 @@ record Requests(
         new EntryForwarder(retry, own, out),
         new EntryQueues(own, state.builtIn().origins(), options.maxValueBytes()),
         new Reads(self, options.originBoot(), retry, voters, distance, learners, direct, out),
-        new PendingChanges(self, retry, state.builtIn(), learner::isWitness, out),
+        new PendingChanges(self, retry, state.builtIn(), isWitness, out),
         learners,
         distance);
   }
