@@ -52,6 +52,11 @@ public final class ChangingCluster extends Ensemble {
     return "server." + server + "=127.0.0.1:" + peerPorts.get(server - 1) + ":1";
   }
 
+  /** Returns the node with which a server founds an ensemble. */
+  public Member member(int server) {
+    return new Member(server, "127.0.0.1", peerPorts.get(server - 1));
+  }
+
   public Path data(int server) {
     return directory.resolve("server-" + server).resolve("saber");
   }
