@@ -334,7 +334,8 @@ final class Acceptor {
       return false; // Rule Q2. The proposer repeats the Accept.
     }
     if (asked.instance() - instances.chosenUpTo() > MAX_WITNESS_LAG && grants.isWitness(self)) {
-      return false; // Rule W3. It may have to catch up by a checkpoint, which would delete the vote.
+      return false; // Rule W3. It may have to catch up by a checkpoint, which would delete the
+      // vote.
     }
     if (asked.ballot().above(promised)) {
       if (election) { // No grant forbids an Accept.

@@ -1,7 +1,7 @@
 package io.github.skywalker.paxos.core;
 
-import java.util.function.IntPredicate;
 import io.github.skywalker.api.Status;
+import java.util.function.IntPredicate;
 
 /**
  * The requests of users that wait in a replica.

@@ -181,6 +181,7 @@ final class BadBackupTest {
           try (TargetDirectory opened = TargetDirectory.open(target)) {
             new NodeWriter(
                     saved,
+                    false,
                     "new",
                     List.copyOf(FOUNDING.members()),
                     group -> FOUNDING,

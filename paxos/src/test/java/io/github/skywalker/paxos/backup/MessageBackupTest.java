@@ -68,7 +68,7 @@ final class MessageBackupTest {
     }
 
     @Override
-    public SortedSet<Integer> groups() {
+    public SortedSet<Integer> groups() throws IOException {
       return real.groups();
     }
 

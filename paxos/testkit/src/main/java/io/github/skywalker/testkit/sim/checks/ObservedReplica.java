@@ -109,7 +109,10 @@ public final class ObservedReplica {
     }
     appliedUpTo = instance;
     // The machine of the catalog never stores its own state.
-    if (host.swarm().durableMachines && !host.isWitness() && group != Catalog.GROUP && isUnsynced(instance)) {
+    if (host.swarm().durableMachines
+        && !host.isWitness()
+        && group != Catalog.GROUP
+        && isUnsynced(instance)) {
       judge.fail(
           "each applied value is in the log",
           "group %d, node %d has applied %d to a machine with its own state before its record is"
