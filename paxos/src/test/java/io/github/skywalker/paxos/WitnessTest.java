@@ -173,24 +173,51 @@ final class WitnessTest {
     cluster.catchUp(2);
     long missed = report(2).chosenUpTo() + 5; // The hand-over of node 2 may take instances.
     cluster.stop(2);
+    cluster.stop(WITNESS); // It forgets the position of node 2.
+    awaitReady(cluster.startWitness(WITNESS));
     write(1, 40);
     assertTrue(deletedUpTo(WITNESS) < missed);
 
     write(1, 80);
     Await.seconds(30)
         .until(() -> report(WITNESS).logInstances() * PADDING.length() < MAX_LOG_BYTES);
-    String warnings = cluster.node(WITNESS).health().warnings().toString();
-    assertTrue(warnings.contains("node 2 lacks values"), warnings);
+    awaitWarning("node 2 lacks values");
 
     cluster.stop(1);
     Node behind = cluster.start(2);
     Await.seconds(30).until(() -> report(2).peers().getOrDefault(WITNESS, 0L) > 100);
     assertFalse(behind.health().isReady());
     assertTrue(report(2).chosenUpTo() < missed);
+    Await.seconds(30)
+        .until(
+            cluster.node(WITNESS)::health,
+            health -> health.problems().toString().contains("no full member works"));
 
     cluster.start(1);
     assertHasAll(2);
     Await.seconds(30).until(() -> cluster.node(WITNESS).health().warnings().isEmpty());
+  }
+
+  @Test
+  @Tag("extended")
+  void aWitnessTakesNoValuesWhileItCannotCleanItsLogInTime() throws Exception {
+    startAll();
+    cluster.node(WITNESS).control().local().pauseLogCleaner(0).join();
+    write(1, 100);
+    awaitWarning("takes no values");
+    long stoppedAt = report(1).chosenUpTo();
+    write(1, 20);
+    assertTrue(report(WITNESS).chosenUpTo() < stoppedAt + 10);
+
+    cluster.node(WITNESS).control().local().resumeLogCleaner(0).join();
+    Await.seconds(60).until(() -> report(WITNESS).chosenUpTo() >= stoppedAt + 20);
+  }
+
+  private void awaitWarning(String text) {
+    Await.seconds(30)
+        .until(
+            () -> cluster.node(WITNESS).health().warnings().toString(),
+            warnings -> warnings.contains(text));
   }
 
   @Test

@@ -137,6 +137,9 @@ final class Learner {
    * them in exactly that ballot. Rule A5.
    */
   private void take() {
+    if (state.isFoundingUnknown()) {
+      return; // A founder may vote without knowing it, and learns the founders first. Rule W5.
+    }
     boolean may = !disagreement.isOpen() && !disagreement.isReused(announced);
     while (may && instances.chosenUpTo() < announcedUpTo) {
       long next = instances.chosenUpTo() + 1;

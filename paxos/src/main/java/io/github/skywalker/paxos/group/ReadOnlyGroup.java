@@ -29,6 +29,7 @@ public final class ReadOnlyGroup implements GroupMembers {
   private final Lease lease;
   private final LogStore store;
   private final long openedAt;
+  private final long deletedAtOpening;
 
   ReadOnlyGroup(Group group, GroupContext context, Lease lease, LogStore store) {
     this.group = group;
@@ -38,6 +39,7 @@ public final class ReadOnlyGroup implements GroupMembers {
     this.lease = lease;
     this.store = store;
     this.openedAt = clock.nanos();
+    this.deletedAtOpening = store.cleanedUpTo(options.id());
   }
 
   @Override
@@ -149,6 +151,16 @@ public final class ReadOnlyGroup implements GroupMembers {
     return group.proposals().pending();
   }
 
+  /** The last instance that is deleted from the log. */
+  public long deletedUpTo() {
+    return store.cleanedUpTo(options.id());
+  }
+
+  /** The value of {@link #deletedUpTo} when the group was opened. */
+  public long deletedAtOpening() {
+    return deletedAtOpening;
+  }
+
   /** The instance of the newest checkpoint; 0 if there is none. */
   public long newestCheckpoint() {
     GroupCheckpointing checkpointing = group.checkpointing();
@@ -217,7 +229,7 @@ public final class ReadOnlyGroup implements GroupMembers {
         group.proposals().pendingBytes(),
         new TreeMap<>(now.peers()),
         newestCheckpoint(),
-        Math.max(0, now.chosenUpTo() - store.cleanedUpTo(options.id())),
+        Math.max(0, now.chosenUpTo() - deletedUpTo()),
         Optional.ofNullable(checkpointing == null ? null : checkpointing.fetching().progress()),
         Optional.ofNullable(now.haltReason()),
         group.applicationWatch().blocked(),

@@ -2,7 +2,6 @@ package io.github.skywalker.paxos.managed;
 
 import com.google.common.collect.Lists;
 import io.github.skywalker.api.Catalog;
-import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
@@ -212,11 +211,7 @@ final class Surveys {
 
   private long deletedByWitness(int group) {
     Group own = view.local(group);
-    if (own == null || !own.isWitness()) {
-      return 0;
-    }
-    GroupReport report = own.readOnly().report();
-    return report.chosenUpTo() - report.logInstances();
+    return own == null || !own.isWitness() ? 0 : own.readOnly().deletedUpTo();
   }
 
   boolean isStopped() {

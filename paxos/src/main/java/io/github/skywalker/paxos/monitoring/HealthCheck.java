@@ -90,7 +90,8 @@ public final class HealthCheck {
 
   private static final String NO_GROUPS =
       "this witness has no groups yet. It opens them when a full node with groups is connected, and"
-          + " the cluster has finalized format 4";
+          + " the cluster has finalized format 4. If the other nodes refuse it, its log has the"
+          + " reason";
 
   private static final String NOT_CAUGHT_UP = "this node has not caught up yet";
 

@@ -141,7 +141,12 @@ public final class ReplicaCheck {
     return peers.isConnected(node)
         && grants.hears(node, now)
         && absence(group, node) == null
-        && (hosted == null || !hosted.machinesStopped());
+        && (hosted == null || (!hosted.machinesStopped() && canLearnHere(group, hosted)));
+  }
+
+  /** A witness cannot help a member that lacks values which it has deleted. */
+  private static boolean canLearnHere(ReadOnlyGroup group, PeerGroups.Hosted peer) {
+    return !group.isWitness() || peer.chosenUpTo() >= group.deletedUpTo();
   }
 
   private static boolean hasRunningMachines(ReadOnlyGroup group) {

@@ -33,6 +33,7 @@ final class GroupHandlers {
   private final NodePeers peers;
   private final Map<Integer, Group> groups;
   private final HeartbeatLoop heartbeats;
+  private final WitnessLog witnessLog;
   private final HeldHandlers held;
   private final long maxBytes;
 
@@ -40,7 +41,9 @@ final class GroupHandlers {
       NodeResources resources,
       NodePeers peers,
       Map<Integer, Group> groups,
-      HeartbeatLoop heartbeats) {
+      HeartbeatLoop heartbeats,
+      WitnessLog witnessLog) {
+    this.witnessLog = witnessLog;
     this.resources = resources;
     this.peers = peers;
     this.groups = groups;
@@ -147,7 +150,7 @@ final class GroupHandlers {
    * @param first runs on the group loop just before the step, unless the message is dropped
    */
   private void step(Group group, int node, Message message, long cost, Runnable first) {
-    if (dropsForLog(node) || dropsForState(group, node, message)) {
+    if (dropsForLog(node) || dropsForSpace(group, node, message)) {
       return;
     }
     Event event = new Event.Received(node, message);
@@ -175,13 +178,16 @@ final class GroupHandlers {
 
   /**
    * Refuses values for machines with their own files while the log lacks space. The machines do not
-   * wait for a log that has stalled, so they would fill the disk. Rule C16.
+   * wait for a log that has stalled, so they would fill the disk (Rule C16). A witness refuses
+   * values while its log exceeds its limit (Rule W3).
    */
-  private boolean dropsForState(Group group, int node, Message message) {
-    boolean drops =
+  private boolean dropsForSpace(Group group, int node, Message message) {
+    boolean stateLacksSpace =
         resources.writer().lackOfSpace() != null
             && resources.storage().log().keepsFree()
-            && group.applier().storesOwnState()
+            && group.applier().storesOwnState();
+    boolean drops =
+        (stateLacksSpace || (witnessLog.isOverfull() && group.isWitness()))
             && (message instanceof Message.Accept
                 || message instanceof Message.Learned
                 || message instanceof Message.Forward);

@@ -46,6 +46,7 @@ public final class LogWatch {
   private final LogWriter writer;
 
   private final SpaceWatch space;
+  private final WitnessLog witnessLog;
   private final Collection<Group> groups;
   private final Loops loops;
   private final Clock clock;
@@ -73,7 +74,9 @@ public final class LogWatch {
   private boolean stalled;
 
   /** Creates the watch of a node, with a view of its open groups. */
-  LogWatch(NodeResources resources, Collection<Group> groups, SpaceWatch space) {
+  LogWatch(
+      NodeResources resources, Collection<Group> groups, SpaceWatch space, WitnessLog witnessLog) {
+    this.witnessLog = witnessLog;
     this.space = space;
     this.self = resources.options().self();
     this.writer = resources.writer();
@@ -101,6 +104,7 @@ public final class LogWatch {
     }
     checkLater();
     space.check(writer.lackOfSpace() != null);
+    witnessLog.measure();
     long blocked = Math.min(writer.blockedNanos(), now - awakeSince);
     logSlowWrite(blocked);
     notePause(writer.lackOfSpace());

@@ -70,9 +70,7 @@ public final class NodeGroups {
     this.resources = resources;
     this.peers = peers;
     this.open = open;
-    this.witnessLog =
-        new WitnessLog(
-            resources.nodeId(), peers.hosted, peers.grants, resources.storage().log(), clock);
+    this.witnessLog = new WitnessLog(resources, peers.hosted, peers.grants);
     this.services =
         new NodeServices(
             resources,
@@ -103,7 +101,7 @@ public final class NodeGroups {
     this.heartbeatLoop =
         new HeartbeatLoop(
             resources, peers, open, this::afterBeat, monitors.health::cannotOpen, fetched);
-    this.handlers = new GroupHandlers(resources, peers, open, heartbeatLoop);
+    this.handlers = new GroupHandlers(resources, peers, open, heartbeatLoop, witnessLog);
     start();
   }
 
@@ -143,7 +141,7 @@ public final class NodeGroups {
   }
 
   private void start() throws IOException {
-    new LogWatch(resources, open.values(), space).start();
+    new LogWatch(resources, open.values(), space, witnessLog).start();
     // Rule D7. A group that is being opened notices the failure at its first write.
     var unused =
         resources

@@ -2,11 +2,13 @@ package io.github.skywalker.paxos.stages;
 
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
+import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.group.WitnessRetention;
 import io.github.skywalker.paxos.monitoring.PeerGroups;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.Participation;
+import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.util.Clock;
 import java.util.List;
@@ -14,12 +16,46 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides how much of its log a witness keeps: the values that any full member lacks on disk. If
- * the log is full, the oldest values need to be on only one running full member. Rule W3.
+ * the log is full, the oldest values need to be on only one running full member. If cleaning is
+ * slower than the writes, the witness takes no values above the limit of the log. Rule W3.
  *
  * <p>Thread: any.
  */
-record WitnessLog(int self, PeerGroups peers, Grants grants, LogStore store, Clock clock)
-    implements WitnessRetention {
+final class WitnessLog implements WitnessRetention {
+
+  private static final String OVERFULL =
+      "this witness takes no values until it has cleaned its log, which exceeds"
+          + " NodeOptions.maxLogBytes. If that lasts, raise the limit, or use a faster disk";
+
+  private final int self;
+  private final NodeOptions options;
+  private final PeerGroups peers;
+  private final Grants grants;
+  private final LogStore store;
+  private final Clock clock;
+  private volatile boolean isOverfull;
+
+  WitnessLog(NodeResources resources, PeerGroups peers, Grants grants) {
+    this.self = resources.nodeId();
+    this.options = resources.options();
+    this.peers = peers;
+    this.grants = grants;
+    this.store = resources.storage().log();
+    this.clock = resources.clock();
+  }
+
+  /** Compares the size of the log with its limit. Called periodically. */
+  void measure() {
+    isOverfull =
+        options.witness()
+            && store.usedBytes() > options.maxLogBytes()
+            && !store.groupsToClean().isEmpty();
+  }
+
+  /** Returns whether the witness waits for the cleaning of its log. */
+  boolean isOverfull() {
+    return isOverfull;
+  }
 
   @Override
   public long deletableUpTo(int group, Membership membership) {
@@ -56,10 +92,14 @@ record WitnessLog(int self, PeerGroups peers, Grants grants, LogStore store, Clo
     if (!group.isWitness() || !group.membership().contains(self)) {
       return null;
     }
-    long cleaned = store.cleanedUpTo(group.id());
+    if (isOverfull) {
+      return OVERFULL;
+    }
     for (int node : fullMembers(group.membership())) {
       PeerGroups.Hosted hosted = peers.find(node, group.id());
-      if (hosted != null && hosted.chosenUpTo() < cleaned) {
+      // A member that has not reported since the start lacks all values that were deleted since.
+      long known = hosted == null ? group.deletedAtOpening() : hosted.chosenUpTo();
+      if (known < group.deletedUpTo()) {
         return "node "
             + node
             + " lacks values that this witness does not keep, so it can catch up only from another"

@@ -78,6 +78,7 @@ class WitnessTest {
   }
 
   @Test
+  @Tag("long")
   void aManagedClusterLosesEachServerInTurnAndNoWrite() throws Exception {
     String join = String.join(",", address(1), address(2), address(WITNESS));
     loseEachServer("--address %2$s --zone zone-%1$d --join " + join, "journey-managed");
