@@ -106,6 +106,7 @@ public final class FakeNode implements Node {
         (proxy, method, arguments) ->
             switch (method.getName()) {
               case "nodes" -> new TreeSet<>(List.of(self));
+              case "isWitness" -> false;
               case "local" -> local;
               case "catalog" -> throw new NodeException(Status.INVALID_NODE, "not managed");
               case "changeEverywhere" -> results(Status.NOT_CAUGHT_UP, arguments[0].toString());
