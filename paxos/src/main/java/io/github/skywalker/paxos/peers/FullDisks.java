@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.peers;
 
+import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,7 +27,7 @@ public final class FullDisks {
 
   private final IntPredicate isUp;
   private final BooleanSupplier isUsed;
-  private volatile Set<Integer> leftBehind = Set.of();
+  private volatile Set<Integer> leftBehind = Collections.emptySet();
 
   /**
    * Creates an empty set.
