@@ -40,7 +40,7 @@ final class Effects {
           new Row()
               .with("node", member.nodeId())
               .with("address", Views.withoutId(member.toString()))
-              .with("witness", isWitness.test(member.nodeId()));
+              .withFlag("witness", isWitness.test(member.nodeId()));
       rows.add(
           node.control()
               .report(member.nodeId(), ClusterControl.GroupSelection.NONE)
@@ -67,7 +67,7 @@ final class Effects {
   static Row health(Node node) {
     Health health = node.health();
     return of(node)
-        .with("witness", Witnesses.isOne(node))
+        .withFlag("witness", Witnesses.isOne(node))
         .with("ready", health.isReady())
         .with("problem", health.problems())
         .with("warning", health.warnings());
@@ -116,7 +116,7 @@ final class Effects {
             .with("phase", report.phase())
             .with("isMember", report.membership().contains(report.nodeId()))
             .with("isMaster", report.isMaster())
-            .with("witness", Witnesses.isOne(node))
+            .withFlag("witness", Witnesses.isOne(node))
             .with("chosenUpTo", report.chosenUpTo())
             .with("appliedUpTo", report.appliedUpTo())
             .with("checkpoint", report.checkpointInstance())

@@ -131,7 +131,7 @@ public final class LayoutRows {
             .with("address", Address.of(host.member()))
             .with("state", host.state())
             .with("up", host.isUp())
-            .with("witness", host.isWitness())
+            .withFlag("witness", host.isWitness())
             .with("replicas", host.replicas())
             .with("masters", counts.masters)
             .with("arriving", counts.arriving)

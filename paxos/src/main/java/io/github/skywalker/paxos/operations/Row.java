@@ -30,6 +30,11 @@ public record Row(Map<String, Object> fields) {
     return this;
   }
 
+  /** Adds a value only if it is true, so that other rows stay as released versions print them. */
+  Row withFlag(String name, boolean isSet) {
+    return isSet ? with(name, true) : this;
+  }
+
   /** Whether the row has a value with this name. */
   public boolean has(String name) {
     return fields.containsKey(name);
