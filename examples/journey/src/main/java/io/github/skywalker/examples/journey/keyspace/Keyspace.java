@@ -43,6 +43,7 @@ public final class Keyspace {
   private KeyspaceListener listener = new KeyspaceListener() {};
   private long cacheBytes;
   private long now;
+  private MachineVersion machineVersion = MachineVersion.V0;
   private long work;
 
   boolean isReading;
@@ -113,6 +114,15 @@ public final class Keyspace {
   /** Switches to the limits of format 3, for good. */
   public void useFormat3() {
     state.limits = DataLimits.FORMAT_3;
+  }
+
+  /** The version in which the present proposal is executed. A read must not depend on it. */
+  public MachineVersion machineVersion() {
+    return machineVersion;
+  }
+
+  public void executeIn(MachineVersion version) {
+    machineVersion = version;
   }
 
   public Workspace workspace() {

@@ -13,6 +13,7 @@ import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.Distribution;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.KeyspaceListener;
+import io.github.skywalker.examples.journey.keyspace.MachineVersion;
 import io.github.skywalker.examples.journey.keyspace.Records;
 import io.github.skywalker.examples.journey.keyspace.Settings;
 import io.github.skywalker.examples.journey.keyspace.Usage;
@@ -177,6 +178,11 @@ public final class Database implements StateMachine, AutoCloseable {
           }
         });
     return outputs;
+  }
+
+  @Override
+  public int version() {
+    return MachineVersion.NEWEST.number();
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.github.skywalker.examples.journey.keyspace.CommandException;
 import io.github.skywalker.examples.journey.keyspace.Distribution;
 import io.github.skywalker.examples.journey.keyspace.Eviction;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
+import io.github.skywalker.examples.journey.keyspace.MachineVersion;
 import io.github.skywalker.examples.journey.keyspace.Migration;
 import io.github.skywalker.examples.journey.keyspace.RecordKeys;
 import io.github.skywalker.examples.journey.keyspace.Records;
@@ -65,6 +66,7 @@ final class Interpreter implements Command.Handler<Object> {
   }
 
   Object execute(Execution execution) throws IOException {
+    keys.executeIn(MachineVersion.of(execution.version()));
     ByteBuffer value = execution.value();
     long time = execution.time().toEpochMilli();
     byte format = value.hasRemaining() ? value.get(value.position()) : 0;

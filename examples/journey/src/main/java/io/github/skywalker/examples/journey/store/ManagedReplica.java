@@ -222,7 +222,7 @@ public final class ManagedReplica implements QueryMachine {
 
   @Override
   public int version() {
-    return FEED_VERSION;
+    return database.version();
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.examples.journey.commands.DataCommands;
 import io.github.skywalker.examples.journey.commands.Replies;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
+import io.github.skywalker.examples.journey.keyspace.MachineVersion;
 import io.github.skywalker.examples.journey.server.Resp;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,6 +39,9 @@ final class Replica implements AutoCloseable {
 
   boolean isDiskFull;
   boolean usesFormat3 = true;
+
+  /** The version of the group. Without format 3, it is always the first one. */
+  MachineVersion version = MachineVersion.NEWEST;
 
   Replica(Path directory, long cacheBytes) throws IOException {
     this(directory, 0, 1, cacheBytes);
@@ -72,7 +76,7 @@ final class Replica implements AutoCloseable {
               1,
               ByteBuffer.wrap(value).asReadOnlyBuffer(),
               Instant.ofEpochMilli(time),
-              0,
+              usesFormat3 ? version.number() : 0,
               isDiskFull));
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
