@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.github.skywalker.examples.journey.keyspace.CommandException;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
+import io.github.skywalker.examples.journey.keyspace.MachineVersion;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -26,6 +27,7 @@ public final class CommandSpec {
   private int keyStep = 1;
   private boolean hasChannel;
   private boolean needsFormat3;
+  private MachineVersion since = MachineVersion.V0;
 
   /** The range of the {@link #keys} that the command only reads. */
   private int firstRead;
@@ -59,6 +61,16 @@ public final class CommandSpec {
   CommandSpec format3() {
     needsFormat3 = true;
     return this;
+  }
+
+  /** Marks a command that scripts can call only from a version of the machine on. */
+  CommandSpec since(MachineVersion version) {
+    since = version;
+    return this;
+  }
+
+  boolean existsIn(MachineVersion version) {
+    return version.compareTo(since) >= 0;
   }
 
   /** Declares that the command reads its {@link #keys} from an index on, for the event keymiss. */

@@ -44,6 +44,7 @@ public final class DataCommands {
     define("connection", MessageCommands::defineEchoes);
     define("connection", DatabaseCommands::defineSelect);
     define("admin", ConfigCommand::define);
+    define("admin", InfoCommand::define);
   }
 
   /** Returns the command with a name, ignoring case; null if there is none. */

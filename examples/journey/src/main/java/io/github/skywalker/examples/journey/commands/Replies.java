@@ -257,6 +257,14 @@ public final class Replies {
     reply.copy(0, reply.size(), bytes::put);
   }
 
+  /** Writes a short text for people, which has its own type in RESP3. */
+  void text(String text) {
+    String content = isResp3() ? "txt:" + text : text;
+    header(isResp3() ? '=' : '$', content.length());
+    bytes.put(content);
+    endLine();
+  }
+
   /** Writes an array of strings. */
   public void bulks(List<byte[]> values) {
     arrayOf(values.size());

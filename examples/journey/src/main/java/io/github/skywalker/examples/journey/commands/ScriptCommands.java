@@ -10,6 +10,7 @@ import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.CommandException;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
+import io.github.skywalker.examples.journey.keyspace.MachineVersion;
 import io.github.skywalker.examples.journey.script.Script;
 import java.util.List;
 import java.util.Random;
@@ -45,12 +46,19 @@ final class ScriptCommands {
    */
   private final Set<String> exhausted = new TreeSet<>();
 
+  /** The version for which the cached scripts were compiled. */
+  private MachineVersion version = MachineVersion.V0;
+
   ScriptCommands(Keyspace keys) {
     this.keys = keys;
   }
 
   void beginProposal() {
     exhausted.clear();
+    if (version != keys.machineVersion()) {
+      version = keys.machineVersion();
+      compiled.invalidateAll();
+    }
   }
 
   static void define(DataCommands table) {
@@ -103,7 +111,7 @@ final class ScriptCommands {
     DataLimits.check("script", source.length, DataLimits.SCRIPT_BYTES);
     String sha = Script.sha(source);
     if (compiled.getIfPresent(sha) == null) {
-      compiled.put(sha, new Script(source));
+      compiled.put(sha, new Script(source, version));
       keys.scripts().add(sha, source);
     }
     return sha;
@@ -116,7 +124,7 @@ final class ScriptCommands {
       if (source == null) {
         throw new CommandException(NO_SCRIPT);
       }
-      script = new Script(source);
+      script = new Script(source, version);
       compiled.put(sha, script);
     }
     return script;
@@ -203,7 +211,9 @@ final class ScriptCommands {
     private @Nullable String refusal(@Nullable CommandSpec command, byte[][] words) {
       // A script can store an error, so in format 2 the errors must be those of version 0.2.0.
       boolean isFormat2 = runner.keys.limits() == DataLimits.FORMAT_2;
-      if (command == null || (command.needsFormat3() && isFormat2)) {
+      if (command == null
+          || (command.needsFormat3() && isFormat2)
+          || !command.existsIn(runner.keys.machineVersion())) {
         return "ERR Unknown Redis command called from script"
             + (isFormat2 ? "" : ": '" + Call.shown(words[0]) + "'");
       } else if (!command.accepts(words.length)) {

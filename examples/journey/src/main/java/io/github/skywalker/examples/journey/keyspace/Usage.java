@@ -15,5 +15,11 @@ public record Usage(
     long usedBytes, boolean needsEviction, long evictedKeys, List<Count> databases) {
 
   /** The numbers of keys in a database. */
-  public record Count(int database, long keys, long expiringKeys) {}
+  public record Count(int database, long keys, long expiringKeys) {
+
+    /** Returns the line of INFO. */
+    public String describe() {
+      return "db" + database + ":keys=" + keys + ",expires=" + expiringKeys + ",avg_ttl=0";
+    }
+  }
 }

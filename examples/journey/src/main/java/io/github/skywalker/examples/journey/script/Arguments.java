@@ -55,6 +55,13 @@ record Arguments(Run run, String function, Object[] values) {
     throw wrongType(index, "table");
   }
 
+  Object function(int index) {
+    if (!Values.isFunction(get(index))) {
+      throw wrongType(index, "function");
+    }
+    return get(index);
+  }
+
   void check(boolean condition, int index, String problem) {
     if (!condition) {
       throw bad(index, problem);

@@ -14,32 +14,42 @@ final class BaseLibrary {
   private static final Builtin NEXT =
       new Builtin("next", in -> in.table(0).next(in.run(), in.get(1)));
   private static final Builtin NEXT_INDEX = new Builtin("ipairs", BaseLibrary::nextIndex);
-  private static final Table SHARED = shared();
+  private static final Table SHARED_V0 = shared(true);
+  private static final Table SHARED = shared(false);
+  private static final Table OF_STRINGS = withIndex(StringLibrary.of(false));
 
   private BaseLibrary() {}
 
   /** Returns the global variables of one execution. */
-  static Table globals(Table keys, Table arguments) {
-    Table globals = new Table();
+  static Table globals(Run run, Table keys, Table arguments) {
+    if (!run.isV0) {
+      return new Globals(SHARED, keys, arguments);
+    }
+    OrderedTable globals = new OrderedTable();
     globals.constant("KEYS", keys);
     globals.constant("ARGV", arguments);
     globals.constant("_G", globals);
-    globals.metatable = new Table();
-    globals.metatable.constant("__index", SHARED);
+    globals.metatable = withIndex(SHARED_V0);
     return globals;
   }
 
-  private static Table shared() {
-    Table table = new Table();
+  private static Table withIndex(Object handler) {
+    OrderedTable metatable = new OrderedTable();
+    metatable.constant("__index", handler);
+    return metatable;
+  }
+
+  private static Table shared(boolean isV0) {
+    OrderedTable table = new OrderedTable();
     table.constant("_VERSION", "Lua 5.1");
-    table.constant("string", StringLibrary.TABLE);
-    table.constant("table", TableLibrary.create());
-    table.constant("math", MathLibrary.create());
-    table.constant("bit", MathLibrary.createBit());
+    table.constant("string", StringLibrary.of(isV0));
+    table.constant("table", TableLibrary.create(isV0));
+    table.constant("math", MathLibrary.create(isV0));
+    table.constant("bit", MathLibrary.createBit(isV0));
     table.constant("struct", StructLibrary.create());
-    table.constant("cjson", JsonLibrary.create());
-    table.constant("cmsgpack", MessagePackLibrary.create());
-    table.constant("redis", RedisLibrary.create());
+    table.constant("cjson", JsonLibrary.create(isV0));
+    table.constant("cmsgpack", MessagePackLibrary.create(isV0));
+    table.constant("redis", RedisLibrary.create(isV0));
     table.constant("next", NEXT);
     table.define("pairs", in -> Values.several(NEXT, in.table(0), NIL));
     table.define("ipairs", in -> Values.several(NEXT_INDEX, in.table(0), 0.0));
@@ -57,13 +67,28 @@ final class BaseLibrary {
     table.define("rawset", BaseLibrary::rawSet);
     table.define("getmetatable", BaseLibrary::getMetatable);
     table.define("setmetatable", BaseLibrary::setMetatable);
-    table.metatable = new Table();
-    table.metatable.define(
-        "__index",
-        in -> {
-          throw in.run()
-              .error("Script attempted to access nonexistent global variable '" + in.text(1) + "'");
-        });
+    table.metatable = withIndex(new Builtin("__index", BaseLibrary::missingGlobal));
+    if (!isV0) {
+      table.unsupported(
+          "", "collectgarbage", "gcinfo", "getfenv", "setfenv", "load", "loadstring", "newproxy");
+      OrderedTable coroutine = new OrderedTable();
+      coroutine.unsupported("coroutine.", "create", "resume", "running", "status", "wrap", "yield");
+      table.constant("coroutine", coroutine);
+      table.define("(arg)", BaseLibrary::extraArguments);
+    }
+    return table;
+  }
+
+  private static Object missingGlobal(Arguments in) {
+    throw in.run()
+        .error("Script attempted to access nonexistent global variable '" + in.text(1) + "'");
+  }
+
+  /** Builds the variable {@code arg} of a variadic function; see {@link SourceTranslation}. */
+  private static Object extraArguments(Arguments in) {
+    Table table = in.run().newTable(in.size(), 1);
+    table.setAll(in.run(), 0, in.values());
+    table.set(in.run(), "n", (double) in.size());
     return table;
   }
 
@@ -79,6 +104,8 @@ final class BaseLibrary {
       return run.callForOne(handler, value);
     } else if (value == NIL || value instanceof Boolean) {
       return value == NIL ? "nil" : value.toString();
+    } else if (value == Values.Nil.JSON_NULL && !run.isV0) {
+      return "userdata: (nil)";
     }
     String text = Values.text(run, value);
     return text != null
@@ -94,7 +121,12 @@ final class BaseLibrary {
       Double number = Values.number(in.run(), in.any(0));
       return number == null ? NIL : number;
     }
-    String digits = in.run().string(in.text(0)).trim();
+    String text = in.run().string(in.text(0));
+    if (!in.run().isV0) {
+      in.run().step(text.length());
+      return unsigned(Values.SPACE.trimFrom(Values.beforeZero(text)), base);
+    }
+    String digits = text.trim();
     boolean hasPrefix = base == 16 && digits.regionMatches(true, 0, "0x", 0, 2);
     try {
       return UnsignedLong.valueOf(digits.substring(hasPrefix ? 2 : 0), base).doubleValue();
@@ -102,6 +134,24 @@ final class BaseLibrary {
       in.run().step(500);
       return NIL;
     }
+  }
+
+  /** Parses a number like {@code strtoul} in C. */
+  private static Object unsigned(String text, int base) {
+    int start = text.startsWith("-") || text.startsWith("+") ? 1 : 0;
+    start += base == 16 && text.regionMatches(true, start, "0x", 0, 2) ? 2 : 0;
+    long value = 0;
+    boolean overflows = false;
+    for (int i = start; i < text.length(); i++) {
+      int digit = Character.digit(text.charAt(i), base);
+      if (digit < 0) {
+        return NIL;
+      }
+      overflows |= Long.compareUnsigned(value, Long.divideUnsigned(-1L - digit, base)) > 0;
+      value = value * base + digit;
+    }
+    long bits = overflows ? -1 : text.startsWith("-") ? -value : value;
+    return start == text.length() ? NIL : UnsignedLong.fromLongBits(bits).doubleValue();
   }
 
   private static Object select(Arguments in) {
@@ -135,7 +185,7 @@ final class BaseLibrary {
   private static Object raise(Arguments in) {
     String text = Values.text(in.run(), in.get(0));
     throw text != null && in.integer(1, 1) > 0
-        ? in.run().error(text)
+        ? in.run().error(text, in.run().isV0 ? 1 : in.integer(1, 1))
         : new ScriptError(in.get(0), false);
   }
 
@@ -169,6 +219,9 @@ final class BaseLibrary {
   }
 
   private static Object getMetatable(Arguments in) {
+    if (in.get(0) instanceof String && !in.run().isV0) {
+      return OF_STRINGS;
+    }
     Object replacement = Operators.metamethod(in.any(0), "__metatable");
     return replacement == NIL && in.get(0) instanceof Table table && table.metatable != null
         ? table.metatable

@@ -34,4 +34,9 @@ final class Closure {
     this.code = code;
     this.captured = captured;
   }
+
+  /** Returns the memory of a closure with this number of captured variables. */
+  static long bytes(int variables) {
+    return 64L * (1 + variables);
+  }
 }

@@ -48,6 +48,7 @@ final class Frame {
     Object[] values = arguments;
     for (Closure function = closure; function != null; ) {
       Frame frame = new Frame(run, function, values);
+      run.enter(frame);
       try {
         values = frame.execute();
       } finally {
@@ -82,7 +83,7 @@ final class Frame {
         case Lua.OP_GETTABLE -> r[a] = Operators.index(run, r[b], operand(c));
         case Lua.OP_SETTABUP -> Operators.assign(run, captured(a), operand(b), operand(c));
         case Lua.OP_SETTABLE -> Operators.assign(run, r[a], operand(b), operand(c));
-        case Lua.OP_NEWTABLE -> r[a] = new Table(run);
+        case Lua.OP_NEWTABLE -> r[a] = run.newTable(size(b), size(c));
         case Lua.OP_SELF ->
             store(a, 2, Values.several(Operators.index(run, r[b], operand(c)), r[b]));
         case Lua.OP_ADD, Lua.OP_SUB, Lua.OP_MUL, Lua.OP_DIV, Lua.OP_MOD, Lua.OP_POW ->
@@ -121,9 +122,22 @@ final class Frame {
         }
         case Lua.OP_CLOSURE -> r[a] = capture(Lua.GETARG_Bx(instruction));
         case Lua.OP_VARARG -> store(a, b - 1, extraArguments());
-        default -> throw run.error("the script is too large");
+        default -> throw run.overflow("the script is too large");
       }
     }
+  }
+
+  /** Reports the values that this call holds. */
+  void addTo(LiveMemory memory) {
+    memory.add(closure);
+    memory.addAll(arguments);
+    memory.addAll(registers);
+    memory.addAll(open);
+  }
+
+  /** Decodes the size of a table constructor, which has three bits and an exponent. */
+  private static int size(int encoded) {
+    return encoded < 8 ? encoded : (8 + (encoded & 7)) << ((encoded >> 3) - 1);
   }
 
   private Object operand(int index) {
@@ -154,7 +168,7 @@ final class Frame {
       return Arrays.copyOfRange(registers, first, first + count);
     }
     if (open.length > Run.MAX_VALUES) {
-      throw run.error("stack overflow");
+      throw run.overflow("stack overflow");
     }
     Object[] values = Arrays.copyOfRange(registers, first, openRegister + open.length);
     System.arraycopy(open, 0, values, openRegister - first, open.length);
@@ -211,7 +225,7 @@ final class Frame {
   private Closure capture(int function) {
     Bytecode code = closure.code.functions().get(function);
     Upvaldesc[] wanted = code.prototype().upvalues;
-    run.allocate(64L * (1 + wanted.length));
+    run.allocate(Closure.bytes(wanted.length));
     Closure.Variable[] variables = new Closure.Variable[wanted.length];
     Arrays.setAll(
         variables, i -> wanted[i].instack ? share(wanted[i].idx) : closure.captured[wanted[i].idx]);

@@ -6,6 +6,8 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.HexFormat;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The library {@code cjson}. Strings are bytes, and need not be UTF-8. An object of this class
@@ -15,6 +17,12 @@ final class JsonLibrary {
 
   private static final String ESCAPED = "\"\\/\b\f\n\r\t";
   private static final String ESCAPES = "\"\\/bfnrt";
+
+  /** The numbers of C, which cjson accepts although JSON lacks some of them. */
+  private static final Pattern NUMBER =
+      Pattern.compile(
+          "(?i)(?!\\.)[+-]?(inf(inity)?|nan|0x([\\da-f]++\\.?[\\da-f]*+|\\.[\\da-f]++)(p[+-]?\\d++)?"
+              + "|(\\d++\\.?\\d*+|\\.\\d++)(e[+-]?\\d++)?)");
 
   private final Run run;
   private final String text;
@@ -26,8 +34,8 @@ final class JsonLibrary {
     run.step(text.length());
   }
 
-  static Table create() {
-    Table table = new Table();
+  static Table create(boolean isV0) {
+    OrderedTable table = new OrderedTable();
     table.constant("null", Values.Nil.JSON_NULL);
     table.define("decode", in -> new JsonLibrary(in.run(), in.text(0)).document());
     table.define(
@@ -37,6 +45,19 @@ final class JsonLibrary {
           write(in.run(), in.any(0), json, 0);
           return in.run().string(json);
         });
+    if (!isV0) {
+      // In Redis, a setting stays for later scripts until the server restarts.
+      table.unsupported(
+          "cjson.",
+          "new",
+          "decode_invalid_numbers",
+          "decode_max_depth",
+          "encode_invalid_numbers",
+          "encode_keep_buffer",
+          "encode_max_depth",
+          "encode_number_precision",
+          "encode_sparse_array");
+    }
     return table;
   }
 
@@ -59,7 +80,7 @@ final class JsonLibrary {
 
   private static void writeTable(Run run, Table table, StringBuilder to, int depth) {
     if (depth > Run.MAX_DEPTH) {
-      throw run.error("Cannot serialise, excessive nesting (" + depth + ")");
+      throw run.overflow("Cannot serialise, excessive nesting (" + depth + ")");
     }
     List<Object> keys = table.keys(run);
     int length = Table.highestIndex(keys);
@@ -88,6 +109,7 @@ final class JsonLibrary {
 
   private static void writeString(Run run, String string, StringBuilder to) {
     run.allocate(2L * (2 + string.length()));
+    run.step(run.isV0 ? 0 : string.length() / 16);
     to.append('"');
     for (int i = 0; i < string.length(); i++) {
       char next = string.charAt(i);
@@ -105,13 +127,14 @@ final class JsonLibrary {
   private Object document() {
     Object value = value(0);
     skipAny(" \t\r\n");
-    expect(at == text.length(), "the end");
+    expect(at == text.length() || (text.charAt(at) == 0 && at > 1 && !run.isV0), "the end");
     return value;
   }
 
   private Object value(int depth) {
     if (depth > Run.MAX_DEPTH) {
-      throw run.error("Found too many nested data structures (" + depth + ") at character " + at);
+      throw run.overflow(
+          "Found too many nested data structures (" + depth + ") at character " + at);
     } else if (take("\"")) {
       return string();
     } else if (take("{")) {
@@ -126,14 +149,19 @@ final class JsonLibrary {
       return Values.Nil.JSON_NULL;
     }
     int start = at;
-    skipAny("+-.0123456789eE");
+    if (run.isV0) {
+      skipAny("+-.0123456789eE");
+    } else {
+      Matcher found = NUMBER.matcher(text).region(at, text.length());
+      at = found.lookingAt() ? found.end() : at;
+    }
     Double number = Values.number(run, text.substring(start, at));
     expect(number != null, "value");
     return requireNonNull(number);
   }
 
   private Table table(String end, int depth) {
-    Table table = new Table(run);
+    Table table = run.newTable();
     if (take(end)) {
       return table;
     }
@@ -155,6 +183,7 @@ final class JsonLibrary {
     StringBuilder string = new StringBuilder();
     for (char next = letter(); next != '"'; next = letter()) {
       if (next != '\\') {
+        expect(next != 0 || run.isV0, "end of string");
         string.append(next);
       } else if (text.startsWith("u", at)) {
         string.append(unicode());

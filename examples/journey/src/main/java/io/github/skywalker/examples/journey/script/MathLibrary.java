@@ -4,6 +4,8 @@ import com.google.common.hash.Hashing;
 import java.util.HexFormat;
 import java.util.Random;
 import java.util.function.DoubleBinaryOperator;
+import java.util.function.DoubleSupplier;
+import java.util.function.DoubleToIntFunction;
 import java.util.function.DoubleUnaryOperator;
 import java.util.function.IntBinaryOperator;
 
@@ -15,8 +17,8 @@ final class MathLibrary {
 
   private MathLibrary() {}
 
-  static Table create() {
-    Table table = new Table();
+  static Table create(boolean isV0) {
+    OrderedTable table = new OrderedTable();
     table.constant("pi", Math.PI);
     table.constant("huge", Double.POSITIVE_INFINITY);
     unary(table, "abs", Math::abs);
@@ -47,38 +49,43 @@ final class MathLibrary {
     table.define("min", in -> fold(in, (a, b) -> b < a ? b : a));
     table.define("max", in -> fold(in, (a, b) -> b > a ? b : a));
     table.define("random", MathLibrary::random);
-    table.define("randomseed", MathLibrary::seed);
+    table.define("randomseed", isV0 ? MathLibrary::seedV0 : MathLibrary::seed);
     return table;
   }
 
-  static Table createBit() {
-    Table table = new Table();
-    table.define("tobit", in -> (double) bits(in.number(0)));
-    table.define("bnot", in -> (double) ~bits(in.number(0)));
-    table.define("bswap", in -> (double) Integer.reverseBytes(bits(in.number(0))));
-    table.define("tohex", MathLibrary::hexadecimal);
-    bitwise(table, "band", (a, b) -> a & b);
-    bitwise(table, "bor", (a, b) -> a | b);
-    bitwise(table, "bxor", (a, b) -> a ^ b);
-    bitwise(table, "lshift", (a, b) -> a << b);
-    bitwise(table, "rshift", (a, b) -> a >>> b);
-    bitwise(table, "arshift", (a, b) -> a >> b);
-    bitwise(table, "rol", Integer::rotateLeft);
-    bitwise(table, "ror", Integer::rotateRight);
+  static Table createBit(boolean isV0) {
+    DoubleToIntFunction bits =
+        isV0 ? number -> (int) Values.toLong(Math.rint(number)) : MathLibrary::lowBits;
+    OrderedTable table = new OrderedTable();
+    table.define("tobit", in -> (double) bits.applyAsInt(in.number(0)));
+    table.define("bnot", in -> (double) ~bits.applyAsInt(in.number(0)));
+    table.define("bswap", in -> (double) Integer.reverseBytes(bits.applyAsInt(in.number(0))));
+    table.define("tohex", in -> hexadecimal(in, bits));
+    bitwise(table, "band", bits, (a, b) -> a & b);
+    bitwise(table, "bor", bits, (a, b) -> a | b);
+    bitwise(table, "bxor", bits, (a, b) -> a ^ b);
+    bitwise(table, "lshift", bits, (a, b) -> a << b);
+    bitwise(table, "rshift", bits, (a, b) -> a >>> b);
+    bitwise(table, "arshift", bits, (a, b) -> a >> b);
+    bitwise(table, "rol", bits, Integer::rotateLeft);
+    bitwise(table, "ror", bits, Integer::rotateRight);
     return table;
   }
 
-  private static void unary(Table table, String name, DoubleUnaryOperator function) {
+  private static void unary(OrderedTable table, String name, DoubleUnaryOperator function) {
     table.define(name, in -> function.applyAsDouble(in.number(0)));
   }
 
-  private static void bitwise(Table table, String name, IntBinaryOperator operator) {
-    table.define(
-        name, in -> (double) bits(fold(in, (a, b) -> operator.applyAsInt(bits(a), bits(b)))));
+  private static void bitwise(
+      OrderedTable table, String name, DoubleToIntFunction bits, IntBinaryOperator operator) {
+    DoubleBinaryOperator combined =
+        (a, b) -> operator.applyAsInt(bits.applyAsInt(a), bits.applyAsInt(b));
+    table.define(name, in -> (double) bits.applyAsInt(fold(in, combined)));
   }
 
-  private static int bits(double number) {
-    return (int) Values.toLong(Math.rint(number));
+  /** Rounds a number as Redis does: the sum has the integer in the low bits of its mantissa. */
+  private static int lowBits(double number) {
+    return (int) Double.doubleToLongBits(number + 0x1.8p52);
   }
 
   private static double fold(Arguments in, DoubleBinaryOperator operator) {
@@ -89,11 +96,12 @@ final class MathLibrary {
     return result;
   }
 
-  private static Object hexadecimal(Arguments in) {
+  private static Object hexadecimal(Arguments in, DoubleToIntFunction bits) {
     long digits = in.integer(1, 8);
     HexFormat format = digits < 0 ? HexFormat.of().withUpperCase() : HexFormat.of();
     return in.run()
-        .string(format.toHexDigits(bits(in.number(0)), (int) Math.min(8, Math.abs(digits))));
+        .string(
+            format.toHexDigits(bits.applyAsInt(in.number(0)), (int) Math.min(8, Math.abs(digits))));
   }
 
   private static Object wholeAndFraction(double number) {
@@ -111,8 +119,8 @@ final class MathLibrary {
   }
 
   private static Object random(Arguments in) {
-    Random seeded = in.run().seeded;
-    double fraction = (seeded == null ? in.run().host.random() : seeded).nextDouble();
+    DoubleSupplier seeded = in.run().seeded;
+    double fraction = seeded == null ? in.run().host.random().nextDouble() : seeded.getAsDouble();
     if (in.size() == 0) {
       return fraction;
     }
@@ -122,8 +130,18 @@ final class MathLibrary {
     return low + Math.floor(fraction * (high - low + 1));
   }
 
+  /** Starts the sequence of Redis, which is that of {@code lrand48} in C. */
   private static Object seed(Arguments in) {
-    in.run().seeded = new Random(Hashing.murmur3_128().hashLong((long) in.number(0)).asLong());
+    // Random has the formula of lrand48, and combines its seed with this multiplier.
+    Random generator = new Random(((Values.toLong(in.number(0)) << 16) | 0x330E) ^ 0x5DEECE66DL);
+    in.run().seeded =
+        () -> ((generator.nextInt() >>> 1) % Integer.MAX_VALUE) / (double) Integer.MAX_VALUE;
+    return Values.NONE;
+  }
+
+  private static Object seedV0(Arguments in) {
+    in.run().seeded =
+        new Random(Hashing.murmur3_128().hashLong((long) in.number(0)).asLong())::nextDouble;
     return Values.NONE;
   }
 }

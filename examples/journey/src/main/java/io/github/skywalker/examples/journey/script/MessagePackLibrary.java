@@ -14,16 +14,26 @@ final class MessagePackLibrary {
 
   private final Run run;
   private final StringBuilder bytes = new StringBuilder();
+  private String input = "";
   private int at;
 
   private MessagePackLibrary(Run run) {
     this.run = run;
   }
 
-  static Table create() {
-    Table table = new Table();
+  static Table create(boolean isV0) {
+    OrderedTable table = new OrderedTable();
     table.define("pack", in -> new MessagePackLibrary(in.run()).pack(in));
     table.define("unpack", in -> new MessagePackLibrary(in.run()).unpack(in.text(0)));
+    if (!isV0) {
+      table.define(
+          "unpack_one",
+          in -> new MessagePackLibrary(in.run()).unpack(in.text(0), 1, in.integer(1, 0)));
+      table.define(
+          "unpack_limit",
+          in ->
+              new MessagePackLibrary(in.run()).unpack(in.text(0), in.integer(1), in.integer(2, 0)));
+    }
     return table;
   }
 
@@ -47,11 +57,11 @@ final class MessagePackLibrary {
       List<Object> keys = table.keys(run);
       boolean isArray = Table.highestIndex(keys) == keys.size();
       putLength(keys.size(), 16, isArray ? 0x90 : 0x80, isArray ? 0xdc : 0xde);
-      for (Object key : keys) {
+      for (int i = 0; i < keys.size(); i++) {
         if (!isArray) {
-          write(key, depth + 1);
+          write(keys.get(i), depth + 1);
         }
-        write(table.get(key), depth + 1);
+        write(isArray ? table.at(i + 1) : table.get(keys.get(i)), depth + 1);
       }
     } else {
       put(value instanceof Boolean flag ? (flag ? 0xc3 : 0xc2) : 0xc0, 0, 0);
@@ -88,11 +98,37 @@ final class MessagePackLibrary {
   }
 
   private Object unpack(String packed) {
-    run.append(bytes, packed);
+    run.countAppended(packed);
+    input = packed;
     List<Object> values = new ArrayList<>();
-    while (at < bytes.length()) {
+    while (at < input.length()) {
       values.add(read(0));
     }
+    return values.toArray();
+  }
+
+  /** Returns the offset of the rest, or -1 if there is none, and then the unpacked values. */
+  private Object unpack(String packed, int limit, int offset) {
+    if (limit == 0 && offset == 0) {
+      return unpack(packed);
+    } else if (offset < 0 || limit < 0) {
+      throw run.error(
+          "Invalid request to unpack with offset of "
+              + offset
+              + " and limit of "
+              + packed.length()
+              + ".");
+    } else if (offset > packed.length()) {
+      throw run.error(
+          "Start offset " + offset + " greater than input length " + packed.length() + ".");
+    }
+    input = packed;
+    at = offset;
+    List<Object> values = new ArrayList<>();
+    while (at < input.length() && values.size() < limit) {
+      values.add(read(0));
+    }
+    values.add(0, at == input.length() ? -1.0 : at);
     return values.toArray();
   }
 
@@ -119,9 +155,9 @@ final class MessagePackLibrary {
 
   private Table readTable(long size, boolean isArray, int depth) {
     if (depth > Run.MAX_DEPTH) {
-      throw run.error("stack overflow");
+      throw run.overflow("stack overflow");
     }
-    Table table = new Table(run);
+    Table table = run.newTable();
     for (long i = 1; i <= size; i++) {
       table.set(run, isArray ? (Object) (double) i : read(depth + 1), read(depth + 1));
     }
@@ -133,10 +169,10 @@ final class MessagePackLibrary {
   }
 
   private String take(long size) {
-    if (size > bytes.length() - at) {
+    if (size > input.length() - at) {
       throw run.error("Missing bytes in input.");
     }
     at += (int) size;
-    return run.string(bytes.substring(at - (int) size, at));
+    return run.string(input.substring(at - (int) size, at));
   }
 }

@@ -31,7 +31,8 @@ final class Operators {
     Object target = value;
     for (int i = 0; i < MAX_CHAIN; i++) {
       run.touch(key);
-      Object found = (target instanceof String ? StringLibrary.TABLE : table(run, target)).get(key);
+      Object found =
+          (target instanceof String ? StringLibrary.of(run.isV0) : table(run, target)).get(key);
       Object handler = found == NIL ? metamethod(target, "__index") : NIL;
       if (handler == NIL) {
         return found;
@@ -133,11 +134,11 @@ final class Operators {
     } else if (left instanceof String a && right instanceof String b) {
       return orEqual ? a.compareTo(b) <= 0 : a.compareTo(b) < 0;
     }
-    Object handler = metamethod(left, right, orEqual ? "__le" : "__lt");
+    Object handler = comparison(run, left, right, orEqual ? "__le" : "__lt");
     if (handler != NIL) {
       return Values.isTrue(run.callForOne(handler, left, right));
     }
-    Object strict = metamethod(left, right, "__lt");
+    Object strict = comparison(run, left, right, "__lt");
     if (strict != NIL) {
       return !Values.isTrue(run.callForOne(strict, right, left));
     }
@@ -146,6 +147,12 @@ final class Operators {
     throw run.error(
         "attempt to compare "
             + (first.equals(second) ? "two " + first + " values" : first + " with " + second));
+  }
+
+  /** Returns the metamethod of a comparison. In Lua 5.1, both values must have it. */
+  private static Object comparison(Run run, Object left, Object right, String name) {
+    Object handler = metamethod(left, right, name);
+    return run.isV0 || metamethod(left, name).equals(metamethod(right, name)) ? handler : NIL;
   }
 
   private static ScriptError attempt(Run run, String action, Object value) {

@@ -29,7 +29,9 @@ final class PatternSearch {
   PatternSearch(Run run, String text, String pattern, int from) {
     this.run = run;
     this.text = text;
-    this.pattern = pattern;
+    // In Lua 5.1, a zero byte ends a pattern.
+    this.pattern = run.isV0 ? pattern : Values.beforeZero(pattern);
+    run.step(run.isV0 ? 0 : pattern.length() / 64);
     this.from = from;
   }
 
@@ -71,7 +73,9 @@ final class PatternSearch {
 
   /** Matches the rest of the pattern at an index of the text. Returns the end of the match. */
   private int match(int index, int first, int depth) {
-    require(depth < Run.MAX_DEPTH, "pattern too complex");
+    if (depth >= Run.MAX_DEPTH) {
+      throw run.overflow("pattern too complex");
+    }
     int at = index;
     int item = first;
     while (at != FAILED && item < pattern.length()) {
@@ -151,6 +155,9 @@ final class PatternSearch {
   }
 
   private int repeatCapture(int at, int capture) {
+    if (!run.isV0 && capture >= 0 && capture < captures && ends[capture] == POSITION) {
+      return FAILED;
+    }
     require(capture >= 0 && capture < captures && ends[capture] >= 0, "invalid capture index");
     int length = ends[capture] - starts[capture];
     run.step(length / 16);

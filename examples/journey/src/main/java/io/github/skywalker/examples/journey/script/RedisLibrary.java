@@ -17,8 +17,8 @@ final class RedisLibrary {
 
   private RedisLibrary() {}
 
-  static Table create() {
-    Table table = new Table();
+  static Table create(boolean isV0) {
+    OrderedTable table = new OrderedTable();
     table.define("call", RedisLibrary::call);
     table.define("pcall", RedisLibrary::execute);
     table.define("status_reply", in -> Table.of(in.run(), "ok", in.text(0)));
@@ -31,8 +31,20 @@ final class RedisLibrary {
     table.constant("LOG_VERBOSE", 1.0);
     table.constant("LOG_NOTICE", 2.0);
     table.constant("LOG_WARNING", 3.0);
-    table.constant("REDIS_VERSION", "7.0.0");
-    table.constant("REDIS_VERSION_NUM", (double) 0x070000);
+    table.constant("REDIS_VERSION", isV0 ? "7.0.0" : "7.0.15");
+    table.constant("REDIS_VERSION_NUM", (double) (isV0 ? 0x070000 : 0x07000f));
+    if (!isV0) {
+      // All writes are replicated. A client of a single Redis sees them in each mode too.
+      table.define("set_repl", in -> Values.NONE);
+      table.constant("REPL_NONE", 0.0);
+      table.constant("REPL_AOF", 1.0);
+      table.constant("REPL_SLAVE", 2.0);
+      table.constant("REPL_REPLICA", 2.0);
+      table.constant("REPL_ALL", 3.0);
+      table.define("acl_check_cmd", in -> true);
+      table.define("breakpoint", in -> false);
+      table.define("debug", in -> Values.NONE);
+    }
     return table;
   }
 
@@ -61,8 +73,9 @@ final class RedisLibrary {
       words[i] = Bytes.of(text);
     }
     long before = run.host.work();
+    long freeBytes = run.freeBytes();
     run.isInCommand = true;
-    ByteChunks reply = run.host.execute(words, run.resp3, run.freeBytes());
+    ByteChunks reply = run.host.execute(words, run.resp3, freeBytes);
     run.isInCommand = false;
     run.step(COMMAND_STEPS + 10L * words.length + run.host.work() - before);
     return new ReplyReader(run, reply).next();

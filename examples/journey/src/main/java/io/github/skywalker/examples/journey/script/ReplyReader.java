@@ -48,8 +48,14 @@ final class ReplyReader {
     if (type == '$') {
       run.allocateString(size);
       return take(size);
+    } else if (type == '=') {
+      run.allocateString(size);
+      String text = take(size);
+      Table parts = Table.of(run, "string", text.substring("txt:".length()));
+      parts.set(run, "format", text.substring(0, "txt".length()));
+      return Table.of(run, "verbatim_string", parts);
     }
-    Table table = new Table(run);
+    Table table = run.newTable();
     for (int i = 1; i <= size; i++) {
       switch (type) {
         case '%' -> table.set(run, next(), next());

@@ -1,9 +1,10 @@
 package io.github.skywalker.examples.journey.script;
 
+import com.google.common.collect.MapMaker;
 import com.google.common.collect.ObjectArrays;
-import java.util.HashMap;
+import io.github.skywalker.examples.journey.keyspace.MachineVersion;
 import java.util.Map;
-import java.util.Random;
+import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** One execution of a script. It counts the steps, the allocated bytes and the nested calls. */
@@ -21,9 +22,37 @@ final class Run {
   /** The highest number of values that a function can return or pass on. */
   static final int MAX_VALUES = 8000;
 
-  private static final int STRING_BYTES = 40;
+  static final int STRING_BYTES = 40;
+
+  /** Freed memory counts as steps, which limit the time that a script spends on copying. */
+  private static final int FREED_BYTES_PER_STEP = 64;
+
+  /** A call that has not returned. */
+  private static final class Call {
+    final @Nullable Call caller;
+    final int callerLine;
+    Object[] arguments;
+
+    /** Null in a function of a library. */
+    @Nullable Frame frame;
+
+    /** The allocations of a function of a library, which may still use all of them. */
+    long bytes;
+
+    Call(@Nullable Call caller, int callerLine, Object[] arguments) {
+      this.caller = caller;
+      this.callerLine = callerLine;
+      this.arguments = arguments;
+    }
+  }
 
   final Script.Host host;
+
+  /**
+   * Whether the script runs in {@link MachineVersion#V0}. All results, error texts and counts must
+   * then be those of release 0.3.0, even where they differ from those of Redis.
+   */
+  final boolean isV0;
 
   /** The line that is being executed. */
   int line;
@@ -35,15 +64,39 @@ final class Run {
   boolean isInCommand;
 
   /** The random generator of the script; null until the script calls {@code math.randomseed}. */
-  @Nullable Random seeded;
+  @Nullable DoubleSupplier seeded;
 
-  private final Map<Object, Integer> identities = new HashMap<>();
+  private @Nullable Map<Object, Integer> identities;
+  private int lastIdentity;
+  private Call running = new Call(null, 0, Values.NONE);
   private long steps;
   private long bytes;
+  private long measuredBytes;
   private int depth;
 
-  Run(Script.Host host) {
+  Run(Script.Host host, MachineVersion version) {
     this.host = host;
+    this.isV0 = version == MachineVersion.V0;
+  }
+
+  Table newTable() {
+    return newTable(0, 0);
+  }
+
+  /** Creates a table with room for some elements and fields. */
+  Table newTable(int elements, int fields) {
+    return isV0 ? new OrderedTable(this) : new HashedTable(this, elements, fields);
+  }
+
+  /** Names the values that are in use outside of all calls. */
+  void keep(Object... values) {
+    running.arguments = values;
+    running.bytes = 0;
+  }
+
+  /** Notes the frame that executes the present call. */
+  void enter(Frame frame) {
+    running.frame = frame;
   }
 
   void step(long count) {
@@ -58,9 +111,13 @@ final class Run {
     step(value instanceof String text ? 1 + text.length() / 64 : 1);
   }
 
-  /** Counts memory before it is allocated. Freed memory is not subtracted. */
+  /** Counts memory before it is allocated. */
   void allocate(long count) {
+    if (bytes + count > host.maxBytes() && count <= host.maxBytes()) {
+      subtractFreed();
+    }
     bytes += count;
+    running.bytes += count;
     if (bytes > host.maxBytes()) {
       throw new ScriptError(EXCEEDED + host.maxBytes() + " allocated bytes", true);
     }
@@ -68,7 +125,28 @@ final class Run {
   }
 
   long freeBytes() {
+    if (bytes - measuredBytes > host.maxBytes() / 4) {
+      subtractFreed();
+    }
     return host.maxBytes() - bytes;
+  }
+
+  private void subtractFreed() {
+    if (isV0) {
+      return;
+    }
+    LiveMemory live = new LiveMemory();
+    for (Call call = running; call != null; call = call.caller) {
+      live.addAll(call.arguments);
+      if (call.frame == null) {
+        live.addBytes(call.bytes);
+      } else {
+        call.frame.addTo(live);
+      }
+    }
+    measuredBytes = Math.min(bytes, live.total());
+    step(live.steps() + (bytes - measuredBytes) / FREED_BYTES_PER_STEP);
+    bytes = measuredBytes;
   }
 
   void allocateString(int length) {
@@ -95,14 +173,39 @@ final class Run {
     allocate(2L * part.length());
   }
 
+  /** Returns an error of the running instruction, or of the call of a function of a library. */
   ScriptError error(String message) {
-    return new ScriptError(string(Script.NAME + ":" + line + ": " + message), false);
+    return error(message, running.frame == null ? 1 : 0);
+  }
+
+  /** Returns an error with the line of a caller. Level 0 is the running function. */
+  ScriptError error(String message, int level) {
+    int shown = line;
+    Call call = running;
+    for (int i = 0; !isV0 && i < level && call != null; i++) {
+      shown = call.callerLine;
+      call = call.caller;
+    }
+    boolean hasLine = isV0 || (call != null && call.frame != null);
+    return new ScriptError(
+        string(hasLine ? Script.NAME + ":" + shown + ": " + message : message), false);
+  }
+
+  /**
+   * Returns the error for a limit that is lower than in Redis. A script cannot catch it, because it
+   * would continue differently than in Redis.
+   */
+  ScriptError overflow(String message) {
+    return new ScriptError(error(message).value, !isV0);
   }
 
   /** Returns a number that replaces the address of a table or function. */
   int identityOf(Object value) {
     allocate(64);
-    return identities.computeIfAbsent(value, added -> identities.size() + 1);
+    if (identities == null) {
+      identities = new MapMaker().concurrencyLevel(1).weakKeys().makeMap();
+    }
+    return identities.computeIfAbsent(value, added -> ++lastIdentity);
   }
 
   Object callForOne(Object function, Object... arguments) {
@@ -111,16 +214,18 @@ final class Run {
 
   Object[] call(Object function, Object... arguments) {
     if (depth == MAX_DEPTH) {
-      throw error("stack overflow");
+      throw overflow("stack overflow");
     }
     depth++;
+    Call caller = running;
+    running = new Call(caller, line, arguments);
     try {
-      int caller = line;
       Object[] results = dispatch(function, arguments);
       step(2L + arguments.length + results.length);
-      line = caller;
+      line = running.callerLine;
       return results;
     } finally {
+      running = caller;
       depth--;
     }
   }

@@ -5,8 +5,8 @@ import com.google.common.hash.Hashing;
 import io.github.skywalker.examples.journey.keyspace.ByteChunks;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.CommandException;
+import io.github.skywalker.examples.journey.keyspace.MachineVersion;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -55,14 +55,16 @@ public final class Script {
   private final boolean isReadOnly;
   private final boolean hasFlags;
   private final boolean allowsOom;
+  private final MachineVersion version;
   private final Bytecode code;
 
   /**
-   * Compiles a script.
+   * Compiles a script, which then behaves as in one version of the machine.
    *
    * @throws CommandException if it is invalid
    */
-  public Script(byte[] source) {
+  public Script(byte[] source, MachineVersion version) {
+    this.version = version;
     String text = Bytes.text(source);
     int start = text.startsWith("#!") ? text.indexOf('\n') : 0;
     if (start < 0) {
@@ -75,7 +77,10 @@ public final class Script {
     this.isReadOnly = flags.contains("no-writes");
     this.allowsOom = flags.contains("allow-oom");
     try {
-      this.code = Bytecode.compile(Arrays.copyOfRange(source, start, source.length));
+      String lua = text.substring(start);
+      this.code =
+          Bytecode.compile(
+              Bytes.of(version == MachineVersion.V0 ? lua : SourceTranslation.translate(lua)));
     } catch (IllegalArgumentException invalid) {
       throw new CommandException(
           "ERR Error compiling script (new function): " + invalid.getMessage());
@@ -138,10 +143,14 @@ public final class Script {
    * @throws CommandException if the script fails; its earlier commands keep their effects
    */
   public ByteChunks run(Host host, List<byte[]> keys, List<byte[]> arguments, boolean resp3) {
-    Run run = new Run(host);
+    Run run = new Run(host, version);
     try {
-      Object[] globals = {BaseLibrary.globals(table(run, keys), table(run, arguments))};
+      Table keyTable = table(run, keys);
+      Table argumentTable = table(run, arguments);
+      run.keep(keyTable, argumentTable);
+      Object[] globals = {BaseLibrary.globals(run, keyTable, argumentTable)};
       Object result = run.callForOne(new Closure(code, new Closure.Variable(globals, 0)));
+      run.keep(keyTable, argumentTable, result);
       return ReplyConversion.write(run, result, resp3);
     } catch (ScriptError error) {
       throw failure(describe(error.value), run);
@@ -178,7 +187,9 @@ public final class Script {
     if (run.host.countsArguments()) {
       words.forEach(word -> run.allocateString(word.length));
     }
-    Table table = new Table(run);
+    // Redis adds the words one by one, which gives the array a power of two as its length.
+    Table table =
+        run.newTable(words.size() < 2 ? 0 : 2 * Integer.highestOneBit(words.size() - 1), 0);
     table.setAll(run, 0, words.stream().map(Bytes::text).toArray());
     return table;
   }

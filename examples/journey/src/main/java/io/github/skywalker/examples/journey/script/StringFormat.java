@@ -39,12 +39,21 @@ record StringFormat(String flags, int width, int precision, char kind) {
   }
 
   private String convert(Arguments in, int index) {
+    boolean isV0 = in.run().isV0;
     return switch (kind) {
-      case 'c' -> pad(String.valueOf((char) (in.integer(index) & 0xff)));
-      case 's' -> pad(shorten(in.text(index)));
+      case 'c' -> {
+        String padded = pad(String.valueOf((char) (in.integer(index) & 0xff)));
+        yield isV0 ? padded : Values.beforeZero(padded);
+      }
+      case 's' -> {
+        String text = shorten(in.text(index));
+        // Lua passes only short strings to C, where a zero byte ends them.
+        boolean isWhole = isV0 || (precision < 0 && text.length() >= 100);
+        yield pad(isWhole ? text : Values.beforeZero(text));
+      }
       case 'q' -> quote(in.run(), in.text(index));
-      case 'd', 'i', 'u', 'o', 'x' -> integer(Values.toLong(in.number(index)));
-      case 'X' -> integer(Values.toLong(in.number(index))).toUpperCase(Locale.ROOT);
+      case 'd', 'i', 'u', 'o', 'x' -> integer(in.number(index), isV0);
+      case 'X' -> integer(in.number(index), isV0).toUpperCase(Locale.ROOT);
       case 'e', 'f', 'g' -> decimal(in.run(), in.number(index));
       case 'E', 'G' -> decimal(in.run(), in.number(index)).toUpperCase(Locale.ROOT);
       default -> throw in.run().error("invalid option '%" + kind + "' to 'format'");
@@ -66,18 +75,30 @@ record StringFormat(String flags, int width, int precision, char kind) {
         + '"';
   }
 
-  private String integer(long value) {
+  private String integer(double number, boolean isV0) {
     boolean isSigned = kind == 'd' || kind == 'i';
+    long value =
+        isV0 || isSigned || number < 0x1p63
+            ? Values.toLong(number)
+            : Values.toLong(number - 0x1p63) ^ Long.MIN_VALUE;
     int base = isSigned || kind == 'u' ? 10 : kind == 'o' ? 8 : 16;
     String digits = Long.toUnsignedString(isSigned && value < 0 ? -value : value, base);
     String prefix = isSigned ? sign(value < 0) : "";
     if (flags.contains("#") && base != 10 && value != 0) {
       prefix = base == 8 ? "0" : "0x";
     }
+    if (!isV0 && value == 0 && precision == 0 && !(base == 8 && flags.contains("#"))) {
+      digits = "";
+    } else if (!isV0 && prefix.equals("0") && digits.length() < precision) {
+      prefix = "";
+    }
     return number(prefix, Strings.padStart(digits, precision, '0'), precision < 0);
   }
 
   private String decimal(Run run, double value) {
+    if (flags.contains("#") && !run.isV0) {
+      throw new ScriptError("journey does not support the flag # of %" + kind, true);
+    }
     int digits = precision < 0 ? 6 : precision;
     String text = Values.format(run, Math.abs(value), Math.max(1, digits));
     if (Double.isFinite(value) && kind == 'f') {

@@ -10,14 +10,19 @@ import java.util.Arrays;
 /** The library {@code string} of Lua 5.1. */
 final class StringLibrary {
 
-  static final Table TABLE = create();
+  private static final Table TABLE_V0 = create(true);
+  private static final Table TABLE = create(false);
 
   private static final CharMatcher SPECIAL = CharMatcher.anyOf("^$*+?.([%-");
 
   private StringLibrary() {}
 
-  private static Table create() {
-    Table table = new Table();
+  static Table of(boolean isV0) {
+    return isV0 ? TABLE_V0 : TABLE;
+  }
+
+  private static Table create(boolean isV0) {
+    OrderedTable table = new OrderedTable();
     table.define("len", in -> (double) in.text(0).length());
     table.define("lower", in -> Ascii.toLowerCase(in.run().string(in.text(0))));
     table.define("upper", in -> Ascii.toUpperCase(in.run().string(in.text(0))));
@@ -32,6 +37,10 @@ final class StringLibrary {
     table.define("match", in -> find(in, false));
     table.define("gmatch", StringLibrary::iterate);
     table.define("gsub", StringLibrary::replace);
+    if (!isV0) {
+      table.constant("gfind", table.get("gmatch"));
+      table.unsupported("string.", "dump");
+    }
     return table;
   }
 
@@ -84,7 +93,8 @@ final class StringLibrary {
     String pattern = in.text(1);
     int from = indexOf(in.integer(2, 1), text);
     in.run().step(pattern.length());
-    if (returnsPlace && (Values.isTrue(in.get(3)) || SPECIAL.matchesNoneOf(pattern))) {
+    String visible = in.run().isV0 ? pattern : Values.beforeZero(pattern);
+    if (returnsPlace && (Values.isTrue(in.get(3)) || SPECIAL.matchesNoneOf(visible))) {
       for (int i = from; i + pattern.length() <= text.length(); i++) {
         in.run().touch(pattern);
         if (text.startsWith(pattern, i)) {
@@ -107,8 +117,16 @@ final class StringLibrary {
 
   private static Object iterate(Arguments in) {
     in.run().allocate(512);
-    PatternSearch search = new PatternSearch(in.run(), in.text(0), in.text(1), 0);
-    return new Builtin("gmatch", ignored -> search.next() ? search.results() : Values.NONE);
+    String text = in.text(0);
+    String pattern = in.text(1);
+    if (pattern.startsWith("^") && !in.run().isV0) {
+      pattern = in.run().string("%" + pattern); // In gmatch, it is not an anchor.
+    }
+    PatternSearch search = new PatternSearch(in.run(), text, pattern, 0);
+    return new Builtin(
+        "gmatch",
+        ignored -> search.next() ? search.results() : Values.NONE,
+        512L + text.length() + pattern.length());
   }
 
   private static Object replace(Arguments in) {
@@ -154,7 +172,8 @@ final class StringLibrary {
     for (int i = 0; i < template.length(); i++) {
       boolean isEscaped = template.charAt(i) == '%' && i + 1 < template.length();
       char next = template.charAt(isEscaped ? ++i : i);
-      String part = String.valueOf(next);
+      boolean lacksEscaped = next == '%' && !isEscaped && !run.isV0;
+      String part = lacksEscaped ? "\0" : String.valueOf(next);
       if (isEscaped && next >= '0' && next <= '9') {
         part =
             next == '0'

@@ -28,7 +28,7 @@ final class StructLibrary {
   }
 
   static Table create() {
-    Table table = new Table();
+    OrderedTable table = new OrderedTable();
     table.define("pack", in -> new StructLibrary(in).pack());
     table.define("unpack", in -> new StructLibrary(in).unpack());
     table.define("size", in -> new StructLibrary(in).totalSize());

@@ -9,15 +9,50 @@ final class TableLibrary {
 
   private TableLibrary() {}
 
-  static Table create() {
-    Table table = new Table();
+  static Table create(boolean isV0) {
+    OrderedTable table = new OrderedTable();
     table.define("getn", in -> (double) in.table(0).length());
     table.define("maxn", TableLibrary::highestKey);
     table.define("insert", TableLibrary::insert);
     table.define("remove", TableLibrary::remove);
     table.define("concat", TableLibrary::concatenate);
-    table.define("sort", TableLibrary::sort);
+    table.define("sort", isV0 ? TableLibrary::sortStably : QuickSort::sort);
+    if (!isV0) {
+      table.define("foreach", TableLibrary::forEach);
+      table.define("foreachi", TableLibrary::forEachElement);
+      table.define(
+          "setn",
+          in -> {
+            throw in.run().error("'setn' is obsolete");
+          });
+    }
     return table;
+  }
+
+  private static Object forEach(Arguments in) {
+    Table table = in.table(0);
+    Object function = in.function(1);
+    for (Object[] entry = table.next(in.run(), NIL);
+        entry[0] != NIL;
+        entry = table.next(in.run(), entry[0])) {
+      Object result = in.run().callForOne(function, entry);
+      if (result != NIL) {
+        return result;
+      }
+    }
+    return Values.NONE;
+  }
+
+  private static Object forEachElement(Arguments in) {
+    Table table = in.table(0);
+    Object function = in.function(1);
+    for (int i = 1, length = table.length(); i <= length; i++) {
+      Object result = in.run().callForOne(function, (double) i, table.at(i));
+      if (result != NIL) {
+        return result;
+      }
+    }
+    return Values.NONE;
   }
 
   private static Object highestKey(Arguments in) {
@@ -76,11 +111,8 @@ final class TableLibrary {
     return in.run().string(all);
   }
 
-  /**
-   * Sorts with a merge sort. The sort of the JDK is not used, because the script can observe the
-   * order of the comparisons, which must be the same in all versions of Java.
-   */
-  private static Object sort(Arguments in) {
+  /** The merge sort of machine version 0. A script can observe the order of its comparisons. */
+  private static Object sortStably(Arguments in) {
     Table table = in.table(0);
     table.requireWritable();
     Object[] values = new Object[table.length()];
@@ -103,7 +135,8 @@ final class TableLibrary {
     return Values.NONE;
   }
 
-  private static boolean less(Arguments in, Object a, Object b) {
+  /** Compares two elements for {@code table.sort}. */
+  static boolean less(Arguments in, Object a, Object b) {
     return in.get(1) == NIL
         ? Operators.less(in.run(), a, b, false)
         : Values.isTrue(in.run().callForOne(in.get(1), a, b));

@@ -2,7 +2,9 @@ package io.github.skywalker.examples.journey.script;
 
 import static io.github.skywalker.examples.journey.script.Values.Nil.NIL;
 
+import com.google.common.base.CharMatcher;
 import io.github.skywalker.examples.journey.keyspace.Decimals;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the values of Lua. */
@@ -16,7 +18,18 @@ final class Values {
 
   static final Object[] NONE = {};
 
+  /** The characters that C skips before a number. */
+  static final CharMatcher SPACE = CharMatcher.anyOf(" \t\n\13\f\r");
+
+  private static final Pattern NOT_A_NUMBER = Pattern.compile("(?i)[+-]?nan");
+
   private Values() {}
+
+  /** Returns the part of a text that a function of C sees. */
+  static String beforeZero(String text) {
+    int end = text.indexOf(0);
+    return end < 0 ? text : text.substring(0, end);
+  }
 
   static Object[] several(Object... values) {
     return values;
@@ -51,7 +64,11 @@ final class Values {
   static @Nullable Double number(Run run, Object value) {
     if (value instanceof String text) {
       run.step(10L + text.length());
-      double number = Decimals.parse(text.trim());
+      String digits = run.isV0 ? text.trim() : SPACE.trimFrom(beforeZero(text));
+      if (!run.isV0 && NOT_A_NUMBER.matcher(digits).matches()) {
+        return Double.NaN;
+      }
+      double number = Decimals.parse(digits);
       return Double.isNaN(number) ? null : number;
     }
     return value instanceof Double number ? number : null;

@@ -169,6 +169,15 @@ class RedisComparisonTest {
     }
   }
 
+  @Test
+  void generatedScriptsHaveTheSameResults() throws IOException {
+    try (Replica replica = new Replica(directory.resolve("0"), Replica.LARGE_CACHE)) {
+      ScriptGenerator scripts = new ScriptGenerator(SEED);
+      compareGenerated(
+          connect(replica, 2), () -> new String[] {"eval", scripts.next(), "0"}, COMMANDS);
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {2, 3})
   void aServerAnswersGeneratedCommandsLikeRedis(int protocol) throws IOException {

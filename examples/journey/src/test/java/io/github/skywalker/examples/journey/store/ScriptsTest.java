@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.KeyspaceListener;
+import io.github.skywalker.examples.journey.keyspace.MachineVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the limits and the isolation of scripts. */
@@ -59,11 +61,82 @@ class ScriptsTest {
         "local t = {} for i = 1, 60 do t = {t, t} end return cjson.encode(t)",
         "table.insert({}, -2^31, 1)",
         "redis.call('setbit', 'b', 8e6, 1) while true do redis.call('bitcount', 'b') end",
-        "while true do redis.call('incr', 'b') end"
+        "while true do redis.call('incr', 'b') end",
+        "while true do local s = ('x'):rep(1e6):upper() end",
+        "local t = {} for i = 1, 2^16 do t[-i] = 1 end for i = 1, 1e9 do t[-i] = nil t[-i - 2^16] ="
+            + " 1 end"
       })
   void aScriptEndsAtItsLimit(String script) {
     assertFails("has exceeded the limit", script);
     assertEquals("1", eval("return 1"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "local t = {} for i = 1, 100 do t[i] = ('x'):rep(1e6) end",
+        "local t = {} for i = 1, 100 do t[('x'):rep(1e6) .. i] = 1 end",
+        "local t = {} for i = 1, 100 do t = setmetatable({('x'):rep(1e6)}, t) end",
+        "local f for i = 1, 100 do local s, g = ('x'):rep(1e6), f f = function() return s, g end"
+            + " end",
+        "local t = {} for i = 1, 100 do t[i] = ('x'):rep(1e6):gmatch('y') end",
+        "local function f(n, ...) if n > 0 then f(n - 1, ('x'):rep(1e6)) end end f(100)",
+        "for i = 1, 100 do ARGV[i] = ('x'):rep(1e6) end",
+        "('a'):rep(100):gsub('a', function() return ('x'):rep(1e6) end)"
+      })
+  void memoryCountsWhileTheScriptCanReachIt(String script) {
+    assertFails("allocated bytes", script);
+  }
+
+  @Test
+  void freedMemoryCountsAsSteps() {
+    assertEquals("200", eval("local n for i = 1, 200 do n = #('x'):rep(1e6) and i end return n"));
+    assertFails("steps", "for i = 1, 2000 do local s = ('x'):rep(1e6) end");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "loadstring('return 1') | does not support loadstring",
+        "collectgarbage() | does not support collectgarbage",
+        "coroutine.wrap(type) | does not support coroutine.wrap",
+        "cjson.encode_sparse_array(true) | does not support cjson.encode_sparse_array",
+        "string.format('%#g', 1) | does not support the flag #",
+        "local _ENV = {} | does not support the name _ENV",
+        "local function f(n) return n > 0 and f(n - 1) end f(300) | stack overflow",
+        "cjson.decode(('['):rep(300) .. (']'):rep(300)) | nested",
+        "('a'):rep(300):match(('a?'):rep(300)) | too complex"
+      })
+  void aScriptCannotContinueAfterAnErrorThatRedisWouldNotRaise(String code, String error) {
+    assertFails(error, "return pcall(function() " + code + " end)");
+  }
+
+  @Test
+  void infoRefusesTheSectionsThatDifferBetweenReplicas() {
+    assertFails("differs between the servers", "return redis.call('info', 'clients')");
+  }
+
+  @Test
+  void aStoredScriptFollowsTheVersionOfItsGroup() {
+    replica.version = MachineVersion.V0;
+    String sha = replica.call("script", "load", "return '\\x41'");
+    assertEquals("A", replica.call("evalsha", sha, "0"));
+    replica.version = MachineVersion.V1;
+    assertEquals("x41", replica.call("evalsha", sha, "0"));
+  }
+
+  /** A log of that release must give the same state, so even the counts of steps must stay. */
+  @Test
+  @Tag("extended")
+  void scriptsOfVersion0HaveTheResultsOfRelease030() throws IOException {
+    replica.version = MachineVersion.V0;
+    for (String line : CommandGenerator.lines("scripts-0.3.0.txt")) {
+      String[] parts = line.split(" => ", 2);
+      replica.run("del b");
+      assertEquals(parts[1], eval(parts[0]) + " " + replica.run("get b"), parts[0]);
+    }
   }
 
   @Test
@@ -99,12 +172,12 @@ class ScriptsTest {
 
   @Test
   void aScriptReachesOnlyTheKeysOfItsGroup() {
-    for (String name :
-        List.of("os", "io", "require", "loadstring", "debug", "luajava", "collectgarbage")) {
+    for (String name : List.of("os", "io", "require", "debug", "luajava")) {
       assertFails("nonexistent global", "return " + name);
     }
     assertFails("readonly", "rawset(string, 'kept', 1)");
-    assertFails("readonly", "getmetatable(_G).__index.kept = 1");
+    assertFails("readonly", "getmetatable(_G).kept = 1");
+    assertFails("readonly", "getmetatable('').__index.kept = 1");
     assertFails("compiling", "\033Lua");
     assertFails("non local key", "redis.call('set', 'a', 1)");
     assertFails("read-only", "#!lua flags=no-writes\nredis.call('set', 'b', 1)");
@@ -141,10 +214,14 @@ class ScriptsTest {
         """
         local values = {0, -1, 3, 0.5, 2^31, -2^31, 2^63, 1/0, 0/0, '', 'a', '%', '%5.0e%c', '(()', '[^',
           'Lc0', '!i3s', '"\\\\u', '\\221\\255', true, {}, {1, 'a'}, type, cjson.null}
+        local skipped = {}
+        for name in ('insert rep dump new load loadstring getfenv setfenv gcinfo collectgarbage newproxy'):gmatch('%a+') do
+          skipped[name] = true
+        end
         local function any() return values[math.random(#values + 1)] end
-        for _, library in ipairs({getmetatable(_G).__index, string, table, math, bit, struct, cjson, cmsgpack}) do
-          for _, f in pairs(library) do
-            if f ~= table.insert and f ~= string.rep then pcall(f, unpack({any(), any(), any(), any()}, 1, math.random(4))) end
+        for _, library in ipairs({_G, string, table, math, bit, struct, cjson, cmsgpack}) do
+          for name, f in pairs(library) do
+            if type(f) == 'function' and not skipped[name] and not name:find('^[de][en]code_') then pcall(f, unpack({any(), any(), any(), any()}, 1, math.random(4))) end
           end
         end
         return 'done'

@@ -172,7 +172,7 @@ public final class ServerCommands {
     }
     return IntStream.range(0, keys.length)
         .filter(i -> keys[i] > 0)
-        .mapToObj(i -> "db" + i + ":keys=" + keys[i] + ",expires=" + expiring[i] + ",avg_ttl=0")
+        .mapToObj(i -> new Usage.Count(i, keys[i], expiring[i]).describe())
         .toList();
   }
 
