@@ -54,6 +54,11 @@ public final class Blocking {
     }
   }
 
+  /** Returns whether the command is BLMOVE or BRPOPLPUSH. */
+  public boolean isMove() {
+    return spec.name().equals("blmove") || spec.name().equals("brpoplpush");
+  }
+
   /** Returns the keys that the command waits for. */
   public List<byte[]> keys() {
     return spec.awaitedKeys(words);

@@ -1,5 +1,7 @@
 package io.github.skywalker.examples.journey.commands;
 
+import io.github.skywalker.examples.journey.keyspace.Bytes;
+import io.github.skywalker.examples.journey.keyspace.CommandException;
 import java.util.function.LongConsumer;
 
 /** Matches the patterns of KEYS, SCAN and PSUBSCRIBE, without recursion. */
@@ -7,8 +9,18 @@ public final class Glob {
 
   private static final int MISMATCH = -1;
 
-  /** The steps for each byte of pattern and text after which a match is given up as failed. */
+  /** The steps for each byte of pattern and text after which a match is given up. */
   private static final long STEPS_PER_BYTE = 256;
+
+  /** The error for a pattern that {@link #mayGiveUp}. */
+  public static final String TOO_COMPLEX =
+      "ERR the pattern is too complex; use at most " + STEPS_PER_BYTE + " bytes after its first *";
+
+  private enum Result {
+    MATCH,
+    NO_MATCH,
+    GIVEN_UP
+  }
 
   private Glob() {}
 
@@ -21,6 +33,27 @@ public final class Glob {
    * Like {@link #matches(byte[], byte[])}, and passes the number of compared bytes to {@code work}.
    */
   static boolean matches(byte[] pattern, byte[] text, LongConsumer work) {
+    return match(pattern, text, work) == Result.MATCH;
+  }
+
+  /**
+   * Like {@link #matches(byte[], byte[], LongConsumer)}, but throws an error reply if it gives up.
+   */
+  static boolean matchesOrFails(byte[] pattern, byte[] text, LongConsumer work) {
+    Result result = match(pattern, text, work);
+    if (result == Result.GIVEN_UP) {
+      throw new CommandException(TOO_COMPLEX);
+    }
+    return result == Result.MATCH;
+  }
+
+  /** Returns false if a match with this pattern is never given up. */
+  public static boolean mayGiveUp(byte[] pattern) {
+    int star = Bytes.text(pattern).indexOf('*');
+    return star >= 0 && pattern.length - star - 1 > STEPS_PER_BYTE;
+  }
+
+  private static Result match(byte[] pattern, byte[] text, LongConsumer work) {
     int at = 0;
     int afterStar = MISMATCH;
     int starEnd = 0;
@@ -40,7 +73,7 @@ public final class Glob {
         i++;
       } else if (afterStar == MISMATCH || steps > limit) {
         work.accept(steps);
-        return false;
+        return afterStar == MISMATCH ? Result.NO_MATCH : Result.GIVEN_UP;
       } else {
         at = afterStar;
         i = ++starEnd;
@@ -50,7 +83,7 @@ public final class Glob {
       at++;
     }
     work.accept(steps);
-    return at == pattern.length;
+    return at == pattern.length ? Result.MATCH : Result.NO_MATCH;
   }
 
   /** Returns the end of one element of the pattern, negated if it does not match the byte. */

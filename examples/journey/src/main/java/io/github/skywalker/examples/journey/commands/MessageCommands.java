@@ -1,10 +1,17 @@
 package io.github.skywalker.examples.journey.commands;
 
+import io.github.skywalker.examples.journey.keyspace.Bytes;
+import io.github.skywalker.examples.journey.keyspace.Keyspace;
+import io.github.skywalker.examples.journey.keyspace.MachineVersion;
+import io.github.skywalker.examples.journey.keyspace.SubscriberTable;
+import io.github.skywalker.examples.journey.keyspace.SubscriptionKind;
+import io.github.skywalker.examples.journey.keyspace.Topic;
 import java.util.List;
+import java.util.Map;
 
 /**
- * The commands PUBLISH, SPUBLISH, PING, ECHO and TIME, in the form that a group executes, so that
- * scripts can call them.
+ * The commands PUBLISH, SPUBLISH, PUBSUB, PING, ECHO and TIME, in the form that a group executes,
+ * so that scripts can call them.
  */
 final class MessageCommands {
 
@@ -13,6 +20,7 @@ final class MessageCommands {
   static void definePublishing(DataCommands table) {
     table.add("publish", 3, call -> publish(call, false)).flag("pubsub").noKeys();
     table.add("spublish", 3, call -> publish(call, true)).flag("pubsub").channel();
+    table.add("pubsub", -2, PubSubCommand::run).local().noKeys().since(MachineVersion.V1);
   }
 
   static void defineEchoes(DataCommands table) {
@@ -22,10 +30,31 @@ final class MessageCommands {
   }
 
   private static void publish(Call call, boolean sharded) {
-    int receivers =
-        call.keys.listener().published(call.words[1], call.words[2], sharded, call.keys.now());
-    // The number differs between the replicas, so a script must not see it.
-    call.out.localInteger(call.isInScript ? 0 : receivers);
+    Keyspace keys = call.keys;
+    if (keys.machineVersion() == MachineVersion.V0 && !keys.subscribers().hasSessions()) {
+      int local = keys.listener().published(call.words[1], call.words[2], sharded, keys.now());
+      // The number differs between the replicas, so a script must not see it.
+      call.out.localInteger(call.isInScript ? 0 : local);
+      return;
+    }
+    long receivers = receivers(keys, call.words[1], sharded);
+    keys.listener().published(call.words[1], call.words[2], sharded, keys.now());
+    call.out.integer(receivers);
+  }
+
+  private static long receivers(Keyspace keys, byte[] channel, boolean sharded) {
+    SubscriberTable table = keys.subscribers();
+    if (!table.hasSessions()) {
+      return 0;
+    } else if (sharded) {
+      return table.subscribers(Topic.of(SubscriptionKind.SHARD, channel));
+    }
+    long receivers = table.subscribers(Topic.of(SubscriptionKind.CHANNEL, channel));
+    ChannelMatcher matcher = new ChannelMatcher(keys::countWork);
+    for (Map.Entry<Bytes, Long> pattern : table.patterns().entrySet()) {
+      receivers += matcher.matches(pattern.getKey().array(), channel) ? pattern.getValue() : 0;
+    }
+    return receivers;
   }
 
   private static void ping(Call call) {

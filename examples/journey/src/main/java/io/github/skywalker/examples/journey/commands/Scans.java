@@ -6,8 +6,10 @@ import io.github.skywalker.examples.journey.keyspace.CommandException;
 import io.github.skywalker.examples.journey.keyspace.Decimals;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.ListValue;
+import io.github.skywalker.examples.journey.keyspace.MachineVersion;
 import io.github.skywalker.examples.journey.keyspace.MemberTable;
 import io.github.skywalker.examples.journey.keyspace.ValueType;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The commands KEYS, SCAN, HSCAN, SSCAN and ZSCAN. */
@@ -97,11 +99,17 @@ final class Scans {
     }
   }
 
+  private boolean matches(byte[] glob, byte[] name) {
+    LongConsumer work = comparisons -> call.keys.countWork(comparisons / 4);
+    return (call.keys.isReading() || call.keys.machineVersion() != MachineVersion.V0)
+        ? Glob.matchesOrFails(glob, name, work)
+        : Glob.matches(glob, name, work);
+  }
+
   private boolean offer(byte[] name) {
     int patternBytes = pattern == null ? 0 : pattern.length;
     call.keys.countWork(1 + (name.length + patternBytes) / Keyspace.BYTES_PER_STEP);
-    if (pattern != null
-        && !Glob.matches(pattern, name, comparisons -> call.keys.countWork(comparisons / 4))) {
+    if (pattern != null && !matches(pattern, name)) {
       return false;
     }
     foundBytes += name.length + 16L;

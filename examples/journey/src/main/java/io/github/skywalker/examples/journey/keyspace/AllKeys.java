@@ -190,6 +190,7 @@ public final class AllKeys {
       // stored the same keys.
       keys.cache.writeBack();
       keys.databases.swap(first, second);
+      keys.moves().allKeysReady();
       keys.listener().flushed();
     }
   }

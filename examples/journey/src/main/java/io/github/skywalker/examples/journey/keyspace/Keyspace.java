@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.keyspace;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Maps;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,8 @@ public final class Keyspace {
 
   private final Workspace workspace;
   private final StoredScripts scripts;
+  private final SubscriberTable subscribers;
+  private final WaitingMoves moves;
 
   private final Notifications events = new Notifications(this);
   private final UsedCollections used = new UsedCollections();
@@ -63,6 +66,8 @@ public final class Keyspace {
     this.parts =
         new Parts(records, () -> Math.max(this.cacheBytes / 8, this.cacheBytes - cache.bytes()));
     this.removals = new Removals(records);
+    this.subscribers = new SubscriberTable(this);
+    this.moves = new WaitingMoves(this);
     databases.loadSizes(parts);
   }
 
@@ -133,6 +138,14 @@ public final class Keyspace {
     return scripts;
   }
 
+  public SubscriberTable subscribers() {
+    return subscribers;
+  }
+
+  public WaitingMoves moves() {
+    return moves;
+  }
+
   public Settings settings() {
     return databases.settings;
   }
@@ -195,6 +208,7 @@ public final class Keyspace {
   /** Begins a proposal at the time of the group. Returns the number of the proposal. */
   public long beginProposal(long time) {
     begin(false);
+    moves.beginProposal();
     if (time != 0) {
       state.time = time; // It decreases when an operator resets the time of the group.
     }
@@ -213,6 +227,11 @@ public final class Keyspace {
     select(0);
     isReading = reads;
     needsLog = false;
+  }
+
+  /** Returns whether the present command is a read outside the log. */
+  public boolean isReading() {
+    return isReading;
   }
 
   /**
@@ -490,6 +509,7 @@ public final class Keyspace {
     }
     if (entry.type == ValueType.LIST || entry.type == ValueType.ZSET || concernsStream) {
       listener.keyReady(entry.key);
+      moves.keyReady(entry.key);
     }
   }
 
@@ -505,5 +525,9 @@ public final class Keyspace {
     Map<String, String> notes = new HashMap<>(state.notes);
     notes.put(name, value);
     state.notes = Map.copyOf(notes);
+  }
+
+  void removeNote(String name) {
+    state.notes = Map.copyOf(Maps.filterKeys(state.notes, other -> !other.equals(name)));
   }
 }

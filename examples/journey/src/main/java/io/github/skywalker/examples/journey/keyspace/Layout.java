@@ -35,8 +35,17 @@ public final class Layout {
   /** The state of the {@link Databases}. */
   static final byte DATABASES = 'o';
 
+  /** The reply of one of the {@link WaitingMoves}. Its ticket follows. */
+  static final byte MOVE_REPLY = 'r';
+
   /** The text of a script. Its SHA-1 follows. */
   static final byte SCRIPT = 's';
+
+  /** One of the {@link WaitingMoves}. Its ticket follows. */
+  static final byte MOVE = 't';
+
+  /** A number in the {@link SubscriberTable}. The server and the topic follow. */
+  static final byte SUBSCRIBERS = 'u';
 
   /** A version in {@link Removals}. The number of the bucket follows. */
   static final byte REMOVAL = 'w';

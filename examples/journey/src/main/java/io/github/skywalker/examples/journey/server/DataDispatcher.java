@@ -146,9 +146,11 @@ final class DataDispatcher {
 
   private CompletableFuture<Reply> block(int group, Blocking blocking, Request.Call call) {
     BlockedCommand command =
-        new BlockedCommand(access, services.blocked, blocking, call, client.usesResp3());
+        new BlockedCommand(
+            access, services.blocked, services.registry, blocking, call, client.usesResp3());
     pipeline.written().set(group);
     pipeline.blocksUntil(command::expire);
+    pipeline.attemptsWith(command);
     return command.start();
   }
 }

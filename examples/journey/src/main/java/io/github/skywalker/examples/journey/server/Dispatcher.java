@@ -105,6 +105,9 @@ final class Dispatcher {
     if (entry == null) {
       return refuse(ErrorMessages.unknownCommand(call));
     }
+    if (entry.data() == null && entry.name().equals("pubsub") && countsClusterWide()) {
+      entry = CommandTable.PUBSUB_OF_CLUSTER;
+    }
     int refusals = pipeline.refusals();
     if (!startKnown(entry, call)) {
       return false;
@@ -122,6 +125,12 @@ final class Dispatcher {
       pipeline.holdLater();
     }
     return true;
+  }
+
+  /** A cluster client asks each server for its own subscribers, and adds the numbers. */
+  private boolean countsClusterWide() {
+    return services.registry.isEnabled()
+        && (transaction.isOpen() || !(services.groups.wantsRedirect() || client.isMonitor()));
   }
 
   private boolean startKnown(CommandTable.Entry entry, Request.Call call) {
@@ -208,9 +217,19 @@ final class Dispatcher {
                       call.from(2).stream().map(Request::text).toList()));
       case "subscribe", "psubscribe", "ssubscribe" ->
           pipeline.runAlone(() -> subscribe(name, call.from(1)));
+      case "unsubscribe", "punsubscribe", "sunsubscribe" ->
+          pipeline.runAlone(() -> confirm(subscriber.unsubscribe(name, call.from(1))));
+      case "quit", "reset" ->
+          subscriber.isSubscribed()
+              ? pipeline.runAlone(() -> afterRegistration(answerOwn(name, call)))
+              : pipeline.isEmpty() && answerNow(name, call);
       case "client" ->
           (access.slots() != null && call.keyword(1).equals("tracking"))
-              ? pipeline.runAlone(() -> track(call))
+              ? pipeline.runAlone(() -> afterBarrier(name, call))
+              : pipeline.isEmpty() && answerNow(name, call);
+      case "config" ->
+          call.keyword(1).equals("get")
+              ? pipeline.runAlone(() -> afterBarrier(name, call))
               : pipeline.isEmpty() && answerNow(name, call);
       case "ping", "echo", "multi", "discard", "unwatch", "asking" -> answerNow(name, call);
       // The other commands can have long replies, or depend on the effects of earlier commands.
@@ -263,11 +282,7 @@ final class Dispatcher {
       case "time" -> ServerCommands.time();
       case "role" -> ServerCommands.ROLE;
       case "pubsub" -> services.subscriptions.describe(call);
-      case "unsubscribe", "punsubscribe", "sunsubscribe" -> {
-        subscriber.unsubscribe(name, call.from(1));
-        client.setSubscriptions(subscriber.describe());
-        yield Reply.NONE;
-      }
+
       case "wait" -> {
         ReplicaWait wait = new ReplicaWait(access, pipeline.written());
         CompletableFuture<Reply> reply = wait.start(call);
@@ -285,9 +300,12 @@ final class Dispatcher {
     };
   }
 
-  /** Changes the tracking after the events of earlier writes, which follow the former options. */
-  private CompletableFuture<Reply> track(Request.Call call) {
-    return access.barrier(0).thenApply(passed -> hasEnded ? Reply.NONE : answerOwn("client", call));
+  /**
+   * Answers after the earlier writes of all clients have arrived, or without them if there is no
+   * majority. So CONFIG GET shows new settings, and earlier events follow the former tracking.
+   */
+  private CompletableFuture<Reply> afterBarrier(String name, Request.Call call) {
+    return access.barrier(0).thenApply(passed -> hasEnded ? Reply.NONE : answerOwn(name, call));
   }
 
   /** Registers the monitor when its reply is written, so that no line comes before that reply. */
@@ -312,6 +330,10 @@ final class Dispatcher {
     if (isSharded && !services.router.areTogether(names)) {
       return CompletableFuture.completedFuture(Reply.error(services.router.crossSlot()));
     }
+    String refusal = services.subscriptions.refusal(name, names);
+    if (refusal != null) {
+      return CompletableFuture.completedFuture(Reply.error(refusal));
+    }
     int own = isSharded ? services.groups.store().groupOf(names.get(0)) : 0;
     CompletableFuture<Optional<String>> passed =
         CompletableFuture.completedFuture(Optional.empty());
@@ -320,16 +342,30 @@ final class Dispatcher {
     }
     // Subscribe even if a barrier has failed: a client that resubscribes after a failure does not
     // retry if it gets an error.
-    return passed.thenApply(
+    return passed.thenCompose(
         error -> {
           if (error.isEmpty()) {
             services.hasReplayed = true;
           }
-          if (!hasEnded) {
-            subscriber.subscribe(name, names);
-            client.setSubscriptions(subscriber.describe());
-          }
-          return Reply.NONE;
+          return hasEnded
+              ? CompletableFuture.completedFuture(Reply.NONE)
+              : confirm(subscriber.subscribe(name, names));
         });
+  }
+
+  /** Confirms a change of the subscriptions once the groups count it. */
+  private CompletableFuture<Reply> confirm(Runnable confirmations) {
+    client.setSubscriptions(subscriber.describe());
+    return afterRegistration(Reply.NONE)
+        .thenApplyAsync(
+            none -> {
+              confirmations.run();
+              return none;
+            },
+            access.loop());
+  }
+
+  private CompletableFuture<Reply> afterRegistration(Reply reply) {
+    return services.registry.settled().thenApply(settled -> reply);
   }
 }

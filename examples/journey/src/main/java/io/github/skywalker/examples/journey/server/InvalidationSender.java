@@ -3,6 +3,8 @@ package io.github.skywalker.examples.journey.server;
 import io.github.skywalker.examples.journey.server.pubsub.Subscriber;
 import io.github.skywalker.examples.journey.server.session.ClientState;
 import io.github.skywalker.examples.journey.server.tracking.Invalidations;
+import io.github.skywalker.examples.journey.server.wire.Reply;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the messages of the tracking to one connection. They follow the replies to its running
@@ -15,8 +17,11 @@ final class InvalidationSender {
   private final Subscriber.Output output;
   private final Invalidations inbox;
 
-  /** The size of the messages in the pipeline. Further ones stay in the inbox, which is bounded. */
-  private int queuedBytes;
+  /** The messages that wait for replies. Further ones stay in the inbox, which is bounded. */
+  private Invalidations.@Nullable Batch queued;
+
+  /** Whether the pipeline has an entry that writes the queued messages. */
+  private boolean hasEntry;
 
   InvalidationSender(ClientState client, Pipeline pipeline, Subscriber.Output output) {
     this.client = client;
@@ -26,26 +31,32 @@ final class InvalidationSender {
   }
 
   boolean isDue() {
-    return !inbox.isEmpty() && queuedBytes == 0;
+    return !inbox.isEmpty() && queued == null;
   }
 
   long heldBytes() {
-    return queuedBytes + client.tracker().heldBytes();
+    return (queued == null ? 0 : queued.bytes()) + client.tracker().heldBytes();
   }
 
   /** Passes the waiting messages on. Call it only if {@link #isDue}. */
   void send() {
-    Invalidations.Batch batch = inbox.take(client.usesResp3(), client.isSubscribed());
-    if (pipeline.isBlocked()) {
-      output.push(batch.messages());
-      return;
+    queued = inbox.take(client.usesResp3(), client.isSubscribed());
+    // A blocked client can wait for ever, so it gets the messages between its attempts.
+    pipeline.whileBlocked(() -> output.push(takeQueued()));
+    if (queued != null && !hasEntry) {
+      hasEntry = true;
+      pipeline.answer(
+          to -> {
+            hasEntry = false;
+            takeQueued().write(to);
+          },
+          0);
     }
-    queuedBytes = batch.bytes();
-    pipeline.answer(
-        to -> {
-          queuedBytes = 0;
-          batch.messages().write(to);
-        },
-        0);
+  }
+
+  private Reply takeQueued() {
+    Reply messages = queued == null ? Reply.NONE : queued.messages();
+    queued = null;
+    return messages;
   }
 }

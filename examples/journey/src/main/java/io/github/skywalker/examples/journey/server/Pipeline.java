@@ -4,6 +4,7 @@ import com.google.common.base.Throwables;
 import com.google.common.collect.Iterables;
 import io.github.skywalker.examples.journey.commands.CommandSpec;
 import io.github.skywalker.examples.journey.server.groups.BarrierBatcher;
+import io.github.skywalker.examples.journey.server.groups.BlockedCommand;
 import io.github.skywalker.examples.journey.server.groups.GroupAccess;
 import io.github.skywalker.examples.journey.server.groups.LocalRead;
 import io.github.skywalker.examples.journey.server.groups.Outcome;
@@ -193,6 +194,7 @@ final class Pipeline {
   private int refusals;
   private boolean isAlone;
   private @Nullable Runnable unblock;
+  private @Nullable BlockedCommand attempts;
 
   /**
    * Creates an empty pipeline.
@@ -351,6 +353,7 @@ final class Pipeline {
             .thenAcceptAsync(
                 reply -> {
                   unblock = null;
+                  attempts = null;
                   command.complete(reply, 0);
                 },
                 access.loop());
@@ -360,6 +363,23 @@ final class Pipeline {
   /** Marks the command that runs alone as blocked. Running {@code end} ends its wait. */
   void blocksUntil(Runnable end) {
     unblock = end;
+  }
+
+  /** Notes that the blocked command makes attempts, each of which can produce its reply. */
+  void attemptsWith(BlockedCommand command) {
+    attempts = command;
+  }
+
+  /**
+   * Runs an action if a command is blocked, as soon as its reply can only show a later state. The
+   * action does not run if the command ends first, or if another call replaces it.
+   */
+  void whileBlocked(Runnable action) {
+    if (attempts != null) {
+      attempts.betweenAttempts(action);
+    } else if (isBlocked()) {
+      action.run();
+    }
   }
 
   boolean isBlocked() {

@@ -6,6 +6,7 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.examples.journey.keyspace.CommandClient;
 import io.github.skywalker.examples.journey.keyspace.KeyspaceListener;
 import io.github.skywalker.examples.journey.keyspace.Setting;
+import io.github.skywalker.examples.journey.keyspace.Topic;
 import io.github.skywalker.examples.journey.server.cluster.ClusterCommands;
 import io.github.skywalker.examples.journey.server.cluster.KeyRouter;
 import io.github.skywalker.examples.journey.server.cluster.Topology;
@@ -15,6 +16,7 @@ import io.github.skywalker.examples.journey.server.groups.DiskReaders;
 import io.github.skywalker.examples.journey.server.groups.Groups;
 import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
 import io.github.skywalker.examples.journey.server.pubsub.Subscriptions;
+import io.github.skywalker.examples.journey.server.registry.ClientRegistry;
 import io.github.skywalker.examples.journey.server.session.ClientOptions;
 import io.github.skywalker.examples.journey.server.session.Clients;
 import io.github.skywalker.examples.journey.server.session.ConfigCommands;
@@ -53,7 +55,8 @@ final class Services implements KeyspaceListener, AutoCloseable {
   final LargeWrites largeWrites;
   final KeyRouter router;
   final BlockedClients blocked = new BlockedClients();
-  final Subscriptions subscriptions = new Subscriptions();
+  final Subscriptions subscriptions = new Subscriptions(this::subscribersChanged);
+  final ClientRegistry registry;
   final Statistics statistics = new Statistics();
   final Monitors monitors = new Monitors();
   final SlowLog slowLog;
@@ -81,9 +84,10 @@ final class Services implements KeyspaceListener, AutoCloseable {
 
   private Services(Groups groups, ClientOptions options, int port) {
     this.groups = groups;
-    clients = new Clients(options);
+    clients = new Clients(options, groups.node().self().nodeId());
     largeWrites = new LargeWrites(options.maxMemory());
     topology = new Topology(groups, options.announcedPort() == 0 ? port : options.announcedPort());
+    registry = new ClientRegistry(groups, topology.placement(), subscriptions);
     router = new KeyRouter(groups, topology, options.redirect());
     clusterCommands = new ClusterCommands(groups, topology);
     connectionCommands = new ConnectionCommands(groups, clients);
@@ -135,7 +139,12 @@ final class Services implements KeyspaceListener, AutoCloseable {
     return services.beginObserving();
   }
 
+  private void subscribersChanged(Topic topic) {
+    registry.changed(topic);
+  }
+
   private Services beginObserving() {
+    registry.start();
     var unused =
         monitor.scheduleWithFixedDelay(
             this::observe, MONITOR_MILLIS, MONITOR_MILLIS, TimeUnit.MILLISECONDS);
@@ -215,6 +224,7 @@ final class Services implements KeyspaceListener, AutoCloseable {
   @Override
   public void close() {
     monitor.shutdownNow();
+    registry.close();
     groups.store().close();
     GroupDirectory managed = groups.managed();
     if (managed != null) {

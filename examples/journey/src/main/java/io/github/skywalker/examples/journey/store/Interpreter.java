@@ -6,6 +6,7 @@ import com.google.common.primitives.Longs;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.examples.journey.commands.CommandRunner;
 import io.github.skywalker.examples.journey.commands.CommandSpec;
+import io.github.skywalker.examples.journey.commands.MoveRunner;
 import io.github.skywalker.examples.journey.commands.Replies;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.CommandException;
@@ -40,6 +41,7 @@ final class Interpreter implements Command.Handler<Object> {
   private final Keyspace keys;
   private final Records records;
   private final CommandRunner runner;
+  private final MoveRunner moves;
   private final Eviction eviction;
   private ReplyBudget budget = new ReplyBudget();
 
@@ -47,6 +49,7 @@ final class Interpreter implements Command.Handler<Object> {
     this.keys = keys;
     this.records = records;
     this.runner = new CommandRunner(keys);
+    this.moves = new MoveRunner(runner);
     this.eviction = new Eviction(keys);
   }
 
@@ -62,6 +65,7 @@ final class Interpreter implements Command.Handler<Object> {
   }
 
   void beginInstance() {
+    moves.beginInstance();
     budget = new ReplyBudget();
   }
 
@@ -74,6 +78,8 @@ final class Interpreter implements Command.Handler<Object> {
       return RoutedProposal.execute(execution, keys, this);
     } else if (format == SlotSteps.FORMAT) {
       return SlotSteps.execute(execution, keys);
+    } else if (format == SessionUpdate.FORMAT) {
+      return updateSession(execution, time);
     }
     if (format != Proposal.FORMAT_2 && format != Proposal.FORMAT_3) {
       if (!isFormat1()) {
@@ -102,6 +108,15 @@ final class Interpreter implements Command.Handler<Object> {
     runner.setShortage(isLimited ? makeRoom(execution) : null); // Before the watched keys.
     Replies refused = check(steps);
     return refused == null ? run(steps, execution, isLimited) : refused;
+  }
+
+  private byte[] updateSession(Execution execution, long time) {
+    if (isFormat1()) {
+      new Migration(keys).convert();
+    }
+    keys.useFormat3();
+    runner.begin(keys.beginProposal(time));
+    return SessionUpdate.execute(execution.copyValue(), keys, moves);
   }
 
   /** Evicts keys if necessary. Returns the error for commands that add data; null if they may. */
@@ -169,8 +184,12 @@ final class Interpreter implements Command.Handler<Object> {
         } else {
           run(step, share, out);
         }
+        if (isLimited && !isInTransaction) {
+          moves.serve();
+        }
       }
     }
+    moves.serve();
     out.trim();
     return out;
   }

@@ -33,13 +33,18 @@ class ConversationsTest {
         FakeServer.start(directory, FakeServer.options(password, redirect, 10, 1 << 20))) {
       RawClient first = server.connect();
       first.call("PING"); // This client gets the id 1.
-      repeat(name, first, server.connect(), () -> server.info("blocked_clients"), "cluster");
+      repeat(name, first, "1", server.connect(), () -> server.info("blocked_clients"), "cluster");
     }
   }
 
-  /** Repeats a conversation. The first client must have the id 1, and the server reports a mode. */
+  /** Repeats a conversation. The first client has an id, and the server reports a mode. */
   static void repeat(
-      String name, RawClient first, RawClient second, Callable<Long> blockedClients, String mode)
+      String name,
+      RawClient first,
+      String id,
+      RawClient second,
+      Callable<Long> blockedClients,
+      String mode)
       throws Exception {
     Path file =
         Path.of(ConversationsTest.class.getResource("/conversations/" + name + ".txt").toURI());
@@ -52,9 +57,9 @@ class ConversationsTest {
       String reply =
           parts[1]
               .replace("\\r\\n", "\r\n")
-              .replace("{id}", "1")
+              .replace("{id}", id)
               .replace("$10\r\nstandalone", "$" + mode.length() + "\r\n" + mode);
-      client.send(parts[0].replace(SECOND, "") + "\r\n");
+      client.send(parts[0].replace(SECOND, "").replace("{id}", id) + "\r\n");
       assertAll(line, () -> client.expect(reply));
       if (reply.isEmpty()) {
         Conditions.await("a blocked client", () -> blockedClients.call() == 1);

@@ -89,7 +89,7 @@ public final class FakeNode implements Node {
 
   @Override
   public Formats formats() {
-    return new Formats(isFinalized ? 3 : 1, 3, isFinalized);
+    return new Formats(isFinalized ? 4 : 1, 4, isFinalized);
   }
 
   @Override
@@ -141,6 +141,10 @@ public final class FakeNode implements Node {
 
   Database databaseOf(int group) {
     return (Database) machines.get(group);
+  }
+
+  void stepDown() {
+    leads = false;
   }
 
   synchronized void hold() {

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 class GrowthTest {
 
+  private static final int RINGS = 5;
   private static final int KEYS = 3000;
 
   private JoinedServers servers;
@@ -108,6 +109,7 @@ class GrowthTest {
         List.of(
             countsInOrder(connect(server), "key"),
             receivesInOrder(connect(server), connect(0)),
+            movesInRings(connect(server), connect(0), connect(0)),
             listsAllKeys(connect(server)),
             runsScript(connect(server), sha))) {
       checks.add(
@@ -175,15 +177,35 @@ class GrowthTest {
     subscriber.call("SUBSCRIBE news");
     return number -> {
       assertEquals(
-          ":0", publisher.call((number % 2 == 0 ? "SPUBLISH a " : "PUBLISH news ") + number));
+          ":1", publisher.call((number % 2 == 0 ? "SPUBLISH a " : "PUBLISH news ") + number));
       String message = subscriber.read();
       assertTrue(message.endsWith(" " + number), message);
+      // A new group counts the subscribers as soon as it has a slot.
+      assertEquals(
+          ":1",
+          publisher.call("EVAL \"return redis.call('pubsub','numsub','news')[2]\" 1 " + number));
+    };
+  }
+
+  /** The element of each ring passes two moves, also while its slot moves. */
+  private Round movesInRings(RawClient first, RawClient second, RawClient producer)
+      throws IOException {
+    for (int ring = 0; ring < RINGS; ring++) {
+      producer.call("RPUSH {" + ring + "}a x");
+    }
+    return number -> {
+      String ring = "{" + number % RINGS + "}";
+      first.send("BLMOVE " + ring + "b " + ring + "c LEFT RIGHT 0\r\n");
+      second.send("BLMOVE " + ring + "c " + ring + "a LEFT RIGHT 0\r\n");
+      assertEquals("$1 x", producer.call("LMOVE " + ring + "a " + ring + "b LEFT RIGHT"));
+      assertEquals("$1 x", first.read());
+      assertEquals("$1 x", second.read());
     };
   }
 
   private Round listsAllKeys(RawClient client) {
     return number -> {
-      assertEquals(":" + KEYS, client.call("DBSIZE"));
+      assertEquals(":" + (KEYS + RINGS), client.call("DBSIZE"));
       assertEquals("*" + KEYS, client.call("KEYS key*").split(" ", 2)[0]);
       List<String> found = new ArrayList<>();
       String cursor = "0";
@@ -212,7 +234,7 @@ class GrowthTest {
       servers.start(server);
     }
     RawClient client = connect(2);
-    Conditions.await("all groups", () -> client.call("DBSIZE").equals(":" + KEYS));
+    Conditions.await("all groups", () -> client.call("DBSIZE").equals(":" + (KEYS + RINGS)));
     servers.reshard(1);
     Conditions.await("one Redis", () -> client.call("RENAME key1 a").equals("+OK"));
     assertEquals("*2 $6 value1 $6 value2", client.call("MGET a key2"));

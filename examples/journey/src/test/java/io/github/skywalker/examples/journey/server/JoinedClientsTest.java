@@ -92,7 +92,12 @@ class JoinedClientsTest {
     start(1);
     RawClient first = connect(1);
     ConversationsTest.repeat(
-        "tracking", first, connect(1), () -> first.info("blocked_clients"), "standalone");
+        "tracking",
+        first,
+        first.call("CLIENT ID").substring(1),
+        connect(1),
+        () -> first.info("blocked_clients"),
+        "standalone");
     for (int server = 1; server >= 0; server--) {
       countsTheCommandsOfItsOwnClients(server);
       logsSlowCommands(server);

@@ -110,6 +110,16 @@ class ThreeServersTest {
     assertEquals(1, there.info("keyspace_misses"));
     assertEquals(0, here.info("keyspace_misses"));
 
+    String stranger = here.call("CLIENT ID").substring(1);
+    assertEquals(
+        "-ERR The client ID you want redirect to does not exist",
+        there.call("CLIENT TRACKING on REDIRECT " + stranger));
+    RawClient atMaster = connect(master);
+    for (int i = 100; i < 200; i++) {
+      assertEquals("+OK", atMaster.call("CONFIG SET slowlog-max-len " + i));
+      assertEquals("*2 $15 slowlog-max-len $3 " + i, there.call("CONFIG GET slowlog-max-len"));
+    }
+
     assertEquals("+OK", there.call("WATCH k"));
     assertEquals(":300", here.call("INCR k"));
     there.send("MULTI\r\nINCR k\r\nEXEC\r\n");
@@ -123,13 +133,14 @@ class ThreeServersTest {
     here.call("PUBLISH c early");
     there.call("SUBSCRIBE c");
     there.call("SSUBSCRIBE c");
-    here.call("PUBLISH c 1");
-    here.call("SPUBLISH c 2");
+    assertEquals(":1", here.call("PUBLISH c 1"));
+    assertEquals(":1", here.call("SPUBLISH c 2"));
     assertEquals("*3 $7 message $1 c $1 1", there.read());
     assertEquals("*3 $8 smessage $1 c $1 2", there.read());
 
     third.close();
     assertEquals(":301", here.call("INCR k"));
+    Conditions.await("no subscriber", () -> here.call("PUBLISH c 3").equals(":0"));
     assertEquals(":1", here.call("WAIT 1 0"));
     assertEquals(":1", here.call("WAIT 2 100"));
   }

@@ -93,6 +93,38 @@ class TrackingTest {
   }
 
   @Test
+  void aMessageNeverOvertakesTheReplyOfABlockedCommand() throws Exception {
+    RawClient reader = track(server.connect(), "");
+    assertEquals("_", reader.call("GET a"));
+    writer.call("RPUSH jobs 1");
+    server.node().hold();
+    int started = server.node().started();
+    reader.send("BLPOP jobs 0\r\n");
+    server.node().awaitStarted(started + 1);
+    server.node().resume();
+    writer.call("SET a 1");
+    Conditions.await("the message", () -> server.info("tracking_total_keys") == 0);
+    server.node().release();
+
+    reader.expect("*2\r\n$4\r\njobs\r\n$1\r\n1\r\n" + invalidation("a"));
+  }
+
+  @Test
+  void aMessageWaitsOnlyForTheAttemptOfABlockedCommand() throws Exception {
+    RawClient reader = track(server.connect(), "");
+    assertEquals("_", reader.call("GET a"));
+    server.node().hold();
+    int started = server.node().started();
+    reader.send("BLPOP jobs 0\r\n");
+    server.node().awaitStarted(started + 1);
+    server.node().resume();
+    writer.call("SET a 1");
+    server.node().release();
+
+    reader.expect(invalidation("a"));
+  }
+
+  @Test
   void expiryInvalidatesAKey() throws IOException {
     RawClient reader = track(server.connect(), "NOLOOP");
     reader.send("MULTI\r\nSET a 1 PX 1\r\nGET a\r\nEXEC\r\n");

@@ -184,7 +184,8 @@ class ScriptsTest {
   }
 
   @Test
-  void aScriptPublishesWithoutSeeingTheLocalReceivers() {
+  void aScriptOfTheFirstVersionPublishesWithoutSeeingTheLocalReceivers() {
+    replica.version = MachineVersion.V0;
     List<String> messages = new ArrayList<>();
     replica.database.listen(
         new KeyspaceListener() {

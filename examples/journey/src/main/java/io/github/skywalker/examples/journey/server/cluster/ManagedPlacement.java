@@ -89,12 +89,17 @@ record ManagedPlacement(GroupDirectory cluster) implements SlotPlacement {
   }
 
   @Override
-  public Map<String, String> notes() {
-    return cluster.facts(0).notes();
+  public Map<String, String> notes(int group) {
+    return cluster.facts(group).notes();
   }
 
   @Override
-  public OptionalInt firstGroupId() {
-    return known(cluster.map().id(0));
+  public OptionalInt id(int group) {
+    return known(cluster.map().id(group));
+  }
+
+  @Override
+  public int groupCount() {
+    return cluster.map().groups();
   }
 }

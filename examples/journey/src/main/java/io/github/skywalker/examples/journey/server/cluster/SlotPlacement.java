@@ -9,7 +9,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /** The slots of the groups, and the servers that hold them. Groups count from 0. Thread: any. */
-interface SlotPlacement {
+public interface SlotPlacement {
+  /** Returns the number of groups, with those that a resharding creates or ends. */
+  int groupCount();
 
   /** Returns all slots with their groups, in ascending order. */
   List<SlotPlan.Range> ranges();
@@ -37,9 +39,9 @@ interface SlotPlacement {
   /** Returns a number that rises with important changes. */
   long epoch();
 
-  /** Returns the texts in the log of group 0. */
-  Map<String, String> notes();
+  /** Returns the texts in the log of a group, as far as this server knows them. */
+  Map<String, String> notes(int group);
 
-  /** Returns the id of group 0 in the library; empty while it is unknown. */
-  OptionalInt firstGroupId();
+  /** Returns the id of a group in the library; empty while it is unknown. */
+  OptionalInt id(int group);
 }

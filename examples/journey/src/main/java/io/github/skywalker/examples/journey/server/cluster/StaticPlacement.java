@@ -79,12 +79,17 @@ record StaticPlacement(Groups groups) implements SlotPlacement {
   }
 
   @Override
-  public Map<String, String> notes() {
-    return groups.database(0).notes();
+  public Map<String, String> notes(int group) {
+    return groups.database(group).notes();
   }
 
   @Override
-  public OptionalInt firstGroupId() {
-    return OptionalInt.of(0);
+  public OptionalInt id(int group) {
+    return OptionalInt.of(group);
+  }
+
+  @Override
+  public int groupCount() {
+    return groups.count();
   }
 }

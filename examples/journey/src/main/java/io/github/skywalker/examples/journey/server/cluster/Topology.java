@@ -51,7 +51,7 @@ public final class Topology {
    * periodically.
    */
   public void announce() {
-    OptionalInt first = placement.firstGroupId();
+    OptionalInt first = placement.id(0);
     if (first.isPresent()
         && groups.hasSlots()
         && (!hasAnnounced(node.self()) || announcedPort(node.self()) != ownPort)
@@ -65,7 +65,7 @@ public final class Topology {
 
   /** In a static cluster, a server with the default port announces nothing, as in version 0.2.0. */
   private boolean hasAnnounced(Member server) {
-    return groups.managed() == null || placement.notes().containsKey(PORT_NOTE + server.nodeId());
+    return groups.managed() == null || placement.notes(0).containsKey(PORT_NOTE + server.nodeId());
   }
 
   private boolean hasKnownPort(Member server) {
@@ -78,11 +78,11 @@ public final class Topology {
   }
 
   private int announcedPort(Member server) {
-    String port = placement.notes().get(PORT_NOTE + server.nodeId());
+    String port = placement.notes(0).get(PORT_NOTE + server.nodeId());
     return port == null ? server.port() + Addresses.CLIENT_PORT_OFFSET : Integer.parseInt(port);
   }
 
-  SlotPlacement placement() {
+  public SlotPlacement placement() {
     return placement;
   }
 

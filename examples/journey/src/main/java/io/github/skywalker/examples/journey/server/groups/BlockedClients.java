@@ -23,12 +23,20 @@ public final class BlockedClients {
   private int waiting;
 
   synchronized void add(BlockedCommand command) {
-    for (Bytes key : command.keys()) {
-      byKey
-          .computeIfAbsent(key, each -> new LinkedHashMap<>(2))
-          .computeIfAbsent(command.queue(), each -> new LinkedHashSet<>(2))
-          .add(command);
-    }
+    command.keys().forEach(key -> add(command, key));
+  }
+
+  synchronized void add(BlockedCommand command, Bytes key) {
+    byKey
+        .computeIfAbsent(key, each -> new LinkedHashMap<>(2))
+        .computeIfAbsent(command.queue(), each -> new LinkedHashSet<>(2))
+        .add(command);
+  }
+
+  /** Returns whether a command is the first in its queue for one of its keys. */
+  synchronized boolean isFirst(BlockedCommand command, Bytes key) {
+    Map<Object, Set<BlockedCommand>> queues = Objects.requireNonNull(byKey.get(key));
+    return Objects.requireNonNull(queues.get(command.queue())).iterator().next().equals(command);
   }
 
   /** Counts a command whose first attempt has found nothing. */
@@ -38,19 +46,21 @@ public final class BlockedClients {
 
   synchronized void remove(BlockedCommand command, boolean hasWaited) {
     waiting -= hasWaited ? 1 : 0;
-    for (Bytes key : command.keys()) {
-      Map<Object, Set<BlockedCommand>> queues = Objects.requireNonNull(byKey.get(key));
-      Set<BlockedCommand> queue = Objects.requireNonNull(queues.get(command.queue()));
-      boolean wasFirst = queue.iterator().next().equals(command);
-      queue.remove(command);
-      if (queue.isEmpty()) {
-        queues.remove(command.queue());
-      } else if (wasFirst) {
-        queue.iterator().next().wake(key);
-      }
-      if (queues.isEmpty()) {
-        byKey.remove(key);
-      }
+    command.keys().forEach(key -> remove(command, key));
+  }
+
+  synchronized void remove(BlockedCommand command, Bytes key) {
+    Map<Object, Set<BlockedCommand>> queues = Objects.requireNonNull(byKey.get(key));
+    Set<BlockedCommand> queue = Objects.requireNonNull(queues.get(command.queue()));
+    boolean wasFirst = queue.iterator().next().equals(command);
+    queue.remove(command);
+    if (queue.isEmpty()) {
+      queues.remove(command.queue());
+    } else if (wasFirst) {
+      queue.iterator().next().wake(key);
+    }
+    if (queues.isEmpty()) {
+      byKey.remove(key);
     }
   }
 

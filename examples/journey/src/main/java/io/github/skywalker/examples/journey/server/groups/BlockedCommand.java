@@ -2,9 +2,11 @@ package io.github.skywalker.examples.journey.server.groups;
 
 import io.github.skywalker.examples.journey.commands.Blocking;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
+import io.github.skywalker.examples.journey.server.wire.EncodedReply;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.ReplyWriter;
 import io.github.skywalker.examples.journey.server.wire.Request;
+import io.github.skywalker.examples.journey.store.SessionUpdate;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -19,16 +21,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * A running blocking command, such as BLPOP. The database never waits: it takes an element, or
  * reports that there is none. When a key has changed, this class proposes another attempt, by the
- * rules of {@link Blocking}. Thread: the event loop of the connection, except {@link #wake}.
+ * rules of {@link Blocking}.
+ *
+ * <p>A move that is first in its queue is registered in its group instead. It then leaves the
+ * queue, waits for the signal of the group, and fetches its reply. Thread: the event loop of the
+ * connection, except {@link #wake}.
  */
 public final class BlockedCommand {
   /** Each awaited key takes about 400 bytes of the heap. */
   private static final int MAX_KEYS = 1 << 16;
 
+  private static final String MOVE_UNKNOWN =
+      "UNKNOWN this server has lost contact with the group; the element may have been moved";
+
   private record Competition(int database, String name) {}
 
   private final GroupAccess access;
   private final BlockedClients blocked;
+  private final MoveRegistry registry;
   private final Blocking rules;
   private final Request.Call call;
   private final boolean resp3;
@@ -46,17 +56,26 @@ public final class BlockedCommand {
   private Blocking.@Nullable Unserved first;
 
   private @Nullable ScheduledFuture<?> timer;
+  private MoveRegistry.@Nullable Registration registration;
+  private @Nullable Runnable afterAttempt;
+
+  /** Whether the group has just refused to register the move. */
+  private boolean wasRefused;
+
+  private boolean isCounted;
   private boolean isProposed;
   private boolean isExpired;
 
   public BlockedCommand(
       GroupAccess access,
       BlockedClients blocked,
+      MoveRegistry registry,
       Blocking rules,
       Request.Call call,
       boolean resp3) {
     this.access = access;
     this.blocked = blocked;
+    this.registry = registry;
     this.rules = rules;
     this.call = call;
     this.resp3 = resp3;
@@ -79,7 +98,7 @@ public final class BlockedCommand {
     attempt(call);
     return reply.whenComplete(
         (sent, failure) -> {
-          blocked.remove(this, first != null);
+          blocked.remove(this, isCounted);
           if (timer != null) {
             timer.cancel(false);
           }
@@ -119,19 +138,105 @@ public final class BlockedCommand {
     proceed();
   }
 
+  /**
+   * Runs an action as soon as the reply can only come from a later attempt. Replaces an action that
+   * still waits. If the present attempt ends the command, the action does not run.
+   */
+  public void betweenAttempts(Runnable action) {
+    if (isProposed || reply.isDone()) {
+      afterAttempt = action;
+    } else {
+      action.run();
+    }
+  }
+
   private void proceed() {
     if (isProposed || reply.isDone()) {
       return;
     }
+    if (afterAttempt != null) {
+      afterAttempt.run();
+      afterAttempt = null;
+    }
     if (isExpired) {
-      reply.complete(ReplyWriter::noArray);
+      if (registration == null) {
+        reply.complete(ReplyWriter::noArray);
+      } else {
+        send(registration, SessionUpdate.Action.CANCEL);
+      }
       return;
     }
     Bytes key = takeChanged();
-    if (key != null) {
+    while (key != null && !keys.containsKey(key)) {
+      key = takeChanged();
+    }
+    if (key != null && registration != null) {
+      send(registration, SessionUpdate.Action.FETCH);
+    } else if (key != null && !register()) {
       int index = Objects.requireNonNull(keys.get(key));
       attempt(new Request.Call(rules.retry(index, Objects.requireNonNull(first)), call.database()));
     }
+  }
+
+  private Bytes source() {
+    return new Bytes(rules.keys().get(0));
+  }
+
+  /** Begins to register a move that is first in its queue. Returns whether it has begun. */
+  private boolean register() {
+    if (!rules.isMove() || !blocked.isFirst(this, source())) {
+      return false;
+    }
+    MoveRegistry.Registration prepared = registry.prepare(call);
+    if (prepared != null) {
+      registration = prepared;
+      await(prepared.signal());
+      send(prepared, SessionUpdate.Action.WAIT);
+    }
+    return prepared != null;
+  }
+
+  private void await(Bytes key) {
+    if (keys.putIfAbsent(key, 0) == null) {
+      blocked.add(this, key);
+    }
+  }
+
+  private void stopAwaiting(Bytes key) {
+    if (keys.remove(key) != null) {
+      blocked.remove(this, key);
+    }
+  }
+
+  private void send(MoveRegistry.Registration move, SessionUpdate.Action action) {
+    isProposed = true;
+    var unused =
+        move.send(action).thenAcceptAsync(result -> answered(move, action, result), access.loop());
+  }
+
+  private void answered(
+      MoveRegistry.Registration move,
+      SessionUpdate.Action action,
+      SessionUpdate.MoveResult result) {
+    isProposed = false;
+    switch (result.status()) {
+      case SERVED -> reply.complete(EncodedReply.of(result.reply()));
+      case MISSING, REPEAT -> reply.complete(Reply.error(MOVE_UNKNOWN));
+      case WAITING -> {
+        stopAwaiting(source());
+        count();
+      }
+      case RETURNED -> {
+        registration = null;
+        wasRefused = action == SessionUpdate.Action.WAIT;
+        await(source());
+        stopAwaiting(move.signal());
+        if (!isExpired) {
+          attempt(new Request.Call(call.words(), call.database()));
+        }
+      }
+    }
+    proceed();
   }
 
   private void attempt(Request.Call attempt) {
@@ -149,15 +254,26 @@ public final class BlockedCommand {
       reply.complete(outcome.reply(0));
     } else if (unserved.error() != null) {
       reply.complete(Reply.error(unserved.error()));
-    } else if (first == null) {
-      beginWaiting(unserved);
+    } else {
+      if (first == null) {
+        beginWaiting(unserved);
+      }
+      if (wasRefused || isExpired || !register()) {
+        count();
+      }
     }
     proceed();
   }
 
+  private void count() {
+    if (!isCounted) {
+      isCounted = true;
+      blocked.beginWaiting();
+    }
+  }
+
   private void beginWaiting(Blocking.Unserved unserved) {
     first = unserved;
-    blocked.beginWaiting();
     long millis = rules.timeoutMillis();
     if (millis > 0) {
       timer = access.loop().schedule(this::expire, millis, TimeUnit.MILLISECONDS);

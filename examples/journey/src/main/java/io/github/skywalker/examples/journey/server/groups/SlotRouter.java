@@ -8,6 +8,7 @@ import io.github.skywalker.examples.journey.server.wire.Request;
 import io.github.skywalker.examples.journey.store.CommandReport;
 import io.github.skywalker.examples.journey.store.Proposal;
 import io.github.skywalker.examples.journey.store.RoutedProposal;
+import io.github.skywalker.examples.journey.store.SessionUpdate;
 import io.github.skywalker.examples.journey.store.SlotScope;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.Comparator;
@@ -134,7 +135,9 @@ final class SlotRouter implements CommandSink {
   public void add(long connection, Request.Call call, boolean resp3, Consumer<Outcome> receiver) {
     byte[] value = encode(marked(connection), call, resp3);
     String name = call.size() == 3 ? call.keyword(0) : "";
-    boolean publishes = name.equals("publish") || name.equals("spublish");
+    boolean publishes =
+        (name.equals("publish") || name.equals("spublish"))
+            && !SessionUpdate.isEnabled(cluster.node().formats());
     add(
         connection,
         SlotScope.of(call.words()),
@@ -158,7 +161,9 @@ final class SlotRouter implements CommandSink {
         .encode();
   }
 
-  /** Replaces the reply to PUBLISH, because the group knows no subscribers. */
+  /**
+   * Replaces the reply to PUBLISH, because the group knows no subscribers before the finalization.
+   */
   private Outcome counted(Request.Call call, boolean isSharded, Outcome outcome) {
     return outcome.reply(0).isError()
         ? outcome

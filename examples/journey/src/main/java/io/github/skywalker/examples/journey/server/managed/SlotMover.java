@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Stopwatch;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.examples.journey.keyspace.ServerSession;
 import io.github.skywalker.examples.journey.keyspace.SlotMove;
 import io.github.skywalker.examples.journey.keyspace.SlotPlan;
 import io.github.skywalker.examples.journey.keyspace.SlotState;
@@ -84,7 +85,7 @@ final class SlotMover {
       int group =
           move != null ? move.peer() : state.plan().rangeOf(state.surplus().nextSetBit(0)).group();
       int target = idOf(state.plan(), group);
-      if (target == SlotMap.NO_GROUP) {
+      if (target == SlotMap.NO_GROUP || (move == null && !knowsSubscribers(group))) {
         return;
       }
       if (state.servesAll() && !isAnnounced) {
@@ -102,6 +103,13 @@ final class SlotMover {
         after = proposer.change(source.id(), steps.purge());
       } while (after.outgoing() != null);
     }
+  }
+
+  /** Whether a group has the sessions of the source, so that its scripts count all subscribers. */
+  private boolean knowsSubscribers(int group) {
+    return ServerSession.allIn(cluster.facts(group).notes())
+        .keySet()
+        .containsAll(ServerSession.allIn(source.database().notes()).keySet());
   }
 
   /** Returns the id of a group that has the plan and a majority, or {@link SlotMap#NO_GROUP}. */

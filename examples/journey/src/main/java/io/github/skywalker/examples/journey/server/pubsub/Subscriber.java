@@ -1,9 +1,13 @@
 package io.github.skywalker.examples.journey.server.pubsub;
 
+import io.github.skywalker.examples.journey.keyspace.SubscriptionKind;
+import io.github.skywalker.examples.journey.keyspace.Topic;
 import io.github.skywalker.examples.journey.server.wire.Limits;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.ReplyWriter;
+import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +43,12 @@ public final class Subscriber {
   /** The size of the messages that wait for the event loop. */
   private final AtomicLong queuedBytes = new AtomicLong();
 
+  /** The topics of a subscription that is not confirmed yet. */
+  private final Set<Topic> unconfirmed = new HashSet<>();
+
+  /** The messages from the first one for such a topic on. They follow the confirmation. */
+  private final List<Runnable> held = new ArrayList<>();
+
   private long bytes;
 
   public Subscriber(Subscriptions all, Executor loop, Output output) {
@@ -70,29 +80,41 @@ public final class Subscriber {
     return topics.computeIfAbsent(kind, each -> new LinkedHashSet<>());
   }
 
-  /** Executes SUBSCRIBE, PSUBSCRIBE or SSUBSCRIBE, and sends a confirmation for each name. */
-  public void subscribe(String command, List<byte[]> names) {
+  /**
+   * Executes SUBSCRIBE, PSUBSCRIBE or SSUBSCRIBE. Returns the action that sends a confirmation for
+   * each name, and then the messages that have arrived meanwhile.
+   */
+  public Runnable subscribe(String command, List<byte[]> names) {
     SubscriptionKind kind = SubscriptionKind.ofCommand(command);
+    List<Reply> confirmations = new ArrayList<>();
     for (byte[] name : names) {
       Topic topic = Topic.of(kind, name);
       if (topicsOf(kind).add(topic)) {
         bytes += name.length + TOPIC_BYTES;
+        unconfirmed.add(topic);
         all.add(topic, this);
       }
-      confirm(command, kind, name);
+      confirmations.add(confirmation(command, kind, name));
     }
+    return () -> {
+      confirmations.forEach(output::push);
+      unconfirmed.clear();
+      held.forEach(Runnable::run);
+      held.clear();
+    };
   }
 
   /**
-   * Executes UNSUBSCRIBE, PUNSUBSCRIBE or SUNSUBSCRIBE, and sends a confirmation for each name.
-   * Without names, it ends all subscriptions of that kind.
+   * Executes UNSUBSCRIBE, PUNSUBSCRIBE or SUNSUBSCRIBE. Without names, it ends all subscriptions of
+   * that kind. Returns the action that sends a confirmation for each name.
    */
-  public void unsubscribe(String command, List<byte[]> names) {
+  public Runnable unsubscribe(String command, List<byte[]> names) {
     SubscriptionKind kind = SubscriptionKind.ofCommand(command);
     List<byte[]> ended =
         names.isEmpty() ? topicsOf(kind).stream().map(Topic::bytes).toList() : names;
+    List<Reply> confirmations = new ArrayList<>();
     if (ended.isEmpty()) {
-      confirm(command, kind, null);
+      confirmations.add(confirmation(command, kind, null));
     }
     for (byte[] name : ended) {
       Topic topic = Topic.of(kind, name);
@@ -100,8 +122,9 @@ public final class Subscriber {
         bytes -= name.length + TOPIC_BYTES;
         all.remove(topic, this);
       }
-      confirm(command, kind, name);
+      confirmations.add(confirmation(command, kind, name));
     }
+    return () -> confirmations.forEach(output::push);
   }
 
   /** Ends all subscriptions without confirmations. */
@@ -111,18 +134,17 @@ public final class Subscriber {
     bytes = 0;
   }
 
-  private void confirm(String command, SubscriptionKind kind, byte @Nullable [] name) {
+  private Reply confirmation(String command, SubscriptionKind kind, byte @Nullable [] name) {
     int count =
         kind == SubscriptionKind.SHARD
             ? topicsOf(kind).size()
             : topicsOf(SubscriptionKind.CHANNEL).size() + topicsOf(SubscriptionKind.PATTERN).size();
-    output.push(
-        to -> {
-          to.push(3);
-          to.bulk(command);
-          Reply.bulk(name).write(to);
-          to.number(count);
-        });
+    return to -> {
+      to.push(3);
+      to.bulk(command);
+      Reply.bulk(name).write(to);
+      to.number(count);
+    };
   }
 
   /** Sends a message, unless the subscription ends first. Thread: any. */
@@ -132,11 +154,19 @@ public final class Subscriber {
       output.disconnect("its messages arrive faster than the server can send them");
       return;
     }
-    loop.execute(
+    Runnable send =
         () -> {
           queuedBytes.addAndGet(-size);
           if (topicsOf(topic.kind()).contains(topic)) {
             output.push(to -> write(topic, channel, message, to));
+          }
+        };
+    loop.execute(
+        () -> {
+          if (held.isEmpty() && !unconfirmed.contains(topic)) {
+            send.run();
+          } else {
+            held.add(send);
           }
         });
   }

@@ -16,7 +16,19 @@ import java.util.concurrent.atomic.AtomicLong;
 /** The clients that are connected, and the memory that they use together. Thread: any. */
 public final class Clients {
 
+  /** With these bits for the node and the connection, an id is still exact in JavaScript. */
+  private static final int NODE_BITS = 17;
+
+  private static final int CONNECTION_BITS = 36;
+
   private final ClientOptions options;
+
+  /**
+   * The ids of this server begin above this number. So a server refuses the id of a client of
+   * another one, and does not send the invalidations of REDIRECT to a stranger.
+   */
+  private final long firstId;
+
   private final AtomicLong lastId = new AtomicLong();
   private final ConcurrentSkipListMap<Long, ClientState> byId = new ConcurrentSkipListMap<>();
   private final AtomicLong unansweredBytes = new AtomicLong();
@@ -35,7 +47,8 @@ public final class Clients {
   private long bufferBytes;
   private long evicted;
 
-  public Clients(ClientOptions options) {
+  public Clients(ClientOptions options, int nodeId) {
+    this.firstId = (long) Math.floorMod(nodeId - 1, 1 << NODE_BITS) << CONNECTION_BITS;
     this.options = options;
     this.tracking = new Tracking(options.maxMemory() / 8);
   }
@@ -54,10 +67,11 @@ public final class Clients {
    * @param onInvalidation called on the event loop when messages of the tracking wait
    */
   public ClientState add(Channel channel, Runnable onInvalidation) {
-    long id = lastId.incrementAndGet();
+    long number = lastId.incrementAndGet();
+    long id = firstId + number;
     Tracker tracker = tracking.connect(id, () -> channel.eventLoop().execute(onInvalidation));
     ClientState client =
-        new ClientState(id, firstGlobalId + id, channel, tracker, options.password().isEmpty());
+        new ClientState(id, firstGlobalId + number, channel, tracker, options.password().isEmpty());
     byId.put(client.id(), client);
     channel
         .closeFuture()

@@ -106,6 +106,10 @@ public final class CommandTable {
   private static final Entry CONFIG_SET =
       new Entry("config", -2, List.of(), DataCommands.find(Bytes.of("config")));
 
+  /** PUBSUB as a data command, which counts the subscribers of the cluster. */
+  public static final Entry PUBSUB_OF_CLUSTER =
+      new Entry("pubsub", -2, List.of(), DataCommands.find(Bytes.of("pubsub")));
+
   private CommandTable() {}
 
   private static void add(String name, int arity, String... flags) {

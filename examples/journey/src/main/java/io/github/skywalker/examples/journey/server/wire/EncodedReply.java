@@ -27,6 +27,12 @@ public record EncodedReply(ByteChunks bytes, int start, int end) implements Repl
     return new EncodedReply(bytes, 0, bytes.size());
   }
 
+  public static EncodedReply of(byte[] encoded) {
+    ByteChunks bytes = new ByteChunks();
+    bytes.put(encoded, 0, encoded.length);
+    return new EncodedReply(bytes, 0, bytes.size());
+  }
+
   /** Returns one of the replies of a database, without copying it. */
   public static EncodedReply of(Replies replies, int index) {
     return new EncodedReply(replies.bytes(), replies.start(index), replies.end(index));

@@ -1,4 +1,4 @@
-package io.github.skywalker.examples.journey.server.pubsub;
+package io.github.skywalker.examples.journey.keyspace;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -7,13 +7,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
  *
  * @param name one character for each byte, so that any bytes can be compared and hashed
  */
-record Topic(SubscriptionKind kind, String name) {
-
-  static Topic of(SubscriptionKind kind, byte[] name) {
+public record Topic(SubscriptionKind kind, String name) {
+  public static Topic of(SubscriptionKind kind, byte[] name) {
     return new Topic(kind, new String(name, ISO_8859_1));
   }
 
-  byte[] bytes() {
+  public byte[] bytes() {
     return name.getBytes(ISO_8859_1);
   }
 }
