@@ -213,7 +213,10 @@ public final class Server implements AutoCloseable {
     }
     for (int group = 0; group < databases.size(); group++) {
       GroupOptions.Builder each =
-          GroupOptions.builder(group).fastFailover(true).machine(databases.get(group));
+          GroupOptions.builder(group)
+              .fastFailover(true)
+              .followersPropose(true) // A follower must register its subscribers.
+              .machine(databases.get(group));
       limit(
           each,
           options,

@@ -3,6 +3,7 @@ package io.github.skywalker.examples.journey.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.github.skywalker.api.GroupReport;
+import io.github.skywalker.api.Member;
 import io.github.skywalker.examples.journey.server.session.ClientOptions;
 import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.util.FreePorts;
@@ -143,6 +144,28 @@ class ThreeServersTest {
     Conditions.await("no subscriber", () -> here.call("PUBLISH c 3").equals(":0"));
     assertEquals(":1", here.call("WAIT 1 0"));
     assertEquals(":1", here.call("WAIT 2 100"));
+  }
+
+  @Test
+  void theSubscribersOfAFollowerAreCounted() throws Exception {
+    start(false);
+    Server follower =
+        Server.start(
+            ServerOptions.following(
+                Member.parse("4=127.0.0.1:" + FreePorts.find()),
+                List.of(members.get(replica.node().self().nodeId() - 1)),
+                directory.resolve("node-4"),
+                1,
+                FreePorts.find(),
+                Duration.ofSeconds(4)),
+            PaxosNode::start);
+    servers.add(follower);
+    RawClient subscriber = connect(follower);
+    Conditions.await("the follower", () -> subscriber.call("SET k 1").equals("+OK"));
+    subscriber.call("SUBSCRIBE c");
+    RawClient publisher = connect(master);
+    Conditions.await("the subscriber", () -> publisher.call("PUBLISH c 1").equals(":1"));
+    assertEquals("*3 $7 message $1 c $1 1", subscriber.read());
   }
 
   @Test

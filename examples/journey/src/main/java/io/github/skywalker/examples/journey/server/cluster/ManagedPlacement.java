@@ -99,6 +99,11 @@ record ManagedPlacement(GroupDirectory cluster) implements SlotPlacement {
   }
 
   @Override
+  public boolean exists(int id) {
+    return cluster.placement(id) != null;
+  }
+
+  @Override
   public int groupCount() {
     return cluster.map().groups();
   }

@@ -44,4 +44,7 @@ public interface SlotPlacement {
 
   /** Returns the id of a group in the library; empty while it is unknown. */
   OptionalInt id(int group);
+
+  /** Whether a group with an id exists. A resharding deletes it some time after it has ended. */
+  boolean exists(int id);
 }

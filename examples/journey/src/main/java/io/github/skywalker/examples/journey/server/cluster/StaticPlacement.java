@@ -89,6 +89,11 @@ record StaticPlacement(Groups groups) implements SlotPlacement {
   }
 
   @Override
+  public boolean exists(int id) {
+    return id < groups.count();
+  }
+
+  @Override
   public int groupCount() {
     return groups.count();
   }

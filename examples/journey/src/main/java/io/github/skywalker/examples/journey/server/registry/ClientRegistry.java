@@ -3,8 +3,6 @@ package io.github.skywalker.examples.journey.server.registry;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.google.common.collect.Maps;
-import com.google.common.collect.Sets;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
@@ -21,6 +19,7 @@ import io.github.skywalker.examples.journey.store.SessionUpdate;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -73,7 +72,10 @@ public final class ClientRegistry implements MoveRegistry, AutoCloseable {
   private final Map<Integer, GroupSession> sessions = new HashMap<>();
 
   private final Queue<Goal> goals = new ArrayDeque<>();
-  private Set<Integer> downGroups = Set.of();
+
+  /** The groups that clients do not wait for: those that have ended or lack a majority. */
+  private final Set<Integer> skippedGroups = new HashSet<>();
+
   private long changes;
 
   /** Whether this server needs sessions. It then keeps them until it stops. */
@@ -223,17 +225,33 @@ public final class ClientRegistry implements MoveRegistry, AutoCloseable {
     // A session from before the start of this server must be replaced.
     isUsed = isUsed || IntStream.range(0, placement.groupCount()).anyMatch(g -> noted(g) != null);
     if (isUsed) {
-      Map<Integer, Integer> numbers = findGroups();
-      for (int deleted : List.copyOf(Sets.difference(sessions.keySet(), numbers.keySet()))) {
-        requireNonNull(sessions.remove(deleted)).discard();
-      }
-      downGroups = Set.copyOf(Maps.filterValues(numbers, placement::isDown).keySet());
-      numbers.forEach(
-          (id, group) ->
-              requireNonNull(sessions.get(id)).tick(noted(group), downGroups.contains(id)));
-      completeGoals();
+      tickSessions();
     }
     expiry.check();
+  }
+
+  /** A group that a resharding has ended keeps its session, because moves may return from it. */
+  private void tickSessions() {
+    Map<Integer, Integer> numbers = findGroups();
+    skippedGroups.clear();
+    for (int id : List.copyOf(sessions.keySet())) {
+      GroupSession session = requireNonNull(sessions.get(id));
+      Integer group = numbers.get(id);
+      if (!placement.exists(id)) {
+        sessions.remove(id);
+        session.discard();
+      } else if (group == null) {
+        skippedGroups.add(id);
+        session.tick(false);
+      } else if (placement.isDown(group)) {
+        skippedGroups.add(id);
+        session.tick(true);
+      } else {
+        session.check(noted(group));
+        session.tick(false);
+      }
+    }
+    completeGoals();
   }
 
   private @Nullable ServerSession noted(int group) {
@@ -243,7 +261,7 @@ public final class ClientRegistry implements MoveRegistry, AutoCloseable {
   private void completeGoals() {
     long missing = Long.MAX_VALUE;
     for (Map.Entry<Integer, GroupSession> each : sessions.entrySet()) {
-      if (!downGroups.contains(each.getKey())) {
+      if (!skippedGroups.contains(each.getKey())) {
         missing = Math.min(missing, each.getValue().firstMissingChange());
       }
     }

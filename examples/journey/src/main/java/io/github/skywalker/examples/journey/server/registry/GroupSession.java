@@ -110,14 +110,17 @@ final class GroupSession {
   }
 
   /**
-   * Repeats a failed update, and answers if the group doubts the session.
+   * Makes an update due if the group doubts the session.
    *
    * @param noted the session of this server in the notes of the group, which may be old
-   * @param isDown whether the group has lost its majority
    */
-  void tick(@Nullable ServerSession noted, boolean isDown) {
+  void check(@Nullable ServerSession noted) {
     boolean isIntact = noted != null && noted.token() == token && !noted.isSuspected();
     isDue |= !isIntact && !isProposing && System.nanoTime() - answeredNanos > NOTE_DELAY_NANOS;
+  }
+
+  /** Repeats a failed update, unless the group has lost its majority. Call it periodically. */
+  void tick(boolean isDown) {
     if (!isProposing && unsent.size() > subscriptions.topicCount() + SURPLUS_TOPICS) {
       mustClear = true;
       listAllTopics();

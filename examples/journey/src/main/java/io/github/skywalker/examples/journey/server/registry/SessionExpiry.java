@@ -46,17 +46,17 @@ final class SessionExpiry {
     Map<Silence, Long> found = new HashMap<>();
     for (int group = 0; group < placement.groupCount(); group++) {
       OptionalInt id = placement.id(group);
-      if (id.isEmpty() || !placement.leads(group)) {
+      Map<Integer, ServerSession> sessions = ServerSession.allIn(placement.notes(group));
+      if (sessions.isEmpty() || id.isEmpty() || !placement.leads(group)) {
         continue;
       }
-      ServerSession.allIn(placement.notes(group))
-          .forEach(
-              (server, session) -> {
-                if (server != node.self().nodeId() && !answering.get().contains(server)) {
-                  Silence silence = new Silence(id.getAsInt(), server, session);
-                  found.put(silence, sinceNanos.getOrDefault(silence, now));
-                }
-              });
+      sessions.forEach(
+          (server, session) -> {
+            if (server != node.self().nodeId() && !answering.get().contains(server)) {
+              Silence silence = new Silence(id.getAsInt(), server, session);
+              found.put(silence, sinceNanos.getOrDefault(silence, now));
+            }
+          });
     }
     found.replaceAll((silence, since) -> proposeIfDue(silence, now - since) ? now : since);
     sinceNanos = found;
