@@ -11,13 +11,25 @@ class NumberJob
   end
 end
 
+# With the variable SENTINELS, the port is ignored. The certificates of the test name no host.
+def connection(port)
+  return {url: "redis://127.0.0.1:#{port}"} unless ENV["SENTINELS"]
+  password = ENV["PASSWORD"]
+  {
+    url: "redis://mymaster", password: password,
+    sentinels: ENV["SENTINELS"].split(",").map { |each| {host: "127.0.0.1", port: each.to_i, password: password} },
+    ssl: ENV.key?("AUTHORITY"), ssl_params: {ca_file: ENV["AUTHORITY"], verify_hostname: false}
+  }
+end
+
 if Sidekiq.server?
+  Sidekiq.redis = connection(ENV["PORT"])
   Sidekiq.logger.level = Logger::WARN
 elsif ARGV[0] == "work"
-  exec({"REDIS_URL" => "redis://127.0.0.1:#{ARGV[1]}"}, "sidekiq", "-r", File.expand_path(__FILE__), "-c", "2", "-q", "default", "-q", "low")
+  exec({"PORT" => ARGV[1]}, "sidekiq", "-r", File.expand_path(__FILE__), "-c", "2", "-q", "default", "-q", "low")
 else
   clients = Hash.new do |known, port|
-    known[port] = Sidekiq::Client.new(Sidekiq::RedisConnection.create(url: "redis://127.0.0.1:#{port}"))
+    known[port] = Sidekiq::Client.new(Sidekiq::RedisConnection.create(connection(port)))
   end
   $stdin.each_line do |line|
     port, number = line.split

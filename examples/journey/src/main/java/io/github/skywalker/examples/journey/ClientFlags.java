@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey;
 
 import io.github.skywalker.api.PasswordFile;
 import io.github.skywalker.examples.journey.client.RedisClient;
+import io.github.skywalker.examples.journey.server.cluster.Discovery;
 import io.github.skywalker.examples.journey.server.session.ClientOptions;
 import io.netty.handler.ssl.ClientAuth;
 import java.io.IOException;
@@ -52,13 +53,27 @@ final class ClientFlags {
       description = "whether clients need a certificate; nodes always do; default yes")
   private @Nullable String certificates;
 
+  @Option(
+      names = "--sentinel-name",
+      paramLabel = "NAME",
+      description = "name of the master for clients in Sentinel mode; default ${DEFAULT-VALUE}")
+  private String sentinelName = Discovery.DEFAULT.sentinelName();
+
+  @Option(
+      names = "--disconnect-when-down",
+      description =
+          "close all client connections when the server loses the majority, so that clients look"
+              + " for another server")
+  private boolean disconnectsWhenDown;
+
   /**
    * Checks the options, and reads the password.
    *
-   * @param announcedPort the port that is announced to cluster clients; 0 for the client port
-   *     itself
+   * @param announcedHost see {@link Discovery#host}
+   * @param announcedPort see {@link Discovery#port}
    */
-  ClientOptions options(boolean usesTls, int announcedPort) throws IOException {
+  ClientOptions options(boolean usesTls, String announcedHost, int announcedPort)
+      throws IOException {
     if (certificates != null && !usesTls) {
       throw new IllegalArgumentException(
           "--tls-auth-clients needs --tls-cert, --tls-key and --tls-ca");
@@ -73,7 +88,12 @@ final class ClientFlags {
                   "--tls-auth-clients must be yes, no or optional; got " + certificates);
         };
     return new ClientOptions(
-        password(), redirect, maxClients, ClientOptions.DEFAULT.maxMemory(), auth, announcedPort);
+        password(),
+        redirect,
+        maxClients,
+        ClientOptions.DEFAULT.maxMemory(),
+        auth,
+        new Discovery(announcedHost, announcedPort, sentinelName, disconnectsWhenDown));
   }
 
   private String password() throws IOException {
@@ -113,6 +133,12 @@ final class ClientFlags {
     }
     if (certificates != null) {
       words.addAll(List.of("--tls-auth-clients", certificates));
+    }
+    if (!sentinelName.equals(Discovery.DEFAULT.sentinelName())) {
+      words.addAll(List.of("--sentinel-name", sentinelName));
+    }
+    if (disconnectsWhenDown) {
+      words.add("--disconnect-when-down");
     }
     return words;
   }

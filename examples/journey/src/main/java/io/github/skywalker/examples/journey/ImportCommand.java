@@ -67,7 +67,9 @@ final class ImportCommand implements Callable<Integer> {
       description = "import although the cluster has keys, and overwrite those of the same name")
   private boolean replaces;
 
-  @Option(names = "--skip-unsupported", description = "leave out keys that journey cannot store")
+  @Option(
+      names = "--skip-unsupported",
+      description = "leave out keys that journey cannot read or store")
   private boolean skipsUnsupported;
 
   @Option(

@@ -104,7 +104,7 @@ final class Main {
       @Mixin ClientFlags clients,
       @Mixin TlsFlags tls)
       throws IOException, InterruptedException {
-    ClientOptions clientOptions = clients.options(tls.options() != null, 0);
+    ClientOptions clientOptions = clients.options(tls.options() != null, "", 0);
     ClusterPlan plan =
         JourneyCluster.plan(
             data, number(nodes), number(groups), number(basePort), clientOptions.redirect());
@@ -192,9 +192,17 @@ final class Main {
               defaultValue = "0",
               showDefaultValue = CommandLine.Help.Visibility.NEVER,
               description =
-                  "port at which cluster clients reach this server, as behind NAT; default the"
-                      + " client port")
+                  "port at which cluster and Sentinel clients reach this server, as behind NAT;"
+                      + " default the client port")
           int announcedPort,
+      @Option(
+              names = "--cluster-announce-ip",
+              paramLabel = "HOST",
+              defaultValue = "",
+              showDefaultValue = CommandLine.Help.Visibility.NEVER,
+              description =
+                  "host at which these clients reach this server; default its host for other nodes")
+          String announcedHost,
       @Mixin ClientFlags clients,
       @Option(
               names = "--lease-ms",
@@ -286,7 +294,7 @@ final class Main {
                 .withName(cluster);
     ServerOptions options = withGroups.apply(groups.orElse(1));
     Supplier<Optional<AdminOptions>> page = admin.options(options.self().host(), files);
-    ClientOptions clientOptions = clients.options(files != null, announcedPort);
+    ClientOptions clientOptions = clients.options(files != null, announcedHost, announcedPort);
     checkProtection(options.clientAddress(), clientOptions, files != null);
     if (groups.isEmpty()) {
       options =

@@ -9,12 +9,13 @@ final class AllTypes {
   /** The number of fields and scored members. Their collections stop growing at this size. */
   private static final int NAMES = 300;
 
-  /** Its effects depend on random choices and on the order of elements. */
+  /** Its effects depend on random choices, the order of elements, and the version of the machine. */
   private static final String SCRIPT =
       """
       redis.call('SADD', KEYS[1], 'x' .. ARGV[1])
       local chosen = {redis.call('SPOP', KEYS[1]), redis.call('SMEMBERS', KEYS[1])[1],
-                      redis.call('HRANDFIELD', KEYS[2]), math.random(1000)}
+                      redis.call('HRANDFIELD', KEYS[2]), math.random(1000),
+                      cjson.encode({name = '\\x41', id = 2, time = 3})}
       return redis.call('RPUSH', KEYS[3], table.concat(chosen, ' '))
       """;
 

@@ -30,7 +30,7 @@ class ClientFlagsTest {
   void aPasswordFileWorksAsEditorsSaveIt(String content) throws IOException {
     Path file = Files.writeString(directory.resolve("password"), content);
     assertEquals(
-        "sé cret", parse("--requirepass-file", file.toString()).options(false, 0).password());
+        "sé cret", parse("--requirepass-file", file.toString()).options(false, "", 0).password());
   }
 
   @ParameterizedTest
@@ -38,7 +38,8 @@ class ClientFlagsTest {
   void anEmptyPasswordFileIsRefused(String content) throws IOException {
     Path file = Files.writeString(directory.resolve("password"), content);
     assertThrows(
-        IOException.class, () -> parse("--requirepass-file", file.toString()).options(false, 0));
+        IOException.class,
+        () -> parse("--requirepass-file", file.toString()).options(false, "", 0));
   }
 
   @Test
@@ -60,7 +61,7 @@ class ClientFlagsTest {
   void aWrongOptionIsNamedInTheError(String option, String value, boolean usesTls) {
     var refused =
         assertThrows(
-            IllegalArgumentException.class, () -> parse(option, value).options(usesTls, 0));
+            IllegalArgumentException.class, () -> parse(option, value).options(usesTls, "", 0));
     assertTrue(refused.getMessage().startsWith(option), refused.getMessage());
   }
 }

@@ -7,6 +7,7 @@ import io.github.skywalker.examples.journey.server.Conditions;
 import io.github.skywalker.examples.journey.server.RawClient;
 import io.github.skywalker.examples.journey.server.Server;
 import io.github.skywalker.examples.journey.server.ServerOptions;
+import io.github.skywalker.examples.journey.server.cluster.Discovery;
 import io.github.skywalker.examples.journey.server.session.ClientOptions;
 import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.paxos.PaxosNode;
@@ -62,7 +63,10 @@ class DatabasesBackupTest {
             + directory.resolve("new"));
 
     ServerOptions restored = options(1, "new", first).withName("b");
-    assertEquals(1, GroupCount.of(restored, new ClientOptions("", true, 1, 1, ClientAuth.NONE, 0)));
+    assertEquals(
+        1,
+        GroupCount.of(
+            restored, new ClientOptions("", true, 1, 1, ClientAuth.NONE, Discovery.DEFAULT)));
     try (Server server = start(restored);
         RawClient client = connect(server)) {
       assertEquals("+OK", client.call("SELECT 4"));

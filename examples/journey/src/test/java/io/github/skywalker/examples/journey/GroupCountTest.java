@@ -12,6 +12,7 @@ import io.github.skywalker.examples.journey.server.Conditions;
 import io.github.skywalker.examples.journey.server.RawClient;
 import io.github.skywalker.examples.journey.server.Server;
 import io.github.skywalker.examples.journey.server.ServerOptions;
+import io.github.skywalker.examples.journey.server.cluster.Discovery;
 import io.github.skywalker.examples.journey.server.session.ClientOptions;
 import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.paxos.PaxosNode;
@@ -161,6 +162,7 @@ class GroupCountTest {
   }
 
   private static ClientOptions clients(String password, boolean redirect) {
-    return new ClientOptions(password, redirect, 10, 1 << 20, ClientAuth.REQUIRE, 0);
+    return new ClientOptions(
+        password, redirect, 10, 1 << 20, ClientAuth.REQUIRE, Discovery.DEFAULT);
   }
 }

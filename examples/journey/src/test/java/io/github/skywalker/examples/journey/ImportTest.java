@@ -279,6 +279,23 @@ class ImportTest {
   }
 
   @Test
+  void keysThatCannotBeReadAreLeftOutOnlyOnRequest() throws IOException {
+    String streamOfLength2 =
+        "13 06'stream 00 02 0100 0000 0000 02 01 01'g 0000 00 00 01 01'c 0000000000000000 00";
+    String badListpack = "10 04'hash 03 010203";
+    String badCompression = "00 04'text c3 02 05 e0ff";
+    Path file =
+        file(
+            String.join(
+                " ", "00 01'a 01'1", streamOfLength2, badListpack, badCompression, "00 01'z 01'2"));
+    assertRefused("\"stream\": a value that cannot be read, because the length", "" + file);
+    assertImport(0, "Leaving out 3 keys", "--skip-unsupported " + file);
+    assertEquals(List.of("1", "2"), journey.call("mget", "a", "z"));
+    assertEquals(List.of("2"), journey.call("dbsize"));
+    assertImport(1, "too early", "--replace --skip-unsupported " + file("00 01'c 09'd"));
+  }
+
+  @Test
   void keysThatJourneyCannotStoreAreLeftOutOnlyOnRequest() throws IOException {
     Path file =
         file(

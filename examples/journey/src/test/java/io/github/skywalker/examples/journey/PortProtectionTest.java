@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.examples.journey.server.cluster.Discovery;
 import io.github.skywalker.examples.journey.server.session.ClientOptions;
 import io.netty.handler.ssl.ClientAuth;
 import java.net.InetSocketAddress;
@@ -18,7 +19,8 @@ class PortProtectionTest {
   private static Optional<String> check(
       String host, String password, @Nullable ClientAuth tls, @Nullable String variable) {
     ClientOptions options =
-        new ClientOptions(password, false, 1, 1, tls == null ? ClientAuth.REQUIRE : tls, 0);
+        new ClientOptions(
+            password, false, 1, 1, tls == null ? ClientAuth.REQUIRE : tls, Discovery.DEFAULT);
     return PortProtection.check(new InetSocketAddress(host, 8001), options, tls != null, variable);
   }
 

@@ -165,6 +165,11 @@ public final class CommandSpec {
     return isReadOnly;
   }
 
+  /** Returns whether the command can change the data or publish a message. */
+  public boolean mayWrite() {
+    return !isReadOnly && !name.endsWith("_ro") && !name.equals("script") && !name.equals("pubsub");
+  }
+
   /** Returns whether the command is refused until the upgrade to format 3 is finalized. */
   public boolean needsFormat3() {
     return needsFormat3;

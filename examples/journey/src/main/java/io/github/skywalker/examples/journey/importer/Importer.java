@@ -8,7 +8,6 @@ import io.github.skywalker.examples.journey.client.Router;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.rdb.RdbException;
 import io.github.skywalker.examples.journey.rdb.RdbFile;
-import io.github.skywalker.examples.journey.rdb.ValueSink;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +41,7 @@ public final class Importer {
    * @param databases the database of the cluster for each database to import; empty to import all
    *     of them under their numbers
    * @param replaces whether the cluster may have keys
-   * @param skipsUnsupported whether to leave out the keys that journey cannot store
+   * @param skipsUnsupported whether to leave out the keys that journey cannot read or store
    */
   public record Options(
       Map<Integer, Integer> databases, boolean replaces, boolean skipsUnsupported) {}
@@ -181,13 +180,9 @@ public final class Importer {
     RdbFile.Key key = null;
     try {
       while ((key = file.next()) != null) {
-        ValueCheck value = new ValueCheck();
-        file.read(key, value);
+        String content = checkValue(file, key);
         Integer database = databaseOf(key);
-        String content = file.unsupported();
-        if (content == null && value.repeatsMember()) {
-          throw RdbException.repeatedMember();
-        } else if (database != null && content != null) {
+        if (database != null && content != null) {
           unsupported.add(key, content);
           skipped.put(snapshot, key.offset());
         } else if (database != null) {
@@ -199,6 +194,21 @@ public final class Importer {
     } catch (RdbException damaged) {
       String place = key == null ? "" : ", in the key " + Words.show(key);
       throw new RdbException(damaged.getMessage() + ", near byte " + file.position() + place);
+    }
+  }
+
+  /** Reads a value. Returns the reason why it cannot be imported; null if it can. */
+  private static @Nullable String checkValue(RdbFile file, RdbFile.Key key) throws IOException {
+    try {
+      ValueCheck value = new ValueCheck();
+      file.read(key, value);
+      if (file.unsupported() == null && value.repeatsMember()) {
+        throw RdbException.repeatedMember();
+      }
+      return file.unsupported();
+    } catch (RdbException damaged) {
+      file.skip(key);
+      return "a value that cannot be read, because " + damaged.getMessage();
     }
   }
 
@@ -280,7 +290,7 @@ public final class Importer {
       while ((key = file.next()) != null) {
         Integer database = databaseOf(key);
         if (database == null || skippedValues.contains(key.offset())) {
-          file.read(key, new ValueSink() {});
+          file.skip(key);
         } else {
           KeyTransfer transfer = new KeyTransfer(key, target, database);
           transfers.add(transfer);

@@ -166,16 +166,16 @@ public final class RdbFile implements Closeable {
         case RdbCodes.EXPIRY_MILLIS -> expiry = Math.max(1, in.signed(Long.BYTES));
         case RdbCodes.EXPIRY_SECONDS -> expiry = Math.max(1, 1000 * in.signed(Integer.BYTES));
         case RdbCodes.FREQUENCY -> in.skip(1);
-        case RdbCodes.IDLE_TIME -> skip(1, 0);
-        case RdbCodes.DATABASE_SIZE -> skip(2, 0);
-        case RdbCodes.SLOT_INFO -> skip(3, 0);
-        case RdbCodes.PROPERTY -> skip(0, 2);
+        case RdbCodes.IDLE_TIME -> skipParts(1, 0);
+        case RdbCodes.DATABASE_SIZE -> skipParts(2, 0);
+        case RdbCodes.SLOT_INFO -> skipParts(3, 0);
+        case RdbCodes.PROPERTY -> skipParts(0, 2);
         case RdbCodes.FUNCTIONS -> {
-          skip(0, 1);
+          skipParts(0, 1);
           libraries++;
         }
         case RdbCodes.MODULE_DATA -> {
-          skip(1, 0);
+          skipParts(1, 0);
           ValueReader.skipModuleData(in);
         }
         default -> {
@@ -195,7 +195,7 @@ public final class RdbFile implements Closeable {
     return new Key(database, name, expiry, type, position());
   }
 
-  private void skip(int numbers, int strings) throws IOException {
+  private void skipParts(int numbers, int strings) throws IOException {
     for (int i = 0; i < numbers; i++) {
       in.number();
     }
@@ -210,6 +210,18 @@ public final class RdbFile implements Closeable {
       seek(key.offset());
     }
     new ValueReader(in, version, sink).read(key.type());
+  }
+
+  /**
+   * Moves behind the value of the last key, also after {@link #read} has failed.
+   *
+   * @throws RdbException if even the end of the value cannot be found
+   */
+  public void skip(Key key) throws IOException {
+    if (position() != key.offset()) {
+      seek(key.offset());
+    }
+    new ValueSkipper(in, version).skip(key.type());
   }
 
   /** Describes the content of the last key that journey cannot store; null if there is none. */

@@ -183,6 +183,18 @@ final class RdbInput {
     content.skip(content.remaining());
   }
 
+  /** Like {@link #skipString}, without expanding a compressed string. */
+  void skipStoredString() throws IOException {
+    if (peek() == COMPRESSED) {
+      unsignedByte();
+      long compressed = number();
+      number();
+      skip(compressed);
+    } else {
+      skipString();
+    }
+  }
+
   /** Returns the content of a string, which must be read to its end before this input continues. */
   RdbInput openString() throws IOException {
     if (peek() < INTEGER) {

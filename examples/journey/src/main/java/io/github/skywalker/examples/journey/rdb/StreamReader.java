@@ -65,7 +65,7 @@ final class StreamReader {
       consumers(pendingEntries());
     }
     if (type >= RdbCodes.STREAM_4) {
-      skipProducers();
+      skipProducers(in);
     }
   }
 
@@ -193,14 +193,15 @@ final class StreamReader {
   }
 
   /** Skips the ids with which Redis 8.6 recognizes a repeated XADD, and its settings and counts. */
-  private void skipProducers() throws IOException {
+  static void skipProducers(RdbInput in) throws IOException {
     in.number();
     in.number();
     for (long producers = in.count(); producers > 0; producers--) {
       in.skipString();
       for (long left = in.count(); left > 0; left--) {
         in.skipString();
-        id();
+        in.number();
+        in.number();
       }
     }
     in.number();

@@ -36,11 +36,16 @@ final class ValueReader {
     void read() throws IOException;
   }
 
-  void read(int type) throws IOException {
+  /** Redis and Valkey have given different meanings to their latest types. */
+  static void requireKnownIn(int version, int type) throws RdbException {
     boolean isValkey = version == RdbCodes.VALKEY_VERSION;
     if (isValkey ? type > RdbCodes.VALKEY_EXPIRING_HASH : type == RdbCodes.VALKEY_EXPIRING_HASH) {
       throw unknown(type);
     }
+  }
+
+  void read(int type) throws IOException {
+    requireKnownIn(version, type);
     switch (type) {
       case RdbCodes.STRING -> string();
       case RdbCodes.LIST -> counted(ValueType.LIST, () -> sink.element(in.string()));
@@ -90,7 +95,7 @@ final class ValueReader {
         || type == RdbCodes.STREAM_5;
   }
 
-  private static RdbException unknown(int type) {
+  static RdbException unknown(int type) {
     return new RdbException("the type " + type + " is unknown to this version of journey");
   }
 

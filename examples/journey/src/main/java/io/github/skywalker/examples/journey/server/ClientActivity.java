@@ -18,9 +18,10 @@ import java.util.Set;
 final class ClientActivity implements CommandClient {
   /** Monitors do not see these commands, as in Redis. */
   private static final Set<String> ADMINISTRATIVE =
-      Set.of("config", "journey", "latency", "monitor", "slowlog");
+      Set.of("config", "journey", "latency", "monitor", "sentinel", "slowlog");
 
-  private static final Set<String> ADMINISTRATIVE_OF_CLIENT = Set.of("kill", "list", "no-evict");
+  private static final Set<String> ADMINISTRATIVE_OF_CLIENT =
+      Set.of("kill", "list", "no-evict", "pause", "unblock", "unpause");
 
   private final Services services;
   private final Statistics statistics;

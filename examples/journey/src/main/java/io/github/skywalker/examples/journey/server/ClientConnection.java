@@ -4,6 +4,7 @@ import io.github.skywalker.examples.journey.server.groups.GroupAccess;
 import io.github.skywalker.examples.journey.server.pubsub.Subscriber;
 import io.github.skywalker.examples.journey.server.session.ClientState;
 import io.github.skywalker.examples.journey.server.session.Clients;
+import io.github.skywalker.examples.journey.server.session.Connection;
 import io.github.skywalker.examples.journey.server.statistics.Statistics;
 import io.github.skywalker.examples.journey.server.wire.Limits;
 import io.github.skywalker.examples.journey.server.wire.Reply;
@@ -22,6 +23,7 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +40,8 @@ import org.slf4j.LoggerFactory;
  * groups. Thread: the event loop of the connection.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // netty closes the channel when a write fails
-final class ClientConnection extends ChannelInboundHandlerAdapter implements Subscriber.Output {
+final class ClientConnection extends ChannelInboundHandlerAdapter
+    implements Connection, Subscriber.Output {
 
   private static final Logger log = LoggerFactory.getLogger(ClientConnection.class);
 
@@ -81,7 +84,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Sub
     this.channel = channel;
     this.tls = tls;
     this.clients = services.clients;
-    this.client = clients.add(channel, this::serveSoon);
+    this.client = clients.add(channel, this);
     this.statistics = services.statistics;
     this.pipeline = new Pipeline(access, services.largeWrites, client, this::serveSoon);
     this.dispatcher = new Dispatcher(services, access, client, pipeline, this);
@@ -109,11 +112,22 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Sub
   }
 
   /** Calls {@link #serve} in a later task, so that replies that complete together share a flush. */
-  private void serveSoon() {
+  @Override
+  public void serveSoon() {
     if (!isTurnDue) {
       isTurnDue = true;
       channel.eventLoop().execute(this::serve);
     }
+  }
+
+  @Override
+  public boolean isWriting() {
+    return dispatcher.isWriting();
+  }
+
+  @Override
+  public CompletableFuture<Boolean> unblock(boolean withError) {
+    return pipeline.interrupt(withError);
   }
 
   private void serve() {
@@ -157,6 +171,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Sub
       }
       hasMore = System.nanoTime() - end > 0;
     }
+    client.showCommands(dispatcher.queuedCommands(), pipeline.isBlocked());
     passOutput(0);
     long commandBytes = channel.isOpen() ? pipeline.bytes() : 0;
     clients.countUnanswered(commandBytes - countedCommandBytes);
@@ -251,6 +266,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Sub
             + invalidations.heldBytes()
             + client.heldBytes()
             + channel.bytesBeforeWritable();
+    client.showBuffers(parser.unreadBytes(), channel.bytesBeforeWritable(), held);
     held -= held % COUNTED_BYTES;
     if (held != countedHeldBytes) {
       countedHeldBytes = held;

@@ -4,12 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.examples.journey.commands.CommandSpec;
+import io.github.skywalker.examples.journey.server.cluster.Sentinel;
 import io.github.skywalker.examples.journey.server.groups.GroupAccess;
 import io.github.skywalker.examples.journey.server.groups.ReplicaWait;
 import io.github.skywalker.examples.journey.server.pubsub.Subscriber;
+import io.github.skywalker.examples.journey.server.session.ClientCommands;
+import io.github.skywalker.examples.journey.server.session.ClientPause;
 import io.github.skywalker.examples.journey.server.session.ClientState;
 import io.github.skywalker.examples.journey.server.session.CommandTable;
 import io.github.skywalker.examples.journey.server.session.ServerCommands;
+import io.github.skywalker.examples.journey.server.statistics.Statistics;
 import io.github.skywalker.examples.journey.server.wire.ErrorMessages;
 import io.github.skywalker.examples.journey.server.wire.Limits;
 import io.github.skywalker.examples.journey.server.wire.Reply;
@@ -34,6 +38,10 @@ final class Dispatcher {
   /** These commands need not wait until a new cluster has decided how it assigns keys. */
   private static final Set<String> WHILE_STARTING = Set.of("journey", "auth", "ping", "quit");
 
+  /** No pause holds these commands, so that clients can connect and an operator can end it. */
+  private static final Set<String> WHILE_PAUSED =
+      Set.of("journey", "auth", "hello", "quit", "sentinel");
+
   private static final Set<String> WHILE_SUBSCRIBED = Set.of("ping", "quit", "reset");
 
   private final Services services;
@@ -47,6 +55,9 @@ final class Dispatcher {
   private final Subscriber.Output output;
   private final ClientActivity activity;
   private boolean hasEnded;
+
+  /** The last command that has passed the checks; null if it needs no database. */
+  private @Nullable CommandSpec lastSpec;
 
   Dispatcher(
       Services services,
@@ -89,6 +100,27 @@ final class Dispatcher {
 
   /** Begins a request; returns false if it must wait, and the caller must pass it again later. */
   boolean start(Request request) {
+    pipeline.setDispatching(true);
+    boolean hasBegun = startRequest(request);
+    pipeline.setDispatching(false);
+    if (hasBegun) {
+      client.dispatched();
+    }
+    return hasBegun;
+  }
+
+  /** Whether a write has begun and may still take effect. A blocked command does not count. */
+  boolean isWriting() {
+    return pipeline.hasUndecidedCommands()
+        || (pipeline.isBusyAlone() && lastSpec != null && lastSpec.mayWrite());
+  }
+
+  /** The number of commands in the open transaction; -1 without one. */
+  int queuedCommands() {
+    return transaction.size();
+  }
+
+  private boolean startRequest(Request request) {
     if (request instanceof Request.Refused refused) {
       hasEnded = refused.last();
       return refuse(refused.error());
@@ -152,7 +184,11 @@ final class Dispatcher {
     if (!store.hasFormat3() && !Limits.fitsFormat2(call)) {
       return refuse(ErrorMessages.tooLongBeforeUpgrade("command", Limits.FORMAT_2_REQUEST_BYTES));
     }
-    client.began(name);
+    if (services.pause.mode() != ClientPause.Mode.NONE && isPaused(entry, call)) {
+      return false; // The end of the pause wakes the connection.
+    }
+    client.began(Statistics.fullName(name, call.words()));
+    lastSpec = entry.data();
     if (transaction.isOpen() && !NEVER_QUEUED.contains(name)) {
       return transaction.queue(entry, call);
     }
@@ -167,6 +203,16 @@ final class Dispatcher {
       activity.executed(name, call.words(), System.nanoTime() - start, false);
     }
     return hasBegun;
+  }
+
+  private boolean isPaused(CommandTable.Entry entry, Request.Call call) {
+    String name = entry.name();
+    if (services.pause.mode() == ClientPause.Mode.ALL) {
+      return !WHILE_PAUSED.contains(name)
+          && !(name.equals("client") && call.keyword(1).equals("unpause"));
+    }
+    CommandSpec spec = entry.data();
+    return spec == null ? name.equals("exec") && transaction.mayWrite() : spec.mayWrite();
   }
 
   private @Nullable String refusal(CommandTable.Entry entry, Request.Call call) {
@@ -204,6 +250,9 @@ final class Dispatcher {
   }
 
   private boolean startOwn(String name, Request.Call call) {
+    if (name.equals("client") && ClientCommands.waits(call)) {
+      return pipeline.runAlone(() -> services.clientCommands.answerLater(call));
+    }
     return switch (name) {
       case "exec" -> transaction.exec(this::answerQueued);
       case "watch" -> pipeline.runAlone(() -> transaction.watch(call));
@@ -276,6 +325,7 @@ final class Dispatcher {
       case "command" -> CommandTable.describe(call);
       case "config" -> services.configCommands.answer(call);
       case "info" -> services.serverCommands.info(call);
+      case "sentinel" -> services.sentinel.answer(call);
       case "slowlog" -> services.slowLog.answer(call);
       case "latency" -> services.statistics.latency(call);
       case "monitor" -> client.isMonitor() ? Reply.NONE : monitor();
@@ -333,6 +383,10 @@ final class Dispatcher {
     String refusal = services.subscriptions.refusal(name, names);
     if (refusal != null) {
       return CompletableFuture.completedFuture(Reply.error(refusal));
+    }
+    if (names.size() == 1 && Request.text(names.get(0)).equals(Sentinel.CHANNEL)) {
+      // A barrier would wait for the election whose result the client must not miss.
+      return confirm(subscriber.subscribe(name, names));
     }
     int own = isSharded ? services.groups.store().groupOf(names.get(0)) : 0;
     CompletableFuture<Optional<String>> passed =

@@ -17,6 +17,7 @@ import io.github.skywalker.examples.journey.server.wire.Request;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Queue;
@@ -47,9 +48,13 @@ final class Pipeline {
   /** The number of commands among which reads are collected that wait for the disk together. */
   private static final int READ_AHEAD = 64;
 
+  private static final Reply UNBLOCKED =
+      Reply.error("UNBLOCKED client unblocked via CLIENT UNBLOCK");
+
   /** A command whose reply has not been written. */
   private class Pending {
     final int protocol = client.protocol();
+    final boolean isSilent = isDispatching && !client.wantsReply();
     final int bytes;
     @Nullable Reply reply;
     int replyBytes;
@@ -193,6 +198,16 @@ final class Pipeline {
   private int grantedTurns;
   private int refusals;
   private boolean isAlone;
+
+  /** Whether new entries are commands of the client, and not messages for it. */
+  private boolean isDispatching;
+
+  /** The reply of the last command that has run alone. */
+  private CompletableFuture<Reply> aloneReply = CompletableFuture.completedFuture(Reply.NONE);
+
+  /** Whether CLIENT UNBLOCK has asked for an error as the reply of the blocked command. */
+  private boolean endsWithError;
+
   private @Nullable Runnable unblock;
   private @Nullable BlockedCommand attempts;
 
@@ -211,6 +226,20 @@ final class Pipeline {
 
   boolean isEmpty() {
     return pending.isEmpty();
+  }
+
+  /** Marks the entries that are added while a command begins. CLIENT REPLY applies to them. */
+  void setDispatching(boolean dispatching) {
+    isDispatching = dispatching;
+  }
+
+  boolean hasUndecidedCommands() {
+    return Arrays.stream(writeBytes).anyMatch(count -> count > 0);
+  }
+
+  /** Whether a command runs alone, and is neither finished nor blocked. */
+  boolean isBusyAlone() {
+    return !aloneReply.isDone() && !isBlocked();
   }
 
   /** Whether another command may begin. */
@@ -343,6 +372,7 @@ final class Pipeline {
       return false;
     }
     CompletableFuture<Reply> result = start.get();
+    aloneReply = result;
     Pending command = new Pending(0);
     add(command);
     holdLater();
@@ -354,7 +384,8 @@ final class Pipeline {
                 reply -> {
                   unblock = null;
                   attempts = null;
-                  command.complete(reply, 0);
+                  command.complete(endsWithError && isTimeout(reply) ? UNBLOCKED : reply, 0);
+                  endsWithError = false;
                 },
                 access.loop());
     return true;
@@ -393,6 +424,21 @@ final class Pipeline {
     }
   }
 
+  /** Executes CLIENT UNBLOCK. Returns whether that has ended the waiting of a command. */
+  CompletableFuture<Boolean> interrupt(boolean withError) {
+    if (!isBlocked() || aloneReply.isDone()) {
+      return CompletableFuture.completedFuture(false);
+    }
+    endsWithError |= withError;
+    unblock();
+    return aloneReply.thenApply(Pipeline::isTimeout);
+  }
+
+  /** Whether a blocked command has ended without an element and without an error. */
+  private static boolean isTimeout(Reply reply) {
+    return !(reply instanceof EncodedReply || reply instanceof Reply.Failure);
+  }
+
   boolean isNextReady() {
     Pending next = pending.peek();
     return next != null && next.isReady();
@@ -407,7 +453,11 @@ final class Pipeline {
       bytes -= next.bytes;
       heldBytes -= (long) next.replyBytes + next.largeBytes();
       isAlone &= !pending.isEmpty();
-      reply.write(new ReplyWriter(to, next.protocol));
+      int start = to.writerIndex();
+      reply.write(new ReplyWriter(to, next.protocol)); // Some replies have effects.
+      if (next.isSilent) {
+        to.writerIndex(start);
+      }
     }
   }
 }

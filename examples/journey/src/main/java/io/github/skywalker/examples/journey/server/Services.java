@@ -3,12 +3,14 @@ package io.github.skywalker.examples.journey.server;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.CommandClient;
 import io.github.skywalker.examples.journey.keyspace.KeyspaceListener;
 import io.github.skywalker.examples.journey.keyspace.Setting;
 import io.github.skywalker.examples.journey.keyspace.Topic;
 import io.github.skywalker.examples.journey.server.cluster.ClusterCommands;
 import io.github.skywalker.examples.journey.server.cluster.KeyRouter;
+import io.github.skywalker.examples.journey.server.cluster.Sentinel;
 import io.github.skywalker.examples.journey.server.cluster.Topology;
 import io.github.skywalker.examples.journey.server.groups.Availability;
 import io.github.skywalker.examples.journey.server.groups.BlockedClients;
@@ -17,7 +19,9 @@ import io.github.skywalker.examples.journey.server.groups.Groups;
 import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
 import io.github.skywalker.examples.journey.server.pubsub.Subscriptions;
 import io.github.skywalker.examples.journey.server.registry.ClientRegistry;
+import io.github.skywalker.examples.journey.server.session.ClientCommands;
 import io.github.skywalker.examples.journey.server.session.ClientOptions;
+import io.github.skywalker.examples.journey.server.session.ClientPause;
 import io.github.skywalker.examples.journey.server.session.Clients;
 import io.github.skywalker.examples.journey.server.session.ConfigCommands;
 import io.github.skywalker.examples.journey.server.session.ConnectionCommands;
@@ -45,6 +49,10 @@ final class Services implements KeyspaceListener, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Services.class);
 
   private static final int MONITOR_MILLIS = 500;
+
+  /** Clients wait for the news of a master or of a pause, so these are checked more often. */
+  private static final int NEWS_MILLIS = 50;
+
   private static final int DEPARTED_CLIENTS = 1024;
 
   /** A client as the slow log shows it. */
@@ -69,6 +77,9 @@ final class Services implements KeyspaceListener, AutoCloseable {
       CacheBuilder.newBuilder().maximumSize(DEPARTED_CLIENTS).build();
 
   final ClusterCommands clusterCommands;
+  final Sentinel sentinel;
+  final ClientPause pause;
+  final ClientCommands clientCommands;
   final ConnectionCommands connectionCommands;
   final ServerCommands serverCommands;
   final ConfigCommands configCommands;
@@ -78,6 +89,9 @@ final class Services implements KeyspaceListener, AutoCloseable {
    */
   volatile boolean hasReplayed;
 
+  /** Only the monitor uses this field. A server that is starting counts as down. */
+  private boolean wasDown = true;
+
   private final Topology topology;
   private final ScheduledExecutorService monitor =
       Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("cluster-monitor", true));
@@ -86,12 +100,22 @@ final class Services implements KeyspaceListener, AutoCloseable {
     this.groups = groups;
     clients = new Clients(options, groups.node().self().nodeId());
     largeWrites = new LargeWrites(options.maxMemory());
-    topology = new Topology(groups, options.announcedPort() == 0 ? port : options.announcedPort());
+    topology = new Topology(groups, options.discovery(), port);
+    sentinel =
+        new Sentinel(
+            groups,
+            topology,
+            options.discovery().sentinelName(),
+            (channel, message) ->
+                subscriptions.publish(Bytes.of(channel), Bytes.of(message), false));
+    pause = new ClientPause(clients, topology, groups.node().self().nodeId());
+    clientCommands = new ClientCommands(clients, pause);
     registry = new ClientRegistry(groups, topology.placement(), subscriptions);
     router = new KeyRouter(groups, topology, options.redirect());
     clusterCommands = new ClusterCommands(groups, topology);
-    connectionCommands = new ConnectionCommands(groups, clients);
-    serverCommands = new ServerCommands(groups, clients, blocked, subscriptions, statistics, port);
+    connectionCommands = new ConnectionCommands(groups, options, clientCommands);
+    serverCommands =
+        new ServerCommands(groups, topology, clients, blocked, subscriptions, statistics, port);
     slowLog = new SlowLog(() -> groups.settings().number(Setting.SLOWLOG_MAX_LEN));
     configCommands = new ConfigCommands(groups, options, statistics, port);
   }
@@ -145,24 +169,42 @@ final class Services implements KeyspaceListener, AutoCloseable {
 
   private Services beginObserving() {
     registry.start();
-    var unused =
-        monitor.scheduleWithFixedDelay(
-            this::observe, MONITOR_MILLIS, MONITOR_MILLIS, TimeUnit.MILLISECONDS);
+    repeat(this::observe, MONITOR_MILLIS);
+    repeat(this::passNews, NEWS_MILLIS);
     return this;
   }
 
+  private void repeat(Runnable task, int millis) {
+    Runnable guarded =
+        () -> {
+          try {
+            task.run();
+          } catch (RuntimeException | Error failure) {
+            if (!monitor.isShutdown()) {
+              log.warn("Cannot determine the state of the cluster", failure);
+            }
+          }
+        };
+    var unused = monitor.scheduleWithFixedDelay(guarded, millis, millis, TimeUnit.MILLISECONDS);
+  }
+
   private void observe() {
-    try {
-      if (mayMissWrites()) {
-        clients.tracking().invalidateAll();
-      }
-      statistics.sample();
-      topology.announce();
-    } catch (RuntimeException | Error failure) {
-      if (!monitor.isShutdown()) {
-        log.warn("Cannot determine the state of the cluster", failure);
-      }
+    if (mayMissWrites()) {
+      clients.tracking().invalidateAll();
     }
+    statistics.sample();
+    topology.announce();
+  }
+
+  private void passNews() {
+    pause.refresh();
+    sentinel.refresh();
+    boolean isDown = sentinel.isDown();
+    if (isDown && !wasDown && clients.options().discovery().disconnectsWhenDown()) {
+      log.warn("Closing the connections of all clients, because this server has lost the majority");
+      clients.closeAll();
+    }
+    wasDown = isDown;
   }
 
   /** Whether the other servers may have executed writes without this one for some seconds. */

@@ -6,6 +6,7 @@ import io.github.skywalker.examples.journey.server.groups.FanOut;
 import io.github.skywalker.examples.journey.server.groups.GroupAccess;
 import io.github.skywalker.examples.journey.server.groups.Outcome;
 import io.github.skywalker.examples.journey.server.groups.SlotAccess;
+import io.github.skywalker.examples.journey.server.session.ClientCommands;
 import io.github.skywalker.examples.journey.server.session.ClientState;
 import io.github.skywalker.examples.journey.server.session.CommandTable;
 import io.github.skywalker.examples.journey.server.tracking.Tracker;
@@ -77,6 +78,7 @@ final class Transaction {
 
   private boolean isWatching;
   private boolean isOpen;
+  private boolean mayWrite;
   private boolean hasError;
   private boolean hasFailedWatch;
 
@@ -96,6 +98,15 @@ final class Transaction {
   /** Whether the client has sent MULTI. */
   boolean isOpen() {
     return isOpen;
+  }
+
+  /** The number of queued commands; -1 before MULTI. */
+  int size() {
+    return isOpen ? steps.count() + locals.size() : -1;
+  }
+
+  boolean mayWrite() {
+    return mayWrite;
   }
 
   int heldBytes() {
@@ -124,6 +135,7 @@ final class Transaction {
     words = 0;
     isWatching = false;
     isOpen = false;
+    mayWrite = false;
     hasError = false;
     hasFailedWatch = false;
     return Reply.OK;
@@ -229,7 +241,9 @@ final class Transaction {
             ? call.bytes() + 3 * Limits.ARRAY_OVERHEAD
             : Proposal.sizeOf(call.words()) + steps.sizeOfIn(database);
     String refusal;
-    if (entry.flags().contains("no_multi") || Tracker.isChangedBy(entry.name(), call)) {
+    if (entry.flags().contains("no_multi")
+        || Tracker.isChangedBy(entry.name(), call)
+        || ClientCommands.mustRunAlone(entry.name(), call)) {
       refusal = "ERR Command not allowed inside a transaction";
     } else if (spec != null && FanOut.concernsAllGroups(spec) && services.groups.isDivided()) {
       refusal =
@@ -253,6 +267,7 @@ final class Transaction {
       }
     } else {
       steps.in(database).add(call.words(), client.usesResp3());
+      mayWrite |= spec.mayWrite();
     }
     added(call, ownKeys);
     pipeline.answer(QUEUED, 0);

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -65,7 +66,7 @@ class ApplicationsTest {
   }
 
   private void startQueue(String name, String interpreter, String program) throws Exception {
-    JobQueue queue = new JobQueue(interpreter, program, survivor);
+    JobQueue queue = new JobQueue(interpreter, program, survivor, Map.of());
     closer.register(queue::close);
     queues.add(queue);
     submitTo(name, queue);

@@ -3,9 +3,9 @@ package io.github.skywalker.examples.journey.libraries;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -20,30 +20,20 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * </ul>
  */
 final class JobQueue implements Submitter.Library, AutoCloseable {
-  private final Path directory;
   private final Process worker;
   private final Process producer;
   private final Set<Long> done = ConcurrentHashMap.newKeySet();
   private final List<String> workerOutput = new CopyOnWriteArrayList<>();
 
   /** Starts both processes. {@code program} is a file in the resource directory "software". */
-  JobQueue(String interpreter, String program, int workerPort) throws Exception {
-    directory = Path.of(JobQueue.class.getResource("/software").toURI());
-    worker = start(interpreter, program, "work", "" + workerPort);
-    producer = start(interpreter, program, "produce");
+  JobQueue(String interpreter, String program, int workerPort, Map<String, String> variables)
+      throws Exception {
+    worker = Programs.start(variables, interpreter, program, "work", "" + workerPort);
+    producer = Programs.start(variables, interpreter, program, "produce");
     Thread reader =
         new Thread(() -> worker.inputReader().lines().forEach(this::workerHasPrinted), program);
     reader.setDaemon(true);
     reader.start();
-  }
-
-  private Process start(String... command) throws IOException, InterruptedException {
-    ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
-    if (command[0].equals("node")) {
-      builder.environment().put("NODE_PATH", Programs.run("npm root --global"));
-    }
-    builder.environment().put("PYTHONDONTWRITEBYTECODE", "1");
-    return builder.redirectErrorStream(true).start();
   }
 
   private void workerHasPrinted(String line) {

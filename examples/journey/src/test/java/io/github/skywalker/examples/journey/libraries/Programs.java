@@ -3,11 +3,12 @@ package io.github.skywalker.examples.journey.libraries;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Runs the command line tools of Redis. */
+/** Runs the command line tools of Redis, and programs that use client libraries. */
 public final class Programs {
 
   /** The settings of malloc that the launcher script makes for a server. */
@@ -15,6 +16,18 @@ public final class Programs {
       Map.of("MALLOC_ARENA_MAX", "2", "MALLOC_MMAP_THRESHOLD_", "131072");
 
   private Programs() {}
+
+  /** Starts an interpreter with a program in the resource directory "software". */
+  static Process start(Map<String, String> variables, String... command) throws Exception {
+    Path directory = Path.of(Programs.class.getResource("/software").toURI());
+    ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
+    if (command[0].equals("node")) {
+      builder.environment().put("NODE_PATH", run("npm root --global"));
+    }
+    builder.environment().put("PYTHONDONTWRITEBYTECODE", "1");
+    builder.environment().putAll(variables);
+    return builder.redirectErrorStream(true).start();
+  }
 
   /**
    * Runs a program to its end, and returns its output.

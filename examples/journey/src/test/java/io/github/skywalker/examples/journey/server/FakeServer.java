@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.server;
 
+import io.github.skywalker.examples.journey.server.cluster.Discovery;
 import io.github.skywalker.examples.journey.server.session.ClientOptions;
 import io.github.skywalker.util.FreePorts;
 import io.netty.handler.ssl.ClientAuth;
@@ -56,7 +57,12 @@ final class FakeServer implements AutoCloseable {
 
   static ClientOptions options(String password, boolean redirect, int maxClients, long maxMemory) {
     return new ClientOptions(
-        password, redirect, maxClients, maxMemory, ClientAuth.REQUIRE, ASSUMED_PORT);
+        password,
+        redirect,
+        maxClients,
+        maxMemory,
+        ClientAuth.REQUIRE,
+        new Discovery("", ASSUMED_PORT, "mymaster", false));
   }
 
   FakeNode node() {

@@ -3,6 +3,7 @@ package io.github.skywalker.examples.journey.server;
 import com.google.common.io.Closer;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.examples.journey.server.cluster.Discovery;
 import io.github.skywalker.examples.journey.server.managed.JoinOptions;
 import io.github.skywalker.examples.journey.server.session.ClientOptions;
 import io.github.skywalker.paxos.PaxosNode;
@@ -50,7 +51,7 @@ public final class JoinedServers implements AutoCloseable {
             usual.maxClients(),
             usual.maxMemory(),
             usual.certificates(),
-            0);
+            Discovery.DEFAULT);
     for (int i = 0; i < founders; i++) {
       choosePorts();
     }

@@ -85,7 +85,7 @@ class RedisRepliesTest {
     assertEquals(2, list.lines().count(), list);
     assertTrue(list.lines().toList().get(0).startsWith("id=1 addr=127.0.0.1:"), list);
     assertTrue(list.contains(" name=first ") && list.contains(" lib-name=probe "), list);
-    assertTrue(list.lines().toList().get(1).contains(" cmd=client "), list);
+    assertTrue(list.lines().toList().get(1).contains(" cmd=client|list "), list);
     other.close();
   }
 
@@ -97,7 +97,7 @@ class RedisRepliesTest {
     assertTrue(all.contains("\r\n\r\n# Replication\r\nrole:master\r\n"), all);
     String some = client.readBulk();
     assertTrue(some.startsWith("# Clients\r\nconnected_clients:1\r\n"), some);
-    assertTrue(some.endsWith("connected_slaves:0\r\n"), some);
+    assertTrue(some.matches("(?s).*\r\nmaster_repl_offset:\\d+\r\n"), some);
     client.expect(":" + CommandTable.all().size() + "\r\n");
     client.send("COMMAND INFO get\r\n");
     client.expect("*1\r\n*10\r\n$3\r\nget\r\n:2\r\n*2\r\n+readonly\r\n+fast\r\n:1\r\n:1\r\n:1\r\n");

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Member;
+import io.github.skywalker.examples.journey.server.cluster.Discovery;
 import io.github.skywalker.examples.journey.server.session.ClientOptions;
 import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.util.FreePorts;
@@ -74,7 +75,7 @@ class ThreeServersTest {
                 1,
                 FreePorts.find(),
                 Duration.ofSeconds(4)),
-            new ClientOptions("", redirect, 100, 1 << 20, ClientAuth.REQUIRE, 0),
+            new ClientOptions("", redirect, 100, 1 << 20, ClientAuth.REQUIRE, Discovery.DEFAULT),
             PaxosNode::start));
   }
 

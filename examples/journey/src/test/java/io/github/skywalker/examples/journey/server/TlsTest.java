@@ -14,6 +14,7 @@ import io.github.skywalker.examples.journey.client.RedisClient;
 import io.github.skywalker.examples.journey.client.Servers;
 import io.github.skywalker.examples.journey.libraries.Programs;
 import io.github.skywalker.examples.journey.protocol.Utf8;
+import io.github.skywalker.examples.journey.server.cluster.Discovery;
 import io.github.skywalker.examples.journey.server.session.ClientOptions;
 import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.util.FreePorts;
@@ -67,7 +68,9 @@ public class TlsTest {
             .withTls(AUTHORITY.issueNode(directory.resolve("server"), "journey-3-groups", 1));
     server =
         Server.start(
-            options, new ClientOptions("", false, 10, 1 << 20, certificates, 0), FakeNode::start);
+            options,
+            new ClientOptions("", false, 10, 1 << 20, certificates, Discovery.DEFAULT),
+            FakeNode::start);
   }
 
   @AfterEach

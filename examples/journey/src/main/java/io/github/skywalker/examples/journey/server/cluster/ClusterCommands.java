@@ -178,7 +178,7 @@ public final class ClusterCommands {
       to.number(range.last());
       for (Member server : replicas) {
         to.array(4);
-        to.bulk(server.host());
+        to.bulk(topology.host(server));
         to.number(topology.port(server));
         to.bulk(Topology.name(server));
         to.map(0);
@@ -204,7 +204,8 @@ public final class ClusterCommands {
       to.map(7);
       List.of("id", Topology.name(server), "port").forEach(to::bulk);
       to.number(topology.port(server));
-      List.of("ip", server.host(), "endpoint", server.host(), "role", "master").forEach(to::bulk);
+      List.of("ip", topology.host(server), "endpoint", topology.host(server), "role", "master")
+          .forEach(to::bulk);
       to.bulk("replication-offset");
       to.number(0);
       to.bulk("health");

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.IntStream;
 
 /** A cluster in which the library places the groups, and slots move between them. */
 record ManagedPlacement(GroupDirectory cluster) implements SlotPlacement {
@@ -86,6 +87,19 @@ record ManagedPlacement(GroupDirectory cluster) implements SlotPlacement {
   public long epoch() {
     SlotPlan plan = cluster.map().plan();
     return plan == null ? 0 : plan.number() + 1L;
+  }
+
+  @Override
+  public long offset() {
+    return IntStream.range(0, cluster.map().groups())
+        .mapToLong(
+            group ->
+                placed(group).stream()
+                    .flatMap(each -> each.replicas().stream())
+                    .mapToLong(Layout.Replica::chosenUpTo)
+                    .max()
+                    .orElse(0))
+        .sum();
   }
 
   @Override

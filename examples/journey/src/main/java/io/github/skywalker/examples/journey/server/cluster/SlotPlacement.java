@@ -39,6 +39,9 @@ public interface SlotPlacement {
   /** Returns a number that rises with important changes. */
   long epoch();
 
+  /** Returns the sum of the last instances of all groups. */
+  long offset();
+
   /** Returns the texts in the log of a group, as far as this server knows them. */
   Map<String, String> notes(int group);
 

@@ -79,6 +79,11 @@ record StaticPlacement(Groups groups) implements SlotPlacement {
   }
 
   @Override
+  public long offset() {
+    return groups.all().stream().mapToLong(group -> groups.database(group).executedUpTo()).sum();
+  }
+
+  @Override
   public Map<String, String> notes(int group) {
     return groups.database(group).notes();
   }

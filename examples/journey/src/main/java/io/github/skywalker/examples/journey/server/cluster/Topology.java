@@ -2,6 +2,9 @@ package io.github.skywalker.examples.journey.server.cluster;
 
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.Status;
 import io.github.skywalker.examples.journey.keyspace.SlotPlan;
 import io.github.skywalker.examples.journey.server.groups.Groups;
 import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
@@ -15,52 +18,83 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * The servers as cluster clients see them: their addresses, and the slots that each is master of. A
- * server announces its client port in the log of group 0. Thread: any.
+ * server announces its address in the log of group 0. Thread: any.
  */
 public final class Topology {
 
   private static final String PORT_NOTE = "client-port-";
+  private static final String HOST_NOTE = "client-host-";
 
   private final Groups groups;
   private final SlotPlacement placement;
   private final Node node;
   private final int ownPort;
+  private final String ownHost;
   private final AtomicBoolean isAnnouncing = new AtomicBoolean();
 
   /**
    * Creates the view of a server.
    *
-   * @param ownPort the port at which clients reach this server
+   * @param clientPort the port on which this server listens
    */
-  public Topology(Groups groups, int ownPort) {
+  public Topology(Groups groups, Discovery options, int clientPort) {
     this.groups = groups;
     GroupDirectory managed = groups.managed();
     this.placement = managed == null ? new StaticPlacement(groups) : new ManagedPlacement(managed);
     this.node = groups.node();
-    this.ownPort = ownPort;
+    this.ownPort = options.port() == 0 ? clientPort : options.port();
+    this.ownHost = options.host();
   }
 
   /**
-   * Proposes the port of this server if the other servers assume a different port. Call it
+   * Proposes the address of this server if the other servers assume a different one. Call it
    * periodically.
    */
   public void announce() {
-    OptionalInt first = placement.id(0);
-    if (first.isPresent()
-        && groups.hasSlots()
-        && (!hasAnnounced(node.self()) || announcedPort(node.self()) != ownPort)
-        && !isAnnouncing.getAndSet(true)) {
-      node.propose(
-          first.getAsInt(),
-          Maintenance.note(PORT_NOTE + node.self().nodeId(), Integer.toString(ownPort)),
-          result -> isAnnouncing.set(false));
+    if (!announcedHost(node.self()).equals(ownHost)) {
+      announce(HOST_NOTE, ownHost);
+    } else if (!hasAnnounced(node.self()) || announcedPort(node.self()) != ownPort) {
+      announce(PORT_NOTE, Integer.toString(ownPort));
     }
+  }
+
+  private void announce(String prefix, String value) {
+    if (groups.hasSlots() && !isAnnouncing.getAndSet(true)) {
+      var unused =
+          note(prefix + node.self().nodeId(), value, ProposeOptions.DEFAULT)
+              .whenComplete((result, failure) -> isAnnouncing.set(false));
+    }
+  }
+
+  /** Proposes a text for {@link #notes}. */
+  public CompletableFuture<ProposeResult> note(String name, String value, ProposeOptions options) {
+    OptionalInt first = placement.id(0);
+    return first.isPresent()
+        ? node.propose(first.getAsInt(), Maintenance.note(name, value), options)
+        : CompletableFuture.completedFuture(
+            ProposeResult.of(Status.UNAVAILABLE, "group 0 is not known yet"));
+  }
+
+  /** Returns the texts that the servers share, as far as this one has learned them. */
+  public Map<String, String> notes() {
+    return placement.notes(0);
+  }
+
+  /** Returns the node ids of the servers that answer. */
+  public List<Integer> liveServers() {
+    return placement.servers().stream().filter(placement::answers).map(Member::nodeId).toList();
+  }
+
+  /** Returns the sum of the positions in the logs of all groups, as far as this server knows. */
+  public long offset() {
+    return placement.offset();
   }
 
   /** In a static cluster, a server with the default port announces nothing, as in version 0.2.0. */
@@ -82,6 +116,15 @@ public final class Topology {
     return port == null ? server.port() + Addresses.CLIENT_PORT_OFFSET : Integer.parseInt(port);
   }
 
+  private String announcedHost(Member server) {
+    return placement.notes(0).getOrDefault(HOST_NOTE + server.nodeId(), "");
+  }
+
+  String host(Member server) {
+    String announced = isSelf(server) ? ownHost : announcedHost(server);
+    return announced.isEmpty() ? server.host() : announced;
+  }
+
   public SlotPlacement placement() {
     return placement;
   }
@@ -92,7 +135,7 @@ public final class Topology {
 
   /** Returns the client address as Redis writes it, without brackets around an IPv6 address. */
   String address(Member server) {
-    return server.host() + ":" + port(server);
+    return host(server) + ":" + port(server);
   }
 
   boolean isSelf(Member server) {

@@ -9,11 +9,13 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
-/** Answers the command CLIENT, which names, lists and closes connections. */
-final class ClientCommands {
+/** Answers the command CLIENT, which names, lists, pauses and closes connections. */
+public final class ClientCommands {
 
   static final String WRONG_NAME = " cannot contain spaces, newlines or special characters.";
 
@@ -37,6 +39,10 @@ final class ClientCommands {
           "    Return information about client connections.",
           "NO-EVICT (ON|OFF)",
           "    Has no effect.",
+          "PAUSE <timeout> [WRITE|ALL]",
+          "    Suspend all commands, or the writes, on all servers for <timeout> milliseconds.",
+          "REPLY (ON|OFF|SKIP)",
+          "    Control the replies sent to the current connection.",
           "SETINFO (LIB-NAME|LIB-VER) <value>",
           "    Set the name or the version of the client library.",
           "SETNAME <name>",
@@ -46,15 +52,83 @@ final class ClientCommands {
           "    Control the invalidations for a client-side cache.",
           "TRACKINGINFO",
           "    Return the state of the tracking.",
+          "UNBLOCK <id> [TIMEOUT|ERROR]",
+          "    End the blocking command of a client.",
+          "UNPAUSE",
+          "    End the pause.",
           "HELP",
           "    Print this help.");
 
   private static final Set<String> TYPES = Set.of("normal", "pubsub", "master", "replica", "slave");
 
-  private final Clients clients;
+  private static final Set<String> WAITING = Set.of("pause", "unpause", "unblock");
 
-  ClientCommands(Clients clients) {
+  private final Clients clients;
+  private final ClientPause pause;
+
+  public ClientCommands(Clients clients, ClientPause pause) {
     this.clients = clients;
+    this.pause = pause;
+  }
+
+  /** Whether a call of CLIENT waits for other connections, and needs {@link #answerLater}. */
+  public static boolean waits(Request.Call call) {
+    return WAITING.contains(call.keyword(1));
+  }
+
+  /** Whether a command is a call of CLIENT that cannot be part of a transaction. */
+  public static boolean mustRunAlone(String name, Request.Call call) {
+    return name.equals("client") && (waits(call) || call.keyword(1).equals("reply"));
+  }
+
+  public CompletableFuture<Reply> answerLater(Request.Call call) {
+    String subcommand = call.keyword(1);
+    if (subcommand.equals("unpause") ? call.size() != 2 : call.size() < 3) {
+      return refuse(ErrorMessages.wrongArity("client|" + subcommand));
+    } else if (call.size() > 4) {
+      return refuse(ErrorMessages.subcommandSyntax(call));
+    }
+    return switch (subcommand) {
+      case "pause" -> pause(call);
+      case "unpause" -> pause.unpause();
+      default -> unblock(call);
+    };
+  }
+
+  private static CompletableFuture<Reply> refuse(String error) {
+    return CompletableFuture.completedFuture(Reply.error(error));
+  }
+
+  private CompletableFuture<Reply> pause(Request.Call call) {
+    String mode = call.size() == 4 ? call.keyword(3) : "all";
+    OptionalLong millis = call.integer(2);
+    if (!mode.equals("all") && !mode.equals("write")) {
+      return refuse("ERR CLIENT PAUSE mode must be WRITE or ALL");
+    } else if (millis.isEmpty()) {
+      return refuse("ERR timeout is not an integer or out of range");
+    } else if (millis.getAsLong() < 0) {
+      return refuse("ERR timeout is negative");
+    }
+    return pause.pause(
+        mode.equals("all") ? ClientPause.Mode.ALL : ClientPause.Mode.WRITE, millis.getAsLong());
+  }
+
+  private CompletableFuture<Reply> unblock(Request.Call call) {
+    String reason = call.size() == 4 ? call.keyword(3) : "timeout";
+    if (!reason.equals("timeout") && !reason.equals("error")) {
+      return refuse("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
+    } else if (call.integer(2).isEmpty()) {
+      return refuse(ErrorMessages.NO_INTEGER);
+    } else if (clients.isForeign(call.integer(2).orElseThrow())) {
+      return refuse(
+          "ERR this id is not of this server; send CLIENT UNBLOCK to the client's server");
+    }
+    ClientState target = clients.find(call.integer(2).orElseThrow());
+    return target == null
+        ? CompletableFuture.completedFuture(Reply.number(0))
+        : target
+            .unblock(reason.equals("error"))
+            .thenApply(ended -> Reply.number(ended ? 1 : 0));
   }
 
   Reply answer(Request.Call call, ClientState client) {
@@ -83,7 +157,7 @@ final class ClientCommands {
       case "list" -> list(call);
       case "kill" -> kill(call, client);
       case "no-evict" -> isOneOf(call.text(2), "on", "off");
-      case "reply" -> isOneOf(call.text(2), "on");
+      case "reply" -> setReplyMode(call.keyword(2), client);
       case "help" ->
           to -> {
             to.array(CLIENT_HELP.size());
@@ -91,6 +165,18 @@ final class ClientCommands {
           };
       default -> Reply.error(ErrorMessages.unknownSubcommand("client", call.text(1)));
     };
+  }
+
+  private static Reply setReplyMode(String mode, ClientState client) {
+    switch (mode) {
+      case "on" -> client.setReplyMode(ClientState.ReplyMode.ON);
+      case "off" -> client.setReplyMode(ClientState.ReplyMode.OFF);
+      case "skip" -> client.setReplyMode(ClientState.ReplyMode.SKIP_NEXT);
+      default -> {
+        return Reply.error(ErrorMessages.SYNTAX);
+      }
+    }
+    return Reply.OK;
   }
 
   private static Reply named(String name) {

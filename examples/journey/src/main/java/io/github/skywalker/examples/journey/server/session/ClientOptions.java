@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.server.session;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.github.skywalker.examples.journey.server.cluster.Discovery;
 import io.netty.handler.ssl.ClientAuth;
 import java.security.MessageDigest;
 
@@ -13,7 +14,7 @@ import java.security.MessageDigest;
  * @param maxClients the highest number of connections
  * @param maxMemory the most bytes in the buffers of all connections together
  * @param certificates whether clients must present a certificate, if the server uses TLS
- * @param announcedPort the port that is announced to cluster clients; 0 for the client port itself
+ * @param discovery how clients find this server and leave it
  */
 public record ClientOptions(
     String password,
@@ -21,20 +22,21 @@ public record ClientOptions(
     int maxClients,
     long maxMemory,
     ClientAuth certificates,
-    int announcedPort) {
+    Discovery discovery) {
 
   public static final ClientOptions DEFAULT =
       new ClientOptions(
-          "", false, 10_000, Runtime.getRuntime().maxMemory() / 3, ClientAuth.REQUIRE, 0);
+          "",
+          false,
+          10_000,
+          Runtime.getRuntime().maxMemory() / 3,
+          ClientAuth.REQUIRE,
+          Discovery.DEFAULT);
 
   /** Checks the options. The messages name the options of the command line. */
   public ClientOptions {
     if (maxClients < 1) {
       throw new IllegalArgumentException("--maxclients must be at least 1; got " + maxClients);
-    }
-    if (announcedPort < 0 || announcedPort > 65_535) {
-      throw new IllegalArgumentException(
-          "--cluster-announce-port must be between 1 and 65535; got " + announcedPort);
     }
   }
 

@@ -6,6 +6,7 @@ import io.github.skywalker.examples.service.net.Addresses;
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,18 @@ public final class ClientState {
 
   private static final String NO_SUBSCRIPTIONS = "sub=0 psub=0 ssub=0";
 
+  /** The commands that get replies; see CLIENT REPLY. */
+  enum ReplyMode {
+    ON,
+    OFF,
+
+    /** The present command is CLIENT REPLY SKIP. */
+    SKIP_NEXT,
+    SKIP
+  }
+
   private final Channel channel;
+  private final Connection connection;
   private final AtomicBoolean isClosing = new AtomicBoolean();
   private final long id;
   private final long globalId;
@@ -41,8 +53,23 @@ public final class ClientState {
   private volatile boolean isMonitor;
   private volatile int database;
   private boolean isAuthenticated;
+  private ReplyMode replyMode = ReplyMode.ON;
 
-  ClientState(long id, long globalId, Channel channel, Tracker tracker, boolean isAuthenticated) {
+  // Only CLIENT LIST reads these fields from other threads, and may show earlier values.
+  private int queuedCommands = -1;
+  private boolean isBlocked;
+  private int inputBytes;
+  private int outputBytes;
+  private int totalBytes;
+
+  ClientState(
+      long id,
+      long globalId,
+      Channel channel,
+      Connection connection,
+      Tracker tracker,
+      boolean isAuthenticated) {
+    this.connection = connection;
     this.globalId = globalId;
     this.tracker = tracker;
     this.channel = channel;
@@ -61,6 +88,59 @@ public final class ClientState {
     if (!command.equals(lastCommand)) {
       lastCommand = command;
     }
+  }
+
+  /** Notes that a command has begun, or was refused. */
+  public void dispatched() {
+    if (replyMode == ReplyMode.SKIP_NEXT) {
+      replyMode = ReplyMode.SKIP;
+    } else if (replyMode == ReplyMode.SKIP) {
+      replyMode = ReplyMode.ON;
+    }
+  }
+
+  /** Whether the present command gets a reply. */
+  public boolean wantsReply() {
+    return replyMode == ReplyMode.ON;
+  }
+
+  void setReplyMode(ReplyMode mode) {
+    if (mode != ReplyMode.SKIP_NEXT || replyMode != ReplyMode.OFF) {
+      replyMode = mode;
+    }
+  }
+
+  /**
+   * Notes the state of the commands for {@code CLIENT LIST}.
+   *
+   * @param queued the number of commands in the transaction; -1 outside of one
+   */
+  public void showCommands(int queued, boolean blocked) {
+    queuedCommands = queued;
+    isBlocked = blocked;
+  }
+
+  /** Notes the sizes of the buffers for {@code CLIENT LIST}. */
+  public void showBuffers(long input, long output, long total) {
+    inputBytes = (int) input;
+    outputBytes = (int) output;
+    totalBytes = (int) total;
+  }
+
+  /** See {@link Connection#isWriting}. Thread: any. */
+  CompletableFuture<Boolean> isWriting() {
+    return CompletableFuture.supplyAsync(connection::isWriting, channel.eventLoop());
+  }
+
+  /** See {@link Connection#unblock}. Thread: any. */
+  CompletableFuture<Boolean> unblock(boolean withError) {
+    return CompletableFuture.completedFuture(withError)
+        .thenComposeAsync(connection::unblock, channel.eventLoop());
+  }
+
+  /** Lets the connection begin its waiting commands. Thread: any. */
+  void wake() {
+    channel.eventLoop().execute(connection::serveSoon);
   }
 
   /** Notes that input has arrived. */
@@ -136,6 +216,8 @@ public final class ClientState {
     String flags =
         (isMonitor ? "O" : "")
             + (isSubscribed() ? "P" : "")
+            + (queuedCommands >= 0 ? "x" : "")
+            + (isBlocked ? "b" : "")
             + tracker.flags()
             + (isReadOnly ? "r" : "");
     return flags.isEmpty() ? "N" : flags;
@@ -216,6 +298,7 @@ public final class ClientState {
     isAuthenticated = needsNoPassword;
     isReadOnly = false;
     isMonitor = false;
+    replyMode = ReplyMode.ON;
     tracker.stop();
     database = 0;
     subscriptions = NO_SUBSCRIPTIONS;
@@ -232,7 +315,7 @@ public final class ClientState {
         + address
         + " laddr="
         + localAddress
-        + " name="
+        + " fd=-1 name="
         + name
         + " age="
         + TimeUnit.NANOSECONDS.toSeconds(now - connectedNanos)
@@ -244,6 +327,16 @@ public final class ClientState {
         + database
         + " "
         + subscriptions
+        + " multi="
+        + queuedCommands
+        + " qbuf="
+        + inputBytes
+        + " qbuf-free=0 argv-mem=0 multi-mem=0 rbs=0 rbp=0 obl=0 oll=0 omem="
+        + outputBytes
+        + " tot-mem="
+        + totalBytes
+        + " events="
+        + (outputBytes > 0 ? "rw" : "r")
         + " cmd="
         + lastCommand
         + " user=default redir="

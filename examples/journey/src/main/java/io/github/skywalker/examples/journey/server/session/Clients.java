@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** The clients that are connected, and the memory that they use together. Thread: any. */
 public final class Clients {
@@ -61,17 +62,15 @@ public final class Clients {
     return tracking;
   }
 
-  /**
-   * Registers a new connection. It is removed when its channel closes.
-   *
-   * @param onInvalidation called on the event loop when messages of the tracking wait
-   */
-  public ClientState add(Channel channel, Runnable onInvalidation) {
+  /** Registers a new connection. It is removed when its channel closes. */
+  public ClientState add(Channel channel, Connection connection) {
     long number = lastId.incrementAndGet();
     long id = firstId + number;
-    Tracker tracker = tracking.connect(id, () -> channel.eventLoop().execute(onInvalidation));
+    Tracker tracker =
+        tracking.connect(id, () -> channel.eventLoop().execute(connection::serveSoon));
     ClientState client =
-        new ClientState(id, firstGlobalId + number, channel, tracker, options.password().isEmpty());
+        new ClientState(
+            id, firstGlobalId + number, channel, connection, tracker, options.password().isEmpty());
     byId.put(client.id(), client);
     channel
         .closeFuture()
@@ -130,6 +129,20 @@ public final class Clients {
   /** Returns all clients in the order in which they have connected. */
   Collection<ClientState> all() {
     return byId.values();
+  }
+
+  /** Whether an id can only belong to a client of another server. */
+  boolean isForeign(long id) {
+    return id > 0 && id >>> CONNECTION_BITS != firstId >>> CONNECTION_BITS;
+  }
+
+  @Nullable ClientState find(long id) {
+    return byId.get(id);
+  }
+
+  /** Closes all connections. */
+  public void closeAll() {
+    all().forEach(ClientState::close);
   }
 
   synchronized long bufferBytes() {

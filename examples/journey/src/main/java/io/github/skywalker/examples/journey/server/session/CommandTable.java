@@ -75,6 +75,7 @@ public final class CommandTable {
     add("info", -1, "loading", "stale");
     add("latency", -2);
     add("monitor", 1, "admin", "noscript", "loading", "stale", "no_multi");
+    add("sentinel", -2, "admin", "noscript", "loading", "stale");
     add("slowlog", -2);
     add("ping", -1, "fast");
     add("quit", -1, "noscript", "loading", "stale", "fast", "no_auth");

@@ -26,10 +26,10 @@ public final class ConnectionCommands {
   private final ClientOptions options;
   private final ClientCommands clientCommands;
 
-  public ConnectionCommands(Groups groups, Clients clients) {
+  public ConnectionCommands(Groups groups, ClientOptions options, ClientCommands clientCommands) {
     this.groups = groups;
-    this.options = clients.options();
-    this.clientCommands = new ClientCommands(clients);
+    this.options = options;
+    this.clientCommands = clientCommands;
   }
 
   /**

@@ -5,6 +5,7 @@ import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.Setting;
 import io.github.skywalker.examples.journey.keyspace.Settings;
 import io.github.skywalker.examples.journey.keyspace.Usage;
+import io.github.skywalker.examples.journey.server.cluster.Topology;
 import io.github.skywalker.examples.journey.server.groups.BlockedClients;
 import io.github.skywalker.examples.journey.server.groups.Groups;
 import io.github.skywalker.examples.journey.server.pubsub.Subscriptions;
@@ -46,6 +47,7 @@ public final class ServerCommands {
   private static final Set<String> LONG_SECTIONS = Set.of("Commandstats", "Latencystats");
 
   private final Groups groups;
+  private final Topology topology;
   private final Clients clients;
   private final BlockedClients blocked;
   private final Subscriptions subscriptions;
@@ -57,12 +59,14 @@ public final class ServerCommands {
 
   public ServerCommands(
       Groups groups,
+      Topology topology,
       Clients clients,
       BlockedClients blocked,
       Subscriptions subscriptions,
       Statistics statistics,
       int port) {
     this.groups = groups;
+    this.topology = topology;
     this.clients = clients;
     this.blocked = blocked;
     this.subscriptions = subscriptions;
@@ -108,7 +112,7 @@ public final class ServerCommands {
     sections.put("Memory", this::memory);
     sections.put("Persistence", () -> List.of("loading:0"));
     sections.put("Stats", this::counters);
-    sections.put("Replication", () -> List.of("role:master", "connected_slaves:0"));
+    sections.put("Replication", this::replication);
     sections.put("CPU", ProcessUsage::describeProcessor);
     sections.put("Commandstats", statistics::describeCalls);
     sections.put("Errorstats", statistics::describeErrors);
@@ -159,6 +163,14 @@ public final class ServerCommands {
     lines.addAll(subscriptions.describeCounts());
     lines.addAll(clients.tracking().describe());
     return lines;
+  }
+
+  private List<String> replication() {
+    return List.of(
+        "role:master",
+        "connected_slaves:0",
+        "master_failover_state:no-failover",
+        "master_repl_offset:" + topology.offset());
   }
 
   private List<String> keyspace() {

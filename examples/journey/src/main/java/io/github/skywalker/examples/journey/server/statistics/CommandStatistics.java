@@ -4,7 +4,6 @@ import com.google.common.primitives.Longs;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -18,17 +17,12 @@ public final class CommandStatistics {
 
   private static final long RESOLUTION_NANOS = 128;
 
-  /** The subcommands that have statistics of their own. */
-  final Set<String> subcommands;
-
   private final AtomicHistogram times = new AtomicHistogram(RESOLUTION_NANOS, MAX_NANOS, 2);
   private final AtomicLong totalNanos = new AtomicLong();
   private final AtomicLong rejected = new AtomicLong();
   private final AtomicLong failed = new AtomicLong();
 
-  CommandStatistics(Set<String> subcommands) {
-    this.subcommands = subcommands;
-  }
+  CommandStatistics() {}
 
   public void executed(long nanos) {
     times.recordValue(Longs.constrainToRange(nanos, 0, MAX_NANOS));

@@ -28,8 +28,8 @@ public final class Statistics {
       Map.ofEntries(
           entry(
               "client",
-              "caching getname getredir id info kill list no-evict reply setinfo setname tracking"
-                  + " trackinginfo"),
+              "caching getname getredir id info kill list no-evict pause reply setinfo setname"
+                  + " tracking trackinginfo unblock unpause"),
           entry(
               "cluster",
               "countkeysinslot getkeysinslot info keyslot myid nodes replicas shards slaves slots"),
@@ -40,6 +40,9 @@ public final class Statistics {
           entry("object", "encoding freq idletime refcount"),
           entry("pubsub", "channels numpat numsub shardchannels shardnumsub"),
           entry("script", "exists flush kill load"),
+          entry(
+              "sentinel",
+              "ckquorum get-master-addr-by-name master masters myid replicas sentinels slaves"),
           entry("slowlog", "get len reset"),
           entry("xgroup", "create createconsumer delconsumer destroy setid"),
           entry("xinfo", "consumers groups stream"));
@@ -84,20 +87,22 @@ public final class Statistics {
 
   /** Returns the statistics of a known command, or of its subcommand if that is known too. */
   public CommandStatistics of(String command, byte[][] words) {
-    CommandStatistics whole = named(command);
-    if (words.length == 1 || whole.subcommands.isEmpty()) {
-      return whole;
+    return named(fullName(command, words));
+  }
+
+  /** Returns the name of a known command, with that of its subcommand if that is known too. */
+  public static String fullName(String command, byte[][] words) {
+    Set<String> known = SUBCOMMANDS.get(command);
+    if (words.length == 1 || known == null) {
+      return command;
     }
     String subcommand = new Request.Call(words).keyword(1);
-    return whole.subcommands.contains(subcommand) ? named(command + "|" + subcommand) : whole;
+    return known.contains(subcommand) ? command + "|" + subcommand : command;
   }
 
   private CommandStatistics named(String name) {
     CommandStatistics known = commands.get(name);
-    return known != null
-        ? known
-        : commands.computeIfAbsent(
-            name, each -> new CommandStatistics(SUBCOMMANDS.getOrDefault(each, Set.of())));
+    return known != null ? known : commands.computeIfAbsent(name, each -> new CommandStatistics());
   }
 
   public void lookedUp(int hits, int misses) {

@@ -1,0 +1,217 @@
+package io.github.skywalker.examples.journey.server.cluster;
+
+import io.github.skywalker.api.Member;
+import io.github.skywalker.examples.journey.server.groups.Groups;
+import io.github.skywalker.examples.journey.server.wire.ErrorMessages;
+import io.github.skywalker.examples.journey.server.wire.Reply;
+import io.github.skywalker.examples.journey.server.wire.ReplyWriter;
+import io.github.skywalker.examples.journey.server.wire.Request;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers the command SENTINEL, and announces changes of the master.
+ *
+ * <p>Every server executes all commands, so any live one could be named. The servers name the
+ * master of group 0, because they agree on it, and because it answers soonest. A server that has
+ * lost the majority names none, so that its clients ask another server. Thread: any.
+ */
+public final class Sentinel {
+
+  public static final String CHANNEL = "+switch-master";
+
+  private static final Reply UNKNOWN_NAME = Reply.error("ERR No such master with that name");
+
+  private final Groups groups;
+  private final Topology topology;
+  private final SlotPlacement placement;
+  private final String name;
+  private final BiConsumer<String, String> publish;
+
+  /** The last known master, with its announced host and port. Guarded by {@code this}. */
+  private @Nullable Member lastMaster;
+
+  private String lastAddress = "";
+
+  /**
+   * Creates the sentinel of a server.
+   *
+   * @param publish sends a message to the subscribers of this server; takes the channel first
+   */
+  public Sentinel(
+      Groups groups, Topology topology, String name, BiConsumer<String, String> publish) {
+    this.groups = groups;
+    this.topology = topology;
+    this.placement = topology.placement();
+    this.name = name;
+    this.publish = publish;
+  }
+
+  /** Announces the master if it has changed. Call it periodically. */
+  public synchronized void refresh() {
+    Optional<Member> master = groups.wantsRedirect() ? Optional.empty() : elected();
+    if (master.isPresent()) {
+      String address = topology.host(master.get()) + " " + topology.port(master.get());
+      if (lastMaster != null && !lastAddress.equals(address)) {
+        publish.accept(CHANNEL, name + " " + lastAddress + " " + address);
+      }
+      lastMaster = master.get();
+      lastAddress = address;
+    }
+  }
+
+  /** Whether this server has not reached a majority of group 0 for some seconds. */
+  public boolean isDown() {
+    return placement.isDown(0);
+  }
+
+  private Optional<Member> elected() {
+    return isDown()
+        ? Optional.empty()
+        : placement
+            .master(0)
+            .filter(master -> topology.isSelf(master) ? placement.leads(0) : isUp(master));
+  }
+
+  /**
+   * Returns the server for clients. Some clients never ask again, so each change of this server is
+   * announced. During an election it stays the former master, because a server that is just being
+   * cut off could otherwise attract the clients of all others.
+   */
+  private synchronized Optional<Member> named() {
+    refresh();
+    return isDown() ? Optional.empty() : Optional.ofNullable(lastMaster);
+  }
+
+  private boolean isUp(Member server) {
+    return topology.isReachable(server);
+  }
+
+  public Reply answer(Request.Call call) {
+    if (groups.wantsRedirect()) {
+      return Reply.error("ERR this server was started with --redirect; use a cluster client");
+    }
+    Optional<Member> named = named();
+    Member master = named.orElse(groups.node().self());
+    Member self = groups.node().self();
+    return switch (call.keyword(1)) {
+      case "get-master-addr-by-name" ->
+          withArguments(
+              call,
+              1,
+              () ->
+                  named.isPresent() && call.text(2).equals(name)
+                      ? Reply.lines(List.of(topology.host(master), "" + topology.port(master)))
+                      : ReplyWriter::noArray);
+      case "masters" -> withArguments(call, 0, () -> Reply.array(List.of(describeMaster(named))));
+      case "master" -> withName(call, () -> describeMaster(named));
+      case "replicas", "slaves" ->
+          withName(call, () -> allExcept(master, replica -> describeReplica(replica, master)));
+      case "sentinels" -> withName(call, () -> allExcept(self, this::describeSentinel));
+      case "ckquorum" -> withName(call, () -> quorum(named.isPresent()));
+      case "myid" -> withArguments(call, 0, () -> to -> to.bulk(Topology.name(self)));
+      case "help" ->
+          Reply.help(
+              "SENTINEL",
+              "CKQUORUM <master-name>",
+              "GET-MASTER-ADDR-BY-NAME <master-name>",
+              "MASTER <master-name>",
+              "MASTERS",
+              "MYID",
+              "REPLICAS <master-name>",
+              "SENTINELS <master-name>");
+      default -> Reply.error(ErrorMessages.unknownSubcommand("sentinel", call.text(1)));
+    };
+  }
+
+  private static Reply withArguments(Request.Call call, int count, Supplier<Reply> reply) {
+    return call.size() == 2 + count
+        ? reply.get()
+        : Reply.error(ErrorMessages.wrongArity("sentinel|" + call.keyword(1)));
+  }
+
+  private Reply withName(Request.Call call, Supplier<Reply> reply) {
+    return withArguments(call, 1, () -> call.text(2).equals(name) ? reply.get() : UNKNOWN_NAME);
+  }
+
+  private Reply allExcept(Member omitted, Function<Member, Reply> describe) {
+    return Reply.array(
+        topology.servers().stream()
+            .filter(server -> server.nodeId() != omitted.nodeId())
+            .map(describe)
+            .toList());
+  }
+
+  private Reply quorum(boolean hasMaster) {
+    String usable = topology.liveServers().size() + " usable Sentinels. ";
+    return hasMaster
+        ? Reply.simple("OK " + usable + "Quorum and failover authorization can be reached")
+        : Reply.error("NOQUORUM " + usable + "This server does not reach a majority");
+  }
+
+  private Reply describeMaster(Optional<Member> named) {
+    String others = Integer.toString(Math.max(0, topology.servers().size() - 1));
+    return describe(
+        named.orElse(groups.node().self()),
+        name,
+        named.map(master -> flags(master, "master")).orElse("s_down,o_down,master,disconnected"),
+        List.of(
+            "role-reported",
+            "master",
+            "config-epoch",
+            Long.toString(placement.epoch()),
+            "num-slaves",
+            others,
+            "num-other-sentinels",
+            others,
+            "quorum",
+            Integer.toString(placement.members(0).size() / 2 + 1)));
+  }
+
+  private Reply describeReplica(Member replica, Member master) {
+    return describe(
+        replica,
+        topology.address(replica),
+        flags(replica, "slave"),
+        List.of(
+            "role-reported",
+            "slave",
+            "master-link-down-time",
+            "0",
+            "master-link-status",
+            isUp(replica) ? "ok" : "err",
+            "master-host",
+            topology.host(master),
+            "master-port",
+            Integer.toString(topology.port(master)),
+            "slave-priority",
+            "100",
+            "slave-repl-offset",
+            Long.toString(topology.offset())));
+  }
+
+  private Reply describeSentinel(Member server) {
+    return describe(server, Topology.name(server), flags(server, "sentinel"), List.of());
+  }
+
+  private String flags(Member server, String role) {
+    return isUp(server) ? role : "s_down," + role + ",disconnected";
+  }
+
+  /** Returns a map of the fields that all kinds of instances have, and of further ones. */
+  private Reply describe(Member server, String shownName, String flags, List<String> further) {
+    List<String> fields = new ArrayList<>(List.of("name", shownName));
+    fields.addAll(List.of("ip", topology.host(server), "port", "" + topology.port(server)));
+    fields.addAll(List.of("runid", Topology.name(server), "flags", flags));
+    fields.addAll(further);
+    return to -> {
+      to.map(fields.size() / 2);
+      fields.forEach(to::bulk);
+    };
+  }
+}
