@@ -17,8 +17,19 @@ import org.jspecify.annotations.Nullable;
  * record for each server and topic. Not thread-safe.
  */
 public final class SubscriberTable implements SubscriberCounts {
-  private static final int CACHED_CHANNELS = 256;
-  private static final int CACHED_NAME_BYTES = 128;
+  private static final int CACHE_BYTES = 1 << 20;
+
+  /** The memory of a cached channel besides its name. */
+  private static final int CHANNEL_BYTES = 128;
+
+  /** The content of {@link #channels}. It differs between replicas, and changes no result. */
+  private enum Cached {
+    NOT_LOADED,
+    /** All channels that have subscribers, so that PUBLISH needs no disk. */
+    ALL,
+    /** The channels of recent commands, because all of them would not fit. */
+    SOME
+  }
 
   /** The bytes of a record's key before the name: the type, the server and the kind. */
   private static final int HEADER_BYTES = 2 + Integer.BYTES;
@@ -28,6 +39,9 @@ public final class SubscriberTable implements SubscriberCounts {
 
   /** The sums over all servers for some channels. */
   private final Map<Topic, Long> channels = new HashMap<>();
+
+  private Cached cached = Cached.NOT_LOADED;
+  private long cachedBytes;
 
   /** The sums over all servers for all patterns; null until a command needs them. */
   private @Nullable SortedMap<Bytes, Long> patterns;
@@ -60,14 +74,17 @@ public final class SubscriberTable implements SubscriberCounts {
   /** Removes the subscribers of a server. */
   public void clear(int server) {
     keys.records.deleteRange(key(server, 0, Bytes.EMPTY), key(server, 0xff, Bytes.EMPTY));
-    channels.clear();
+    resetCache(Cached.NOT_LOADED);
     patterns = null;
   }
 
   /** Sets the number of subscribers of a topic on a server that has a session. */
   public void set(int server, Topic topic, int count) {
-    channels.remove(topic);
-    if (topic.kind() == SubscriptionKind.PATTERN && patterns != null) {
+    if (topic.kind() != SubscriptionKind.PATTERN) {
+      if (cached == Cached.ALL || channels.containsKey(topic)) {
+        cache(topic, channels.getOrDefault(topic, 0L) + count - stored(server, topic));
+      }
+    } else if (patterns != null) {
       long added = (long) count - stored(server, topic);
       patterns.compute(
           new Bytes(topic.bytes()),
@@ -90,21 +107,57 @@ public final class SubscriberTable implements SubscriberCounts {
       return 0;
     }
     keys.countWork(sessions.size() * (1L + topic.name().length() / Keyspace.BYTES_PER_STEP));
-    Long cached = channels.get(topic);
-    if (cached != null) {
-      return cached;
+    if (cached == Cached.NOT_LOADED) {
+      loadChannels();
+    }
+    Long known = channels.get(topic);
+    if (known != null || cached == Cached.ALL) {
+      return known == null ? 0 : known;
     }
     long sum = 0;
     for (int server : sessions.keySet()) {
       sum += stored(server, topic);
     }
-    if (topic.name().length() <= CACHED_NAME_BYTES) {
-      if (channels.size() == CACHED_CHANNELS) {
-        channels.clear();
-      }
-      channels.put(topic, sum);
-    }
+    cache(topic, sum);
     return sum;
+  }
+
+  private void loadChannels() {
+    resetCache(Cached.ALL);
+    try {
+      keys.records.visit(
+          Layout.start(Layout.SUBSCRIBERS), Layout.end(Layout.SUBSCRIBERS), this::load);
+    } catch (RuntimeException interrupted) {
+      resetCache(Cached.NOT_LOADED); // For example, a read must not wait for the disk.
+      throw interrupted;
+    }
+  }
+
+  /** Adds a record to the cache. Returns whether all records have fit. */
+  private boolean load(Row row) {
+    Topic topic = Topic.of(SubscriptionKind.ofCode(row.key()[HEADER_BYTES - 1]), nameOf(row));
+    if (topic.kind() != SubscriptionKind.PATTERN) {
+      cache(topic, channels.getOrDefault(topic, 0L) + Ints.fromByteArray(row.value()));
+    }
+    return cached == Cached.ALL;
+  }
+
+  private void cache(Topic topic, long sum) {
+    int bytes = CHANNEL_BYTES + topic.name().length();
+    if (sum == 0 && cached == Cached.ALL) {
+      cachedBytes -= channels.remove(topic) == null ? 0 : bytes;
+    } else {
+      cachedBytes += channels.put(topic, sum) == null ? bytes : 0;
+    }
+    if (cachedBytes > CACHE_BYTES) {
+      resetCache(Cached.SOME);
+    }
+  }
+
+  private void resetCache(Cached content) {
+    channels.clear();
+    cachedBytes = 0;
+    cached = content;
   }
 
   @Override

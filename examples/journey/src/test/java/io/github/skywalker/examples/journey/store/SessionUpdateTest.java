@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -129,6 +130,27 @@ class SessionUpdateTest {
     assertEquals("6", replica.run("publish news x"));
     replica.run("flushall");
     assertEquals("6", replica.run("publish news x"));
+  }
+
+  @Test
+  void theNumbersStayRightWhenTheChannelsExceedTheCache() throws IOException {
+    Random random = new Random(1);
+    int[][] counts = new int[2][200];
+    String padding = "c".repeat(20_000);
+    for (int step = 0; step < 2000; step++) {
+      int channels = 1 + step / 10; // The cache holds 52 of them.
+      int server = random.nextInt(2);
+      int changed = random.nextInt(channels);
+      counts[server][changed] = random.nextInt(3);
+      (server == 0 ? first : second).set(CHANNEL, changed + padding, counts[server][changed]);
+      if (step % 400 == 100) {
+        replica.restart();
+      }
+      int asked = random.nextInt(channels);
+      assertEquals(
+          Integer.toString(counts[0][asked] + counts[1][asked]),
+          replica.call("publish", asked + padding, "x"));
+    }
   }
 
   @Test
