@@ -1,5 +1,6 @@
 package io.github.skywalker.machine;
 
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.BuiltInState.Verdict;
@@ -451,6 +452,7 @@ public final class Applier {
         });
   }
 
+  @NotInlined
   private void apply(
       long instance, Value value, long time, List<Verdict> verdicts, Callers callers) {
     if (!stopped && instance != appliedUpTo + 1) {

@@ -1,5 +1,6 @@
 package io.github.skywalker.machine;
 
+import io.github.skywalker.util.NotInlined;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
@@ -76,6 +77,7 @@ final class ApplyQueue {
    *
    * @param apply the task that applies the value if it is kept in memory
    */
+  @NotInlined
   void addValue(QueuedValue value, Runnable apply) {
     unappliedBytes.addAndGet(value.bytes);
     synchronized (lock) {
@@ -95,6 +97,7 @@ final class ApplyQueue {
   }
 
   /** Runs the last step of a value that is kept in memory. */
+  @NotInlined
   private void finish(QueuedValue value, Runnable step) {
     try {
       step.run();

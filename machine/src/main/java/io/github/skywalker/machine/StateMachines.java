@@ -1,5 +1,6 @@
 package io.github.skywalker.machine;
 
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
@@ -161,6 +162,7 @@ final class StateMachines {
    * @return the output for each entry; null if no machine has executed it, and a {@link
    *     FirstResult} if it belongs to a request that is not executed again
    */
+  @NotInlined
   @Nullable Object[] execute(
       long instance, long timestamp, Value value, List<Verdict> verdicts, Skips skips)
       throws ExecutionFailedException {
@@ -212,6 +214,7 @@ final class StateMachines {
     return last;
   }
 
+  @NotInlined
   private @Nullable Object[] executeAll(
       StateMachine machine, long instance, Instant now, List<Entry> entries)
       throws ExecutionFailedException {

@@ -1,12 +1,14 @@
 package io.github.skywalker.machine;
 
+import io.github.skywalker.util.NotInlined;
+import io.github.skywalker.util.ByteReader;
+import io.github.skywalker.util.ByteWriter;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.RequestId;
 import io.github.skywalker.machine.feed.FullTargets;
 import io.github.skywalker.util.Invariant;
 import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -62,11 +64,11 @@ final class ValueCodec {
   /** Reads the marks of a valid value. */
   static Marks marksOf(byte[] value) {
     return value[0] == FORMAT_WITH_MARKS
-        ? getMarks(ByteBuffer.wrap(value).position(2))
+        ? getMarks(new ByteReader(value, 2))
         : Marks.NONE;
   }
 
-  private static Marks getMarks(ByteBuffer in) {
+  private static Marks getMarks(ByteReader in) {
     int flags = getInt(in);
     if ((flags & ~(DISK_FULL | ALL_TARGETS_FULL)) != 0) {
       throw new IllegalArgumentException("the unknown marks " + flags);
@@ -79,10 +81,10 @@ final class ValueCodec {
         (flags & DISK_FULL) != 0, new FullTargets((flags & ALL_TARGETS_FULL) != 0, targets));
   }
 
-  private static void putMarks(ByteBuffer out, Marks marks) {
+  private static void putMarks(ByteWriter out, Marks marks) {
     FullTargets full = marks.fullTargets();
-    put(out, (marks.isDiskFull() ? DISK_FULL : 0) | (full.isAll() ? ALL_TARGETS_FULL : 0));
-    put(out, full.checksums().size());
+    out.putVarint((marks.isDiskFull() ? DISK_FULL : 0) | (full.isAll() ? ALL_TARGETS_FULL : 0));
+    out.putVarint(full.checksums().size());
     full.checksums().forEach(out::putInt);
   }
 
@@ -91,13 +93,13 @@ final class ValueCodec {
     return 1 + size(targets) + targets * Integer.BYTES;
   }
 
+  @NotInlined
   static Value batch(List<Entry> entries, long time, Marks marks) {
     if (entries.isEmpty() && time == 0) {
       throw new IllegalArgumentException("A batch without a time needs at least one entry");
     }
     boolean isMarked = !marks.isEmpty();
-    boolean isExtended =
-        isMarked || time != 0 || entries.stream().anyMatch(each -> each.request() != null);
+    boolean isExtended = isMarked || time != 0 || hasRequest(entries);
     int size = 2 + (isMarked ? sizeOfMarks(marks) : 0) + (isExtended ? size(time) : 0);
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);
@@ -109,37 +111,38 @@ final class ValueCodec {
     }
     // The exact size, so that the bytes of a large value are not copied again.
     byte[] bytes = new byte[size];
-    ByteBuffer out = ByteBuffer.wrap(bytes);
+    ByteWriter out = new ByteWriter(bytes);
     byte format = isExtended ? FORMAT_WITH_TIME : FORMAT;
-    out.put(isMarked ? FORMAT_WITH_MARKS : format).put(Value.Kind.BATCH.code());
+    out.put(isMarked ? FORMAT_WITH_MARKS : format);
+    out.put(Value.Kind.BATCH.code());
     if (isMarked) {
       putMarks(out, marks);
     }
     if (isExtended) {
-      put(out, time);
+      out.putVarint(time);
     }
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);
       if (startsRun(entries, i)) {
-        put(out, entry.node());
-        put(out, entry.boot());
-        put(out, entry.sequence());
-        put(out, runLength(entries, i));
+        out.putVarint(entry.node());
+        out.putVarint(entry.boot());
+        out.putVarint(entry.sequence());
+        out.putVarint(runLength(entries, i));
       }
       RequestId request = entry.request();
-      put(out, (entry.fence() == 0 ? 0 : FENCED) | (request == null ? 0 : REQUEST));
-      put(out, entry.machine());
+      out.putVarint((entry.fence() == 0 ? 0 : FENCED) | (request == null ? 0 : REQUEST));
+      out.putVarint(entry.machine());
       if (entry.fence() != 0) {
-        put(out, entry.fence());
+        out.putVarint(entry.fence());
       }
       if (request != null) {
-        put(out, request.millis());
+        out.putVarint(request.millis());
         out.putLong(request.random());
       }
-      put(out, entry.length());
+      out.putVarint(entry.length());
       out.put(entry.bytes(), entry.offset(), entry.length());
     }
-    Invariant.check(!out.hasRemaining(), "An encoded batch is shorter than its computed size");
+    Invariant.check(out.position() == size, "An encoded batch is shorter than its computed size");
     return new Value(Value.Kind.BATCH, bytes, time, List.copyOf(entries));
   }
 
@@ -152,6 +155,15 @@ final class ValueCodec {
         + (entry.fence() != 0 ? size(entry.fence()) : 0)
         + size(entry.length())
         + entry.length();
+  }
+
+  private static boolean hasRequest(List<Entry> entries) {
+    for (int i = 0; i < entries.size(); i++) {
+      if (entries.get(i).request() != null) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static boolean startsRun(List<Entry> entries, int i) {
@@ -178,22 +190,24 @@ final class ValueCodec {
       size += 32 + 4 * hostOf(step).length();
     }
     byte[] buffer = new byte[size];
-    ByteBuffer out = ByteBuffer.wrap(buffer).put(FORMAT).put(Value.Kind.CHANGE.code());
-    put(out, change.expected());
-    put(out, change.node());
-    put(out, change.boot());
-    put(out, change.number());
-    put(out, change.steps().size());
+    ByteWriter out = new ByteWriter(buffer);
+    out.put(FORMAT);
+    out.put(Value.Kind.CHANGE.code());
+    out.putVarint(change.expected());
+    out.putVarint(change.node());
+    out.putVarint(change.boot());
+    out.putVarint(change.number());
+    out.putVarint(change.steps().size());
     for (MembershipChange step : change.steps()) {
       if (step instanceof MembershipChange.Add add) {
         out.put((byte) 0);
         put(out, add.member());
       } else if (step instanceof MembershipChange.Remove remove) {
         out.put((byte) 1);
-        put(out, remove.nodeId());
+        out.putVarint(remove.nodeId());
       } else if (step instanceof MembershipChange.Replace replace) {
         out.put((byte) 2);
-        put(out, replace.nodeId());
+        out.putVarint(replace.nodeId());
         put(out, replace.by());
       }
     }
@@ -209,18 +223,20 @@ final class ValueCodec {
 
   static Value mastership(Value.Mastership mastership) {
     byte[] buffer = new byte[64];
-    ByteBuffer out = ByteBuffer.wrap(buffer).put(FORMAT).put(Value.Kind.MASTER.code());
-    put(out, mastership.node());
-    put(out, mastership.leaseNanos());
-    put(out, mastership.ballot().epoch());
-    put(out, mastership.ballot().round());
-    put(out, mastership.ballot().node());
-    put(out, mastership.ballot().boot());
+    ByteWriter out = new ByteWriter(buffer);
+    out.put(FORMAT);
+    out.put(Value.Kind.MASTER.code());
+    out.putVarint(mastership.node());
+    out.putVarint(mastership.leaseNanos());
+    out.putVarint(mastership.ballot().epoch());
+    out.putVarint(mastership.ballot().round());
+    out.putVarint(mastership.ballot().node());
+    out.putVarint(mastership.ballot().boot());
     return new Value(Value.Kind.MASTER, writtenPart(buffer, out), 0, mastership);
   }
 
   static Value decode(byte[] bytes) throws MalformedValueException {
-    ByteBuffer in = ByteBuffer.wrap(bytes);
+    ByteReader in = new ByteReader(bytes, 0);
     try {
       byte format = in.get();
       if (format < FORMAT || format > FORMAT_WITH_MARKS) {
@@ -253,7 +269,7 @@ final class ValueCodec {
     throw new MalformedValueException("value has the unknown kind " + code);
   }
 
-  private static Value decode(Value.Kind kind, boolean hasTime, byte[] bytes, ByteBuffer in)
+  private static Value decode(Value.Kind kind, boolean hasTime, byte[] bytes, ByteReader in)
       throws MalformedValueException {
     if (hasTime && kind != Value.Kind.BATCH) {
       throw new MalformedValueException("value of kind " + kind + " has a time");
@@ -268,28 +284,27 @@ final class ValueCodec {
             time != 0 && !in.hasRemaining()
                 ? List.of()
                 : entries(bytes, hasTime ? FENCED | REQUEST : FENCED, in);
-        if (bytes[0] == FORMAT_WITH_TIME
-            && time == 0
-            && entries.stream().allMatch(each -> each.request() == null)) {
+        if (bytes[0] == FORMAT_WITH_TIME && time == 0 && !hasRequest(entries)) {
           throw new MalformedValueException(
               "value of format 2 has neither a time nor a request id");
         }
         yield new Value(kind, bytes, time, entries);
       }
-      case CHANGE -> new Value(kind, bytes, 0, change(in));
+      case CHANGE -> new Value(kind, bytes, 0, change(bytes, in));
       case MASTER -> new Value(kind, bytes, 0, mastership(in));
       case NOOP -> new Value(kind, bytes, 0, null);
     };
   }
 
-  private static Value.Mastership mastership(ByteBuffer in) {
+  private static Value.Mastership mastership(ByteReader in) {
     int node = getInt(in);
     long leaseNanos = get(in);
     return new Value.Mastership(
         node, leaseNanos, new Ballot(get(in), get(in), getInt(in), getInt(in)));
   }
 
-  private static List<Entry> entries(byte[] bytes, int knownFlags, ByteBuffer in)
+  @NotInlined
+  private static List<Entry> entries(byte[] bytes, int knownFlags, ByteReader in)
       throws MalformedValueException {
     List<Entry> entries = new ArrayList<>();
     do {
@@ -321,19 +336,15 @@ final class ValueCodec {
         long fence = (flags & FENCED) != 0 ? get(in) : 0;
         RequestId request = (flags & REQUEST) != 0 ? new RequestId(get(in), in.getLong()) : null;
         int length = getInt(in);
-        if (length > in.remaining()) {
-          throw new BufferUnderflowException();
-        }
+        int offset = in.skip(length);
         entries.add(
-            new Entry(
-                node, boot, sequence + i, machine, fence, bytes, in.position(), length, request));
-        in.position(in.position() + length);
+            new Entry(node, boot, sequence + i, machine, fence, bytes, offset, length, request));
       }
     } while (in.hasRemaining());
     return List.copyOf(entries);
   }
 
-  private static Value.Change change(ByteBuffer in) throws MalformedValueException {
+  private static Value.Change change(byte[] bytes, ByteReader in) throws MalformedValueException {
     long expected = get(in);
     int node = getInt(in);
     int boot = getInt(in);
@@ -343,9 +354,9 @@ final class ValueCodec {
     for (int i = 0; i < count; i++) {
       byte type = in.get();
       switch (type) {
-        case 0 -> steps.add(new MembershipChange.Add(getMember(in)));
+        case 0 -> steps.add(new MembershipChange.Add(getMember(bytes, in)));
         case 1 -> steps.add(new MembershipChange.Remove(getInt(in)));
-        case 2 -> steps.add(new MembershipChange.Replace(getInt(in), getMember(in)));
+        case 2 -> steps.add(new MembershipChange.Replace(getInt(in), getMember(bytes, in)));
         default ->
             throw new MalformedValueException(
                 "membership change has a step of the unknown type " + type);
@@ -354,41 +365,28 @@ final class ValueCodec {
     return new Value.Change(expected, node, boot, number, List.copyOf(steps));
   }
 
-  private static Member getMember(ByteBuffer in) {
+  private static Member getMember(byte[] bytes, ByteReader in) {
     int id = getInt(in);
     int length = getInt(in);
-    if (length > in.remaining()) {
-      throw new BufferUnderflowException();
-    }
-    byte[] host = new byte[length];
-    in.get(host);
-    return new Member(id, new String(host, StandardCharsets.UTF_8), getInt(in));
+    String host = new String(bytes, in.skip(length), length, StandardCharsets.UTF_8);
+    return new Member(id, host, getInt(in));
   }
 
-  private static void put(ByteBuffer out, Member member) {
+  private static void put(ByteWriter out, Member member) {
     byte[] host = member.host().getBytes(StandardCharsets.UTF_8);
-    put(out, member.nodeId());
-    put(out, host.length);
-    out.put(host);
-    put(out, member.port());
+    out.putVarint(member.nodeId());
+    out.putVarint(host.length);
+    out.put(host, 0, host.length);
+    out.putVarint(member.port());
   }
 
-  private static void put(ByteBuffer out, long number) {
-    long rest = number;
-    while ((rest & ~0x7FL) != 0) {
-      out.put((byte) ((rest & 0x7F) | 0x80));
-      rest >>>= 7;
-    }
-    out.put((byte) rest);
-  }
-
-  /** Returns how many bytes {@link #put(ByteBuffer, long)} writes. */
+  /** Returns how many bytes {@link ByteWriter#putVarint} writes. */
   private static int size(long number) {
     int bits = Long.SIZE - Long.numberOfLeadingZeros(number | 1);
     return (bits + 6) / 7;
   }
 
-  private static long get(ByteBuffer in) {
+  private static long get(ByteReader in) {
     long number = 0;
     for (int shift = 0; shift < 64; shift += 7) {
       byte next = in.get();
@@ -403,7 +401,7 @@ final class ValueCodec {
     throw new IllegalArgumentException("a number of more than 64 bits");
   }
 
-  private static int getInt(ByteBuffer in) {
+  private static int getInt(ByteReader in) {
     long number = get(in);
     if (number > Integer.MAX_VALUE) {
       throw new IllegalArgumentException("a number of more than 31 bits");
@@ -411,7 +409,7 @@ final class ValueCodec {
     return (int) number;
   }
 
-  private static byte[] writtenPart(byte[] buffer, ByteBuffer out) {
+  private static byte[] writtenPart(byte[] buffer, ByteWriter out) {
     return out.position() == buffer.length ? buffer : Arrays.copyOf(buffer, out.position());
   }
 }

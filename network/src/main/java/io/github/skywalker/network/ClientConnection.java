@@ -1,5 +1,6 @@
 package io.github.skywalker.network;
 
+import io.github.skywalker.network.FrameDecoder.Payload;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.network.requests.Batcher;
 import io.github.skywalker.network.requests.Batches;
@@ -11,8 +12,6 @@ import io.github.skywalker.proto.GroupReplies;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.util.Clock;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -26,7 +25,7 @@ import java.util.concurrent.TimeUnit;
  * The connection of one client to this node. It reads no further requests while many wait, or while
  * the client does not read its replies. Thread: network loop, unless a method says otherwise.
  */
-final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
+final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
   /** The period of the checks whether requests have become overdue, while the backlog is full. */
   private static final long RECHECK_NANOS = ClientBacklog.OVERDUE_NANOS / 5;
 
@@ -97,17 +96,16 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
   }
 
   @Override
-  protected void channelRead0(ChannelHandlerContext context, ByteBuf payload)
+  protected void channelRead0(ChannelHandlerContext context, Payload payload)
       throws InvalidProtocolBufferException {
     if (!channel.isActive()) {
       return;
     }
-    byte[] frame = ByteBufUtil.getBytes(payload);
     List<GroupRequest> requests = new ArrayList<>();
     Frames.read(
-        frame,
-        0,
-        frame.length,
+        payload.bytes(),
+        payload.offset(),
+        payload.length(),
         (bytes, offset, length) -> {
           if (requests.size() == Batches.MAX_ITEMS) {
             throw new InvalidProtocolBufferException("too many requests");
@@ -117,7 +115,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
     if (requests.isEmpty()) {
       return;
     }
-    Frame sender = new Frame(backlog.add(requests.size(), frame.length, clock.nanos()));
+    Frame sender = new Frame(backlog.add(requests.size(), payload.length(), clock.nanos()));
     List<GroupRequest> accepted = new ArrayList<>(requests.size());
     for (GroupRequest request : requests) {
       GroupReply refusal = Replies.tooLarge(request, maxValueBytes, ClientTransport.VALUE_OPTION);

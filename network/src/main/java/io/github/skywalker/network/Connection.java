@@ -1,10 +1,10 @@
 package io.github.skywalker.network;
 
+import io.github.skywalker.network.FrameDecoder.Payload;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.network.Admission.Verdict;
 import io.github.skywalker.proto.Hello;
 import io.github.skywalker.proto.RefusalKind;
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * One end of a connection, from its handshake to its end. Any failure or violation of the protocol
  * closes the connection. Thread: network loop.
  */
-abstract class Connection extends SimpleChannelInboundHandler<ByteBuf> {
+abstract class Connection extends SimpleChannelInboundHandler<Payload> {
 
   private static final Logger log = LoggerFactory.getLogger(Connection.class);
 
@@ -82,7 +82,7 @@ abstract class Connection extends SimpleChannelInboundHandler<ByteBuf> {
   }
 
   /** Called when a frame has arrived on the open connection. */
-  abstract void frame(ByteBuf payload) throws InvalidProtocolBufferException;
+  abstract void frame(Payload payload) throws InvalidProtocolBufferException;
 
   /** Called with the reason before the connection is closed because of a failure. */
   void failing(String reason) {}
@@ -231,10 +231,10 @@ abstract class Connection extends SimpleChannelInboundHandler<ByteBuf> {
   }
 
   @Override
-  protected void channelRead0(ChannelHandlerContext context, ByteBuf payload) {
+  protected void channelRead0(ChannelHandlerContext context, Payload payload) {
     try {
       switch (phase) {
-        case GREETING -> greeted(Hello.parseFrom(payload.nioBuffer()));
+        case GREETING -> greeted(payload.parse(Hello.parser()));
         case ADMITTING -> fail(UNEXPECTED_FRAME);
         case OPEN -> frame(payload);
         case CLOSED -> {}

@@ -1,5 +1,6 @@
 package io.github.skywalker.network;
 
+import io.github.skywalker.network.FrameDecoder.Payload;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import io.github.skywalker.api.Address;
@@ -12,7 +13,6 @@ import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.GroupRequests;
 import io.github.skywalker.proto.Hello;
 import io.github.skywalker.proto.NodeCard;
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -236,7 +236,7 @@ public final class Dialer implements ClientTransport, AutoCloseable {
       listener.opened(answer);
     }
 
-    private final class Handler extends SimpleChannelInboundHandler<ByteBuf> {
+    private final class Handler extends SimpleChannelInboundHandler<Payload> {
       @Override
       public void channelActive(ChannelHandlerContext context) {
         channel = context.channel();
@@ -259,12 +259,12 @@ public final class Dialer implements ClientTransport, AutoCloseable {
       }
 
       @Override
-      protected void channelRead0(ChannelHandlerContext context, ByteBuf payload)
+      protected void channelRead0(ChannelHandlerContext context, Payload payload)
           throws InvalidProtocolBufferException {
         if (lines.contains(SocketLine.this) && isOpen) {
-          listener.received(GroupReplies.parseFrom(payload.nioBuffer()).getRepliesList());
+          listener.received(payload.parse(GroupReplies.parser()).getRepliesList());
         } else if (lines.contains(SocketLine.this)) {
-          greeted(context.channel(), Hello.parseFrom(payload.nioBuffer()));
+          greeted(context.channel(), payload.parse(Hello.parser()));
         }
       }
 

@@ -1,5 +1,7 @@
 package io.github.skywalker.network;
 
+import io.github.skywalker.util.NotInlined;
+import io.github.skywalker.util.ByteWriter;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -75,6 +77,7 @@ final class Frames {
   }
 
   /** Splits the payload of a frame into its messages. */
+  @NotInlined
   static void read(byte[] payload, int offset, int length, Taker taker)
       throws InvalidProtocolBufferException {
     CodedInputStream in = CodedInputStream.newInstance(payload, offset, length);
@@ -96,26 +99,37 @@ final class Frames {
     }
   }
 
-  /** Returns the checksum of a part of a buffer. */
-  static int checksum(CRC32C crc, ByteBuf buffer, int from, int bytes) {
+  /** Returns the checksum of a part of an array. */
+  static int checksum(CRC32C crc, byte[] bytes, int offset, int length) {
     crc.reset();
-    crc.update(buffer.internalNioBuffer(from, bytes));
+    crc.update(bytes, offset, length);
     return (int) crc.getValue();
   }
 
+  /** Returns the header of a frame with this payload. */
+  private static byte[] header(ByteBuffer payload) {
+    byte[] header = new byte[HEADER_BYTES];
+    ByteWriter out = new ByteWriter(header);
+    out.putInt(payload.remaining());
+    CRC32C crc = new CRC32C();
+    crc.update(payload);
+    out.putInt((int) crc.getValue());
+    out.putInt(checksum(crc, header, 0, CHECKED_HEADER_BYTES));
+    return header;
+  }
+
+  @NotInlined
   private static ByteBuf frame(ByteBufAllocator buffers, int payloadBytes, Payload payload) {
     ByteBuf frame = buffers.directBuffer(HEADER_BYTES + payloadBytes);
     boolean written = false;
     try {
-      ByteBuffer place = frame.internalNioBuffer(HEADER_BYTES, payloadBytes);
-      CodedOutputStream out = CodedOutputStream.newInstance(place);
+      ByteBuffer place = frame.internalNioBuffer(0, HEADER_BYTES + payloadBytes);
+      int start = place.position();
+      CodedOutputStream out = CodedOutputStream.newInstance(place.position(start + HEADER_BYTES));
       payload.write(out);
       out.flush();
       out.checkNoSpaceLeft();
-      CRC32C crc = new CRC32C();
-      frame.writeInt(payloadBytes);
-      frame.writeInt(checksum(crc, frame, HEADER_BYTES, payloadBytes));
-      frame.writeInt(checksum(crc, frame, 0, CHECKED_HEADER_BYTES));
+      place.put(start, header(place.position(start + HEADER_BYTES)));
       frame.writerIndex(HEADER_BYTES + payloadBytes);
       written = true;
       return frame;

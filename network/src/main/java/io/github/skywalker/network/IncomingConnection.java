@@ -1,5 +1,7 @@
 package io.github.skywalker.network;
 
+import io.github.skywalker.util.NotInlined;
+import io.github.skywalker.network.FrameDecoder.Payload;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.network.Admission.Verdict;
@@ -9,7 +11,6 @@ import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Hello;
 import io.github.skywalker.proto.NodeCard;
 import io.github.skywalker.proto.RefusalKind;
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import java.net.InetSocketAddress;
@@ -154,15 +155,8 @@ final class IncomingConnection extends Connection {
   }
 
   @Override
-  void frame(ByteBuf payload) throws InvalidProtocolBufferException {
-    // The decoders need an array. This one comes from a pool.
-    ByteBuf array = channel().alloc().heapBuffer(payload.readableBytes());
-    try {
-      array.writeBytes(payload);
-      Frames.read(array.array(), array.arrayOffset(), array.readableBytes(), this::take);
-    } finally {
-      array.release();
-    }
+  void frame(Payload payload) throws InvalidProtocolBufferException {
+    Frames.read(payload.bytes(), payload.offset(), payload.length(), this::take);
   }
 
   @Override
@@ -170,6 +164,7 @@ final class IncomingConnection extends Connection {
     incomingConnections.ended(this, peer);
   }
 
+  @NotInlined
   private void take(byte[] bytes, int offset, int length) throws InvalidProtocolBufferException {
     if (!isClosed() && !receiver.receivedEncoded(identity().nodeId(), bytes, offset, length)) {
       take(Envelope.parser().parseFrom(bytes, offset, length));

@@ -1,5 +1,6 @@
 package io.github.skywalker.network;
 
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.BusyTime;
 import io.github.skywalker.util.FaultReport;
 import io.github.skywalker.util.InlineRunner.Guest;
@@ -178,6 +179,7 @@ final class InlineWork {
    *
    * @return whether further guests wait
    */
+  @NotInlined
   boolean runGuest() {
     Guest guest = leave();
     if (guest == null) {

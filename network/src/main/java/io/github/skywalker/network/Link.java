@@ -1,5 +1,6 @@
 package io.github.skywalker.network;
 
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.network.Network.Lane;
 import io.netty.buffer.ByteBuf;
@@ -233,6 +234,7 @@ final class Link {
     }
   }
 
+  @NotInlined
   private void write() {
     Channel channel = channel();
     do {

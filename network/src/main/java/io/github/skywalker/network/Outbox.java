@@ -1,5 +1,6 @@
 package io.github.skywalker.network;
 
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.proto.Envelope;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -69,6 +70,7 @@ final class Outbox {
    *     is reserved for such messages
    * @return null, or the reason why the message was not added
    */
+  @NotInlined
   @Nullable String offer(OutgoingMessage message, boolean isFirst) {
     if (!accepting) {
       return NOT_CONNECTED;
@@ -102,6 +104,7 @@ final class Outbox {
    * Removes as many messages as fit into a frame, and returns the frame; null if the queue is
    * empty.
    */
+  @NotInlined
   @Nullable ByteBuf nextFrame(ByteBufAllocator buffers) {
     int payloadBytes = 0;
     long taken = 0;

@@ -1,10 +1,10 @@
 package io.github.skywalker.network;
 
+import io.github.skywalker.network.FrameDecoder.Payload;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.network.Admission.Verdict;
 import io.github.skywalker.network.Network.Lane;
 import io.github.skywalker.proto.Hello;
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import org.jspecify.annotations.Nullable;
 
@@ -130,7 +130,7 @@ final class OutgoingConnection extends Connection {
    * connection.
    */
   @Override
-  void frame(ByteBuf payload) {
+  void frame(Payload payload) {
     fail(UNEXPECTED_FRAME);
   }
 

@@ -1,5 +1,6 @@
 package io.github.skywalker.network;
 
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.FaultReport;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.SingleThreadEventLoop;
@@ -77,6 +78,7 @@ final class ResumingEventLoop extends SingleThreadIoEventLoop implements InlineW
 
   /** Polls for work for a while before it waits. Other threads may use the processor meanwhile. */
   @SuppressWarnings("ThreadPriorityCheck") // The yield only improves speed.
+  @NotInlined
   private int serveSockets() {
     if (pollNanos > 0) {
       long end = System.nanoTime() + pollNanos;
@@ -91,6 +93,7 @@ final class ResumingEventLoop extends SingleThreadIoEventLoop implements InlineW
     return super.runIo();
   }
 
+  @NotInlined
   private int checkSockets() {
     polls = true;
     try {

@@ -1,5 +1,6 @@
 package io.github.skywalker.network;
 
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.FaultReport;
 import io.github.skywalker.util.InlineRunner;
@@ -123,6 +124,7 @@ public final class SocketLoop implements RunLoop {
   }
 
   /** Runs a task after those that must not wait for it: the first tasks, and due timers. */
+  @NotInlined
   private void runInTurn(Runnable task) {
     runFirstTasks();
     if (++tasksSinceTimers >= MAX_TASKS_BETWEEN_TIMERS) {
@@ -156,6 +158,7 @@ public final class SocketLoop implements RunLoop {
   }
 
   @Override
+  @NotInlined
   public void execute(Runnable task) {
     try {
       events.execute(() -> runInTurn(task));
@@ -185,6 +188,7 @@ public final class SocketLoop implements RunLoop {
   }
 
   @Override
+  @NotInlined
   public Timer at(long nanos, Runnable task) {
     TimerQueue.Entry timer = new TimerQueue.Entry(nanos, task);
     if (inLoop()) {

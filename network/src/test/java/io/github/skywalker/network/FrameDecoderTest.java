@@ -1,5 +1,8 @@
 package io.github.skywalker.network;
 
+import java.util.ArrayList;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.ChannelHandlerContext;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -48,7 +51,7 @@ class FrameDecoderTest {
   void framesAreDecodedWhereverTheirBytesAreSplit() {
     byte[] both = concat(RawNode.frame(first), RawNode.frame(second));
     for (int cut = 0; cut <= both.length; cut++) {
-      EmbeddedChannel channel = new EmbeddedChannel(new FrameDecoder(LIMIT));
+      EmbeddedChannel channel = decoder(LIMIT);
       channel.writeInbound(Unpooled.copiedBuffer(both, 0, cut));
       channel.writeInbound(Unpooled.copiedBuffer(both, cut, both.length - cut));
       assertArrayEquals(first.toByteArray(), next(channel));
@@ -60,7 +63,7 @@ class FrameDecoderTest {
 
   @Test
   void aFrameMayBeExactlyAsLargeAsTheLimit() {
-    EmbeddedChannel channel = new EmbeddedChannel(new FrameDecoder(10));
+    EmbeddedChannel channel = decoder(10);
     channel.writeInbound(Unpooled.wrappedBuffer(RawNode.frame(new byte[10])));
     assertEquals(10, next(channel).length);
     assertThrows(
@@ -71,7 +74,7 @@ class FrameDecoderTest {
 
   @Test
   void nothingIsDecodedAfterABadFrame() {
-    EmbeddedChannel channel = new EmbeddedChannel(new FrameDecoder(LIMIT));
+    EmbeddedChannel channel = decoder(LIMIT);
     byte[] bad = concat(RawNode.frame(0, 0, new byte[0]), RawNode.frame(first));
     assertThrows(BadFrameException.class, () -> channel.writeInbound(Unpooled.wrappedBuffer(bad)));
     assertNull(channel.readInbound());
@@ -85,7 +88,7 @@ class FrameDecoderTest {
     for (int bit = 0; bit < frame.length * Byte.SIZE; bit++) {
       byte[] mutated = frame.clone();
       mutated[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
-      EmbeddedChannel channel = new EmbeddedChannel(new FrameDecoder(LIMIT));
+      EmbeddedChannel channel = decoder(LIMIT);
       assertThrows(
           BadFrameException.class,
           () -> channel.writeInbound(Unpooled.wrappedBuffer(mutated)),
@@ -107,15 +110,13 @@ class FrameDecoderTest {
       if (i % 4 == 0) {
         mutated = Arrays.copyOf(mutated, random.nextInt(mutated.length));
       }
-      EmbeddedChannel channel = new EmbeddedChannel(new FrameDecoder(LIMIT));
+      EmbeddedChannel channel = decoder(LIMIT);
       try {
         channel.writeInbound(Unpooled.wrappedBuffer(mutated));
       } catch (BadFrameException expected) {
         refused++;
       }
-      for (ByteBuf got = channel.readInbound(); got != null; got = channel.readInbound()) {
-        byte[] payload = ByteBufUtil.getBytes(got);
-        got.release();
+      for (byte[] payload = next(channel); payload != null; payload = next(channel)) {
         if (!Arrays.equals(payload, first.toByteArray())) {
           assertArrayEquals(second.toByteArray(), payload);
         }
@@ -125,11 +126,46 @@ class FrameDecoderTest {
     assertTrue(refused > 3_000, "refused " + refused);
   }
 
+  @Test
+  void aStreamOfFramesIsDecodedInPiecesOfAnySize() {
+    Random random = new Random(7);
+    List<byte[]> payloads = new ArrayList<>();
+    byte[] stream = new byte[0];
+    for (int i = 0; i < 300; i++) {
+      byte[] payload = new byte[1 + random.nextInt(i % 10 == 0 ? LIMIT : 30)];
+      random.nextBytes(payload);
+      payloads.add(payload);
+      stream = concat(stream, RawNode.frame(payload));
+    }
+    for (int longest : new int[] {1, 20, 300, 5 * LIMIT}) {
+      EmbeddedChannel channel = decoder(LIMIT);
+      int at = 0;
+      while (at < stream.length) {
+        int piece = Math.min(stream.length - at, 1 + random.nextInt(longest));
+        channel.writeInbound(Unpooled.copiedBuffer(stream, at, piece));
+        at += piece;
+      }
+      payloads.forEach(payload -> assertArrayEquals(payload, next(channel)));
+      assertNull(next(channel));
+      channel.finishAndReleaseAll();
+    }
+  }
+
+  /** Returns a channel that collects a copy of each payload. */
+  private static EmbeddedChannel decoder(int limit) {
+    return new EmbeddedChannel(
+        new FrameDecoder(limit),
+        new SimpleChannelInboundHandler<FrameDecoder.Payload>() {
+          @Override
+          protected void channelRead0(ChannelHandlerContext context, FrameDecoder.Payload payload) {
+            int end = payload.offset() + payload.length();
+            context.fireChannelRead(Arrays.copyOfRange(payload.bytes(), payload.offset(), end));
+          }
+        });
+  }
+
   private static byte[] next(EmbeddedChannel channel) {
-    ByteBuf payload = channel.readInbound();
-    byte[] bytes = ByteBufUtil.getBytes(payload);
-    payload.release();
-    return bytes;
+    return channel.readInbound();
   }
 
   private static byte[] concat(byte[] a, byte[] b) {

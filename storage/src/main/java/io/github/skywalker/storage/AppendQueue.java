@@ -1,5 +1,6 @@
 package io.github.skywalker.storage;
 
+import io.github.skywalker.util.NotInlined;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -95,6 +96,7 @@ final class AppendQueue {
    * Takes the appends for one batch: at least one, and more up to a size. Returns their records;
    * null if no append waits.
    */
+  @NotInlined
   @Nullable List<LogRecord> take(int maxBytes) {
     Append first = poll();
     if (first == null) {

@@ -1,5 +1,7 @@
 package io.github.skywalker.storage;
 
+import io.github.skywalker.util.NotInlined;
+import io.github.skywalker.util.ByteWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -154,18 +156,25 @@ final class BatchFormat {
   }
 
   /** Returns the checksum of a record, before it is combined with the base of its segment. */
+  @NotInlined
   static int checksum(byte code, int group, long instance, byte[] head, byte[] body) {
-    ByteBuffer header =
-        ByteBuffer.allocate(RECORD_HEADER_BYTES - Integer.BYTES)
-            .putInt(code << 24 | head.length)
-            .putInt(body.length)
-            .putInt(group)
-            .putLong(instance);
+    byte[] header = new byte[RECORD_HEADER_BYTES - Integer.BYTES];
+    putRecordHeader(new ByteWriter(header), code, group, instance, head, body);
     CRC32C crc = new CRC32C();
-    crc.update(header.array(), 0, header.position());
+    crc.update(header, 0, header.length);
     crc.update(head, 0, head.length);
     crc.update(body, 0, body.length);
     return (int) crc.getValue();
+  }
+
+  /** Writes the header of a record, after its checksum. */
+  @NotInlined
+  static void putRecordHeader(
+      ByteWriter out, byte code, int group, long instance, byte[] head, byte[] body) {
+    out.putInt(code << 24 | head.length);
+    out.putInt(body.length);
+    out.putInt(group);
+    out.putLong(instance);
   }
 
   /** Adds the checksum of a record to the hash of the records before it. */
@@ -182,25 +191,26 @@ final class BatchFormat {
   }
 
   /**
-   * Writes the header of a batch. The buffer must already contain the groups block.
+   * Writes the header of a batch. The array must already contain the groups block.
    *
-   * @param batch a buffer that begins with the header
+   * @param head the header and the groups block
    * @param header the header, with the offset of the batch in its file
    */
-  static void putHeader(ByteBuffer batch, Header header, long dataIdHash, CRC32C crc) {
-    batch
-        .putLong(0, MAGIC)
-        .putLong(8, header.number)
-        .putLong(16, header.base)
-        .putLong(24, header.oldest)
-        .putLong(32, dataIdHash)
-        .putInt(40, header.groupBytes)
-        .putInt(44, header.recordBytes)
-        .putInt(48, header.recordsHash);
+  @NotInlined
+  static void putHeader(byte[] head, Header header, long dataIdHash, CRC32C crc) {
+    ByteWriter out = new ByteWriter(head);
+    out.putLong(MAGIC);
+    out.putLong(header.number);
+    out.putLong(header.base);
+    out.putLong(header.oldest);
+    out.putLong(dataIdHash);
+    out.putInt(header.groupBytes);
+    out.putInt(header.recordBytes);
+    out.putInt(header.recordsHash);
     crc.reset();
-    update(crc, batch, 0, CRC_AT);
-    update(crc, batch, HEADER_BYTES, header.groupBytes);
-    batch.putInt(CRC_AT, (int) crc.getValue() ^ salt(header.offset));
+    crc.update(head, 0, CRC_AT);
+    crc.update(head, HEADER_BYTES, header.groupBytes);
+    out.putInt((int) crc.getValue() ^ salt(header.offset));
   }
 
   /** Returns whether the bytes at this offset look like a batch. Checks only the magic number. */

@@ -1,11 +1,10 @@
 package io.github.skywalker.storage;
 
+import io.github.skywalker.util.NotInlined;
+import io.github.skywalker.util.ByteWriter;
 import io.github.skywalker.storage.disk.Disk;
 import java.io.IOException;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -19,10 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class BatchWriter {
 
-  /** Faster than the methods of the buffer. */
-  private static final VarHandle LONG =
-      MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
-
   private static final int PAGE_BYTES = Disk.PAGE_BYTES;
 
   /** The maximum size of the buffer that is kept after a batch was written. */
@@ -33,6 +28,7 @@ final class BatchWriter {
 
   private final long dataIdHash;
   private final CRC32C crc = new CRC32C();
+  private final byte[] recordHeader = new byte[BatchFormat.RECORD_HEADER_BYTES];
 
   /**
    * A direct buffer that starts at a page boundary, or a heap buffer if there is not enough direct
@@ -86,6 +82,7 @@ final class BatchWriter {
    * @param earlierGroups the groups of earlier batches, which this batch also stores
    * @return the offset in the file after the written bytes, including zeros that fill the last page
    */
+  @NotInlined
   int write(
       Disk.DiskFile file,
       int capacity,
@@ -101,9 +98,10 @@ final class BatchWriter {
     int size = size(batch, groups, earlierGroups);
     int lead = offset % PAGE_BYTES;
     makeRoom(lead, size);
-    ByteBuffer whole = pages.slice(lead, size).position(BatchFormat.HEADER_BYTES);
-    GroupSet.encode(groups, whole);
-    RecentGroups.encode(earlierGroups, whole);
+    byte[] head = new byte[recordsAt];
+    ByteBuffer groupsBlock = ByteBuffer.wrap(head).position(BatchFormat.HEADER_BYTES);
+    GroupSet.encode(groups, groupsBlock);
+    RecentGroups.encode(earlierGroups, groupsBlock);
     int salt = BatchFormat.salt(base);
     long hash = 0;
     int end = recordsAt;
@@ -111,7 +109,7 @@ final class BatchWriter {
       batch.setOffset(i, end);
       int sum = batch.checksum(i) ^ salt;
       hash = BatchFormat.mix(hash, sum);
-      end = put(whole, end, batch, i, sum);
+      end = put(lead + end, batch, i, sum) - lead;
     }
     batch.setOffset(batch.count(), end);
     zero(lead + end, lead + size);
@@ -124,35 +122,39 @@ final class BatchWriter {
             recordsAt - BatchFormat.HEADER_BYTES,
             end - recordsAt,
             BatchFormat.fold(hash));
-    BatchFormat.putHeader(whole, header, dataIdHash, crc);
+    BatchFormat.putHeader(head, header, dataIdHash, crc);
+    copy(lead, head, head.length);
     int written = writePages(file, capacity, offset, size);
     keepLastPage(lead + size);
     return written;
   }
 
-  /** Encodes a record. Returns the offset after it. */
-  private static int put(ByteBuffer whole, int at, Batch batch, int index, int sum) {
+  /** Encodes a record. Returns the index after it. */
+  private int put(int at, Batch batch, int index, int sum) {
     LogRecord record = batch.record(index);
     byte[] head = record.head();
     byte[] body = record.body();
-    LONG.set(whole, at, pair(sum, batch.code(index) << 24 | head.length));
-    LONG.set(whole, at + 8, pair(body.length, batch.group(index)));
-    LONG.set(whole, at + 16, batch.instance(index));
-    int headAt = at + BatchFormat.RECORD_HEADER_BYTES;
-    int bodyAt = headAt + head.length;
-    whole.put(headAt, head, 0, head.length).put(bodyAt, body, 0, body.length);
-    return bodyAt + body.length;
+    ByteWriter out = new ByteWriter(recordHeader);
+    out.putInt(sum);
+    BatchFormat.putRecordHeader(
+        out, batch.code(index), batch.group(index), batch.instance(index), head, body);
+    int headAt = copy(at, recordHeader, recordHeader.length);
+    int bodyAt = copy(headAt, head, head.length);
+    return copy(bodyAt, body, body.length);
   }
 
-  /** Combines two numbers, so that one call writes them. */
-  private static long pair(int first, int second) {
-    return ((long) first << 32) | (second & 0xFFFFFFFFL);
+  /** Copies the first bytes of an array to the buffer. Returns the index after them. */
+  @NotInlined
+  private int copy(int at, byte[] bytes, int length) {
+    pages.put(at, bytes, 0, length);
+    return at + length;
   }
 
   /**
    * Writes the batch from the buffer. Includes the part of the first page before the batch if its
    * content is known.
    */
+  @NotInlined
   private int writePages(Disk.DiskFile file, int capacity, int offset, int size)
       throws IOException {
     boolean follows = file.equals(knownFile) && offset == knownTo;
@@ -177,7 +179,7 @@ final class BatchWriter {
   private void zero(int from, int to) {
     pages.clear();
     for (int i = from; i < to; i += ZEROS.length) {
-      pages.put(i, ZEROS, 0, Math.min(ZEROS.length, to - i));
+      copy(i, ZEROS, Math.min(ZEROS.length, to - i));
     }
   }
 

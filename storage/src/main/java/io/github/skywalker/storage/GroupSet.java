@@ -1,5 +1,6 @@
 package io.github.skywalker.storage;
 
+import io.github.skywalker.util.NotInlined;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -50,6 +51,7 @@ final class GroupSet {
     return size;
   }
 
+  @NotInlined
   static void encode(int[] groups, ByteBuffer into) {
     Varint.put(into, groups.length);
     int before = 0;

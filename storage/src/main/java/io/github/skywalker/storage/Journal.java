@@ -1,5 +1,6 @@
 package io.github.skywalker.storage;
 
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.IdHash;
@@ -260,6 +261,7 @@ public final class Journal implements LogStore {
   }
 
   @Override
+  @NotInlined
   public void append(List<LogRecord> records) throws IOException {
     checkUsable();
     batch.take(records, index::cleanedUpTo);
@@ -280,6 +282,7 @@ public final class Journal implements LogStore {
     }
   }
 
+  @NotInlined
   private void write(List<LogRecord> records) throws IOException {
     int[] groups = batch.groupSet();
     List<RecentGroups.Range> earlierGroups =
@@ -426,6 +429,7 @@ public final class Journal implements LogStore {
   }
 
   @Override
+  @NotInlined
   public void sync() throws IOException {
     checkUsable();
     Segment segment = tail;

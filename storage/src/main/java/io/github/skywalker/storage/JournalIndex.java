@@ -1,5 +1,6 @@
 package io.github.skywalker.storage;
 
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.storage.index.SegmentIndex;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -67,6 +68,7 @@ final class JournalIndex {
   }
 
   /** Adds a batch that was written to the open segment at this offset. */
+  @NotInlined
   synchronized void put(Batch batch, int offset) {
     Segment segment = Objects.requireNonNull(open);
     for (int i = 0; i < batch.count(); i++) {

@@ -1,5 +1,6 @@
 package io.github.skywalker.storage;
 
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Invariant;
 import io.github.skywalker.util.MemoryAlarm;
@@ -147,6 +148,7 @@ public final class LogWriter implements AutoCloseable {
   }
 
   /** Like {@link #append}, but an idle writer may wait for {@link #wake}. Thread: any. */
+  @NotInlined
   public void gather(List<LogRecord> records, Completion completion) {
     if (closing.get()) {
       completion.failed(closedException());
@@ -256,6 +258,7 @@ public final class LogWriter implements AutoCloseable {
         });
   }
 
+  @NotInlined
   private void write() {
     if (retry != null) {
       retry.cancel();
@@ -303,6 +306,7 @@ public final class LogWriter implements AutoCloseable {
    *
    * @return false if there is too little free space, so that nothing was written
    */
+  @NotInlined
   private boolean writeBatch(List<LogRecord> records) throws IOException {
     long start = clock.nanos();
     writingSince = start;
@@ -341,6 +345,7 @@ public final class LogWriter implements AutoCloseable {
    *
    * @param lacksSpace whether the other records wait anyway, so that the log can do all its upkeep
    */
+  @NotInlined
   private @Nullable List<LogRecord> takeUpkeep(boolean lacksSpace) throws IOException {
     List<LogRecord> records = postponedUpkeep;
     postponedUpkeep = null;
@@ -351,6 +356,7 @@ public final class LogWriter implements AutoCloseable {
     return records;
   }
 
+  @NotInlined
   private void sync() {
     try {
       long start = clock.nanos();
@@ -399,6 +405,7 @@ public final class LogWriter implements AutoCloseable {
   }
 
   /** Called when the queue is empty: closes the log if requested, or waits for the next append. */
+  @NotInlined
   private void waitForWork() {
     if (whenClosed != null) {
       end(whenClosed);

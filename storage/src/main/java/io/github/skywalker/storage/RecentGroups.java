@@ -1,5 +1,6 @@
 package io.github.skywalker.storage;
 
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.storage.disk.Disk;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -60,6 +61,7 @@ final class RecentGroups {
   }
 
   /** Adds a batch. */
+  @NotInlined
   void add(Range range) {
     recent.addLast(range);
     long limit = range.begin - Disk.PAGE_BYTES;
@@ -86,6 +88,7 @@ final class RecentGroups {
    *     only the recent batches
    * @param segmentGroups the groups of that segment
    */
+  @NotInlined
   List<Range> ranges(long segmentFirst, int[] segmentGroups) {
     List<Range> all = new ArrayList<>(recent);
     Range oldest = recent.peekFirst();
@@ -105,6 +108,7 @@ final class RecentGroups {
     return size;
   }
 
+  @NotInlined
   static void encode(List<Range> ranges, ByteBuffer into) {
     Varint.put(into, ranges.size());
     for (int i = 0; i < ranges.size(); i++) {

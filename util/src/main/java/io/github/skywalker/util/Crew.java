@@ -125,6 +125,7 @@ public final class Crew {
       } // Otherwise, the thread that holds the loop checks for tasks after releasing the loop.
     }
 
+    @NotInlined
     private void add(Runnable task, boolean follows) {
       if (closing && !inLoop()) {
         return;
@@ -160,6 +161,7 @@ public final class Crew {
     }
 
     @Override
+    @NotInlined
     public void runInline() {
       Thread runner = Thread.currentThread();
       if (!holder.compareAndSet(null, runner)) {
@@ -253,6 +255,7 @@ public final class Crew {
     }
   }
 
+  @NotInlined
   private static void runSafely(Runnable task) {
     try {
       task.run();

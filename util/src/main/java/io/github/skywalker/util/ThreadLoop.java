@@ -64,6 +64,7 @@ public final class ThreadLoop implements RunLoop, InlineRunner.Guest {
   }
 
   @Override
+  @NotInlined
   public void execute(Runnable task) {
     gather(task);
     wake();
@@ -110,6 +111,7 @@ public final class ThreadLoop implements RunLoop, InlineRunner.Guest {
   }
 
   @Override
+  @NotInlined
   public void runInline() {
     if (!running.tryLock()) {
       wakeOwnThread();
@@ -227,6 +229,7 @@ public final class ThreadLoop implements RunLoop, InlineRunner.Guest {
     }
   }
 
+  @NotInlined
   private void park() {
     parked.set(true);
     if (!hasTasks() && !closing) {
@@ -246,6 +249,7 @@ public final class ThreadLoop implements RunLoop, InlineRunner.Guest {
     clearInterrupt(); // An interrupted thread does not park.
   }
 
+  @NotInlined
   private void runSafely(Runnable task) {
     try {
       task.run();

@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.codec;
 
+import io.github.skywalker.util.NotInlined;
+import io.github.skywalker.util.ByteWriter;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Ballot;
@@ -131,18 +133,19 @@ public final class LogRecordCodec implements Write.Handler {
         new LogRecord(group, Kind.CLEAN, write.instance(), LogRecord.EMPTY, LogRecord.EMPTY));
   }
 
+  @NotInlined
   private byte[] head(boolean flag, long hint, Ballot ballot) {
     byte[] head = new byte[HEAD_BYTES];
-    ByteBuffer.wrap(head)
-        .put(FORMAT)
-        .put((byte) (flag ? 1 : 0))
-        .putLong(hint)
-        .putLong(ballot.epoch())
-        .putLong(ballot.round())
-        .putInt(ballot.node())
-        .putInt(ballot.boot())
-        .putLong(stamp.votedUpTo())
-        .putLong(stamp.madeAfter());
+    ByteWriter out = new ByteWriter(head);
+    out.put(FORMAT);
+    out.put((byte) (flag ? 1 : 0));
+    out.putLong(hint);
+    out.putLong(ballot.epoch());
+    out.putLong(ballot.round());
+    out.putInt(ballot.node());
+    out.putInt(ballot.boot());
+    out.putLong(stamp.votedUpTo());
+    out.putLong(stamp.madeAfter());
     return head;
   }
 

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.codec;
 
+import io.github.skywalker.util.NotInlined;
 import static io.github.skywalker.proto.Ballot.BOOT_FIELD_NUMBER;
 import static io.github.skywalker.proto.Ballot.EPOCH_FIELD_NUMBER;
 import static io.github.skywalker.proto.Ballot.NODE_FIELD_NUMBER;
@@ -41,6 +42,7 @@ public final class Phase2Codec {
   private Phase2Codec() {}
 
   /** Encodes a message; null if it does not belong to Phase 2. */
+  @NotInlined
   public static @Nullable EncodedEnvelope write(int group, Message message) {
     FieldWriter out;
     if (message instanceof Message.Accept accept) {
@@ -98,6 +100,7 @@ public final class Phase2Codec {
   }
 
   /** Decodes a message; null if it has another kind or layout, or is malformed. */
+  @NotInlined
   public static @Nullable Decoded read(byte[] bytes, int offset, int length) {
     FieldReader in = new FieldReader(bytes, offset, length);
     int group = (int) in.number(Envelope.GROUP_FIELD_NUMBER);

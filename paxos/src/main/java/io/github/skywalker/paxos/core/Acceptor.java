@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.core;
 
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.Value;
@@ -370,6 +371,7 @@ final class Acceptor {
     return promised.above(ballot) ? new Reject(ballot, promised) : null;
   }
 
+  @NotInlined
   private void vote(Ballot ballot, long instance, Value value) {
 
     Invariant.check(ballot.equals(promised), "A vote in a ballot that is not the promised one");

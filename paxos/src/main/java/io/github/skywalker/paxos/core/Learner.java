@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.core;
 
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.Value;
@@ -103,6 +104,7 @@ final class Learner {
   }
 
   /** A proposer announces that its count has reached an instance. Rule A5. */
+  @NotInlined
   void announced(int from, Ballot ballot, long upTo, long now) {
     if (upTo <= 0 || disagreement.contradicts(from, ballot, upTo)) {
       return;
@@ -152,6 +154,7 @@ final class Learner {
   }
 
   /** Notes the {@code chosenUpTo} that a peer has reported, and asks for missing values. */
+  @NotInlined
   void heard(int from, long chosenUpTo, long now) {
     if (disagreement.isOutvoted(from)) {
       return;
@@ -315,6 +318,7 @@ final class Learner {
     choose(instance, value);
   }
 
+  @NotInlined
   private void choose(long instance, Value value) {
     Invariant.check(!disagreement.isOpen(), "A value is executed while a difference is open");
     instances.choose(instance, value);

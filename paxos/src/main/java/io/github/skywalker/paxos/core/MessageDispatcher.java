@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.core;
 
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
 
@@ -66,6 +67,7 @@ final class MessageDispatcher implements Message.Handler {
     this.out = replica.out();
   }
 
+  @NotInlined
   void take(int from, Message message, long nowNanos) {
     now = nowNanos;
     if (from != self) {

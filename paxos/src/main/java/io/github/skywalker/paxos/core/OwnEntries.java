@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.core;
 
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Caller;
 import io.github.skywalker.machine.Entry;
@@ -188,6 +189,7 @@ final class OwnEntries {
    *
    * @return the bytes of the added entries
    */
+  @NotInlined
   long handOut(List<Entry> batch, long maxBytes) {
     long bytes = 0;
     Pending next = waiting;

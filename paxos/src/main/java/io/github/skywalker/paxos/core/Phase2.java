@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.core;
 
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.Value;
@@ -151,6 +152,7 @@ final class Phase2 {
     return sentChange;
   }
 
+  @NotInlined
   private @Nullable Value nextValue(boolean mayTakeNew, long now) {
     if (window.next() < ownFirst) {
       boolean isChange = reported.pick(window.next()).kind() == Value.Kind.CHANGE;
@@ -218,6 +220,7 @@ final class Phase2 {
     return changes.next(learner.reachable(now), instances.chosenUpTo() - windowInstances);
   }
 
+  @NotInlined
   private void propose(Value value, long now) {
     long instance = window.next();
     window.open(value, acceptor.acceptOwn(ballot, instance, value));

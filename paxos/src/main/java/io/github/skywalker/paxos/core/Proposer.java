@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.core;
 
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Ballot;
@@ -283,6 +284,7 @@ final class Proposer {
   }
 
   /** More writes of this node are synced: its own promise and votes may count now. Rule D3. */
+  @NotInlined
   void synced(long now) {
     Phase1 present = phase1;
     if (present != null) {
@@ -394,6 +396,7 @@ final class Proposer {
   }
 
   /** Proposes as many values as the window allows; at the end of each step. */
+  @NotInlined
   void pump(long now) {
     Phase2 present = phase2;
     if (present == null) {
@@ -437,6 +440,7 @@ final class Proposer {
   }
 
   /** An acceptor has accepted a value in a ballot of this node. */
+  @NotInlined
   void accepted(int from, Message.Accepted vote, long now) {
     Phase2 present = phase2;
     if (present == null || !vote.ballot().equals(ballot)) {
@@ -456,6 +460,7 @@ final class Proposer {
    *
    * @return whether there were any
    */
+  @NotInlined
   private boolean count(long now) {
     boolean counted = false;
     Phase2 present = phase2;

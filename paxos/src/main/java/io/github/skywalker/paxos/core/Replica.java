@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.core;
 
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Status;
@@ -324,6 +325,7 @@ public final class Replica {
    * @throws RuntimeException for a fault in the code; the caller must then halt the group with
    *     {@link Event.Halt}
    */
+  @NotInlined
   public Ready step(Event event, long nowNanos) {
     now = nowNanos;
     try {
@@ -348,6 +350,7 @@ public final class Replica {
    * Ends every step: contends, proposes, confirms reads and sends requests to the leader, as far as
    * the new state allows it.
    */
+  @NotInlined
   private void settle() {
     if (haltReason != null) {
       return;
@@ -402,6 +405,7 @@ public final class Replica {
   }
 
   /** When {@link Event.Tick} has to come; {@link Grants#NEVER} if it need not. */
+  @NotInlined
   public long nextDeadline() {
     if (haltReason != null) {
       return Grants.NEVER;

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.core;
 
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
@@ -42,6 +43,7 @@ final class ValueExecutor {
   }
 
   /** Executes the next chosen value. */
+  @NotInlined
   void execute(long instance, Value value, long now) {
     Membership before = state.membership();
     Ballot masterBefore = state.masterBallot();
@@ -63,6 +65,7 @@ final class ValueExecutor {
   }
 
   /** The callers of this node's proposals in a value that was executed. */
+  @NotInlined
   private Callers callers(Value value, List<Verdict> verdicts, long now) {
     List<Entry> entries = value.entries();
     Invariant.check(

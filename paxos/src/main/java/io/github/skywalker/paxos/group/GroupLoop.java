@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.group;
 
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.machine.Applier;
@@ -268,6 +269,7 @@ public final class GroupLoop {
   }
 
   /** Steps the replica with an event. */
+  @NotInlined
   public void step(Event event) {
     take(event, null);
     readLostValues();
@@ -330,6 +332,7 @@ public final class GroupLoop {
     }
   }
 
+  @NotInlined
   private void tell(Ready ready) {
     for (Outcome next = ready.pollOutcome(); next != null; next = ready.pollOutcome()) {
       next.to(outcomeHandler);
@@ -337,6 +340,7 @@ public final class GroupLoop {
   }
 
   /** Carries out the result of a step, in the order that {@link Ready} requires. */
+  @NotInlined
   private void carryOut(Event event, Ready ready, @Nullable Runnable whenSynced) {
     services.probe().stepped(options.id(), replica, event, ready);
     if (trace != null) {
@@ -385,6 +389,7 @@ public final class GroupLoop {
   }
 
   /** The records of a step are on disk: sends the messages that waited for them. Rule D2. */
+  @NotInlined
   private void synced(Ready ready, @Nullable Runnable whenSynced) {
     services.probe().synced(options.id(), ready);
     sender.send(ready.afterSync);
@@ -401,6 +406,7 @@ public final class GroupLoop {
     }
   }
 
+  @NotInlined
   private void setTimer() {
     long next = replica.nextDeadline();
     if (next == Long.MAX_VALUE || (timer != null && timerAt - next <= 0)) {

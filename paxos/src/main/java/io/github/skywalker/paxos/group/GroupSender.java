@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.group;
 
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.network.EncodedEnvelope;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.codec.MessageCodec;
@@ -61,6 +62,7 @@ final class GroupSender {
   }
 
   /** Sends the messages of a step that do not wait for the log. */
+  @NotInlined
   void send(Ready step) {
     if (!mayBeHeld(step)) {
       send(step.sends);
@@ -131,6 +133,7 @@ final class GroupSender {
   }
 
   /** Passes messages to the network; one that goes to several nodes in a row is encoded once. */
+  @NotInlined
   private void transmit(List<Ready.Send> sends) {
     if (trace != null) {
       trace.sent(sends);

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.group;
 
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Master;
@@ -87,6 +88,7 @@ final class OutcomeHandler implements Outcome.Handler {
   }
 
   @Override
+  @NotInlined
   public void decided(Outcome.Decided outcome) {
     Value value = outcome.value();
     if (group.isWitness()) { // Rule W2.

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.group;
 
+import io.github.skywalker.util.NotInlined;
 import static java.util.Objects.requireNonNull;
 
 import io.github.skywalker.api.GroupOptions;
@@ -253,6 +254,7 @@ public final class Proposals {
     return refused == null;
   }
 
+  @NotInlined
   private void enqueue(
       int machine,
       byte[] value,
@@ -283,6 +285,7 @@ public final class Proposals {
   }
 
   /** Takes all proposals from the queue. Thread: group loop. */
+  @NotInlined
   List<Event.Proposal> drain() {
     wakeup.taking();
     List<Event.Proposal> proposals = new ArrayList<>();
@@ -313,6 +316,7 @@ public final class Proposals {
    * @param last whether this call is the last action of a task, so that the same thread may
    *     continue with the callbacks
    */
+  @NotInlined
   void answerAll(List<Answer> all, boolean last) {
     List<Answer> answers = hasSessions ? answerSessions(all) : all;
     if (answers.isEmpty()) {
@@ -356,6 +360,7 @@ public final class Proposals {
     callAll(answers, new AtomicInteger());
   }
 
+  @NotInlined
   private void callAll(List<Answer> answers, AtomicInteger next) {
     Calls calls = new Calls(answers, next, clock.nanos(), running.get());
     running.set(calls);

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.group;
 
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.Value;
@@ -64,6 +65,7 @@ final class ReplicaLog {
    *     this step or earlier ones
    * @param synced called on the group loop when the records are on disk
    */
+  @NotInlined
   void append(Ready ready, Replica replica, Runnable synced) {
     var stamp =
         new LogRecordCodec.Stamp(replica.promised(), replica.votedUpTo(), store.newestBatch());

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.runtime;
 
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.TaskLoop;
 import java.util.concurrent.Executor;
 
@@ -29,6 +30,7 @@ final class BatchingExecutor implements Executor {
    * Passes on a task. If the caller is not a task of {@code from}, it wakes the other loop at once.
    */
   @Override
+  @NotInlined
   public void execute(Runnable task) {
     if (!from.inLoop()) {
       to.execute(task);

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.runtime;
 
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import io.github.skywalker.util.TaskLoop;
@@ -103,6 +104,7 @@ public final class Lanes {
     }
 
     @Override
+    @NotInlined
     public void execute(Runnable task) {
       tasks.add(task);
       if (size.getAndIncrement() == 0) {
@@ -166,6 +168,7 @@ public final class Lanes {
     }
 
     @Override
+    @NotInlined
     public void run() {
       Lane lane = (this == current || isClosing) ? ready.poll() : null;
       if (lane == null) {

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.runtime;
 
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.LogWriter;
 import io.github.skywalker.util.FaultReport;
@@ -40,6 +41,7 @@ public final class LogHandoff {
    * after {@link #MAX_GATHERED} appends. So messages are sent first, and the records of other
    * groups join the batch. Thread: group loop.
    */
+  @NotInlined
   public void append(LogWriter writer, List<LogRecord> records, LogWriter.Completion completion) {
     writer.gather(records, completion);
     gathered++;

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.stages;
 
+import io.github.skywalker.util.NotInlined;
 import com.google.common.util.concurrent.Runnables;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.paxos.codec.MessageCodec;
@@ -149,6 +150,7 @@ final class GroupHandlers {
    *
    * @param first runs on the group loop just before the step, unless the message is dropped
    */
+  @NotInlined
   private void step(Group group, int node, Message message, long cost, Runnable first) {
     if (dropsForLog(node) || dropsForSpace(group, node, message)) {
       return;

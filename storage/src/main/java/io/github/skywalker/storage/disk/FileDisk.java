@@ -1,5 +1,6 @@
 package io.github.skywalker.storage.disk;
 
+import io.github.skywalker.util.NotInlined;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
@@ -67,6 +68,7 @@ public final class FileDisk implements Disk {
   private record Identity(@Nullable Object key, FileTime modified) {}
 
   @Override
+  @NotInlined
   public @Nullable Object identity(Path file) throws IOException {
     try {
       BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);

@@ -1,5 +1,6 @@
 package io.github.skywalker.storage.disk;
 
+import io.github.skywalker.util.NotInlined;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.github.skywalker.util.Descriptors;
@@ -135,6 +136,7 @@ final class OpenFile implements Disk.DiskFile {
   }
 
   @Override
+  @NotInlined
   public void write(ByteBuffer from, long position) throws IOException {
     long at = position;
     while (from.hasRemaining()) {
@@ -199,6 +201,7 @@ final class OpenFile implements Disk.DiskFile {
   }
 
   @Override
+  @NotInlined
   public void force() throws IOException {
     channel.force(false);
   }

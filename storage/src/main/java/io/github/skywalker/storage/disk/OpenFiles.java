@@ -1,5 +1,6 @@
 package io.github.skywalker.storage.disk;
 
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.NoDescriptorException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -59,6 +60,7 @@ public final class OpenFiles implements Closeable {
    *
    * @return the open file; the caller must give it back
    */
+  @NotInlined
   public Use use(Path path) throws IOException {
     Use shared = share(path);
     if (shared != null) {
@@ -110,6 +112,7 @@ public final class OpenFiles implements Closeable {
   }
 
   /** Ends the use of a file. */
+  @NotInlined
   public void giveBack(Use use) throws IOException {
     List<Use> unused = new ArrayList<>();
     synchronized (this) {

@@ -1,0 +1,18 @@
+package io.github.skywalker.util;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Marks a method that the JIT compiler must compile once, and not again as a part of each caller.
+ * This shortens the time until a new JVM has its full speed. Use it at the borders between stages,
+ * for methods that run once for each message, instance or batch, and not for each proposal.
+ *
+ * <p>HotSpot inlines no method with more than 325 bytes of code. So the build appends unreachable
+ * code to each marked method; see {@code .mvn/NotInlined.groovy}.
+ */
+@Retention(RetentionPolicy.CLASS)
+@Target(ElementType.METHOD)
+public @interface NotInlined {}
