@@ -81,7 +81,7 @@ public record Entry(
     if (machine == FEED) {
       return length < Integer.BYTES ? TOMBSTONE : payload().getInt();
     }
-    return machine == SESSION ? SessionStep.of(this).machine() : machine;
+    return machine == SESSION ? SessionStep.machineOf(this) : machine;
   }
 
   /** Returns whether this entry is a tombstone. */

@@ -1,5 +1,7 @@
 package io.github.skywalker.machine;
 
+import io.github.skywalker.util.ByteReader;
+import io.github.skywalker.util.ByteWriter;
 import java.nio.ByteBuffer;
 
 /**
@@ -17,23 +19,30 @@ public record SessionStep(long session, long sequence, long answeredUpTo, int ma
   /** The header of an entry that is too short for one. No session has its sequence number. */
   private static final SessionStep INVALID = new SessionStep(0, -1, 0, Entry.TOMBSTONE);
 
-  /** Returns the payload of an entry with this header. */
-  public byte[] encode(ByteBuffer value) {
-    return ByteBuffer.allocate(BYTES + value.remaining())
-        .putLong(session)
-        .putLong(sequence)
-        .putLong(answeredUpTo)
-        .putInt(machine)
-        .put(value)
-        .array();
+  /** Returns the payload of an entry with this header. The caller puts the value at its end. */
+  public byte[] payload(int valueBytes) {
+    byte[] payload = new byte[BYTES + valueBytes];
+    ByteWriter out = new ByteWriter(payload);
+    out.putLong(session);
+    out.putLong(sequence);
+    out.putLong(answeredUpTo);
+    out.putInt(machine);
+    return payload;
   }
 
   static SessionStep of(Entry entry) {
     if (entry.length() < BYTES) {
       return INVALID;
     }
-    ByteBuffer in = ByteBuffer.wrap(entry.bytes(), entry.offset(), BYTES);
+    ByteReader in = new ByteReader(entry.bytes(), entry.offset());
     return new SessionStep(in.getLong(), in.getLong(), in.getLong(), in.getInt());
+  }
+
+  /** Returns the machine in the header of an entry. */
+  static int machineOf(Entry entry) {
+    return entry.length() < BYTES
+        ? INVALID.machine
+        : new ByteReader(entry.bytes(), entry.offset() + BYTES - Integer.BYTES).getInt();
   }
 
   /** Returns the owner of the session that this step opens; see {@link SessionOwners}. */

@@ -1,5 +1,6 @@
 package io.github.skywalker.machine;
 
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.SessionResult.Kind;
 import java.io.ByteArrayInputStream;
@@ -47,6 +48,7 @@ final class SessionTable {
     long owner;
     long lastSequence;
     long usedAt;
+    boolean hasEnded;
 
     final StoredResults.OfSession results;
 
@@ -89,30 +91,35 @@ final class SessionTable {
       this.results = new @Nullable SessionResult[chosen.size()];
       for (int i = 0; i < chosen.size(); i++) {
         if (chosen.get(i).machine() == Entry.SESSION && judged.get(i) == Verdict.EXECUTE) {
-          admit(i, time);
+          if (!admit(i, time)) {
+            verdicts.set(i, Verdict.SKIP);
+          }
         }
       }
     }
 
-    private void admit(int i, long time) {
+    /** Returns whether a machine must execute an entry. */
+    private boolean admit(int i, long time) {
       SessionStep step = SessionStep.of(entries.get(i));
       steps[i] = step;
-      verdicts.set(i, Verdict.SKIP);
       if (step.sequence() == 0) {
         results[i] = new SessionResult(Kind.OPENED, open(step, time), null);
-        return;
+        return false;
       }
-      Session session = sessions.get(step.session());
+      Session session = continued(i, step);
+      if (session == null) {
+        session = sessions.get(step.session());
+      }
       if (session == null) {
         results[i] = SessionResult.of(Kind.EXPIRED);
-        return;
+        return false;
       }
       if (step.answeredUpTo() > session.lastSequence) {
         // A restore or a recovery has lost proposals, which the sender will never repeat.
         release(session);
         sessions.remove(step.session());
         results[i] = SessionResult.of(Kind.EXPIRED);
-        return;
+        return false;
       }
       used[i] = session;
       session.usedAt = time;
@@ -124,9 +131,16 @@ final class SessionTable {
           results[i] = SessionResult.of(Kind.CANCELLED);
         } else {
           entries.set(i, step.unwrap(entries.get(i)));
-          verdicts.set(i, Verdict.EXECUTE);
+          return true;
         }
       }
+      return false;
+    }
+
+    /** Returns the session of the previous entry, if a step belongs to it, too. */
+    private @Nullable Session continued(int i, SessionStep step) {
+      SessionStep previous = i == 0 ? null : steps[i - 1];
+      return previous != null && previous.session() == step.session() ? used[i - 1] : null;
     }
 
     /**
@@ -134,7 +148,15 @@ final class SessionTable {
      *
      * @param hasExecuted whether a machine has executed this value in this process
      */
+    @NotInlined
     void finish(@Nullable Object[] outputs, IntPredicate hasExecuted) {
+      synchronized (store) { // Once for all entries.
+        storeResults(outputs, hasExecuted);
+      }
+      limit();
+    }
+
+    private void storeResults(@Nullable Object[] outputs, IntPredicate hasExecuted) {
       for (int i = 0; i < outputs.length; i++) {
         SessionStep step = steps[i];
         Session session = used[i];
@@ -143,13 +165,16 @@ final class SessionTable {
           if (verdicts.get(i) == Verdict.EXECUTE) {
             result = resultOf(outputs[i], hasExecuted.test(step.machine()));
           }
-          session.results.forgetUpTo(step.answeredUpTo());
+          SessionStep previous = continued(i, step) == null ? null : steps[i - 1];
+          if (previous == null || previous.answeredUpTo() != step.answeredUpTo()) {
+            session.results.forgetUpTo(step.answeredUpTo());
+          }
           if (result == null) { // The sequence number was used before.
             result =
                 copyOf(
                     Objects.requireNonNullElse(
                         session.results.get(step.sequence()), SessionResult.of(Kind.FORGOTTEN)));
-          } else if (result.kind() != Kind.EARLY && sessions.containsKey(step.session())) {
+          } else if (result.kind() != Kind.EARLY && !session.hasEnded) {
             session.results.put(step.sequence(), copyOf(result));
           }
         }
@@ -157,7 +182,6 @@ final class SessionTable {
           outputs[i] = result;
         }
       }
-      limit();
     }
 
     private SessionResult resultOf(@Nullable Object output, boolean isKnown) {
@@ -193,6 +217,7 @@ final class SessionTable {
 
   /** Frees the results and the share of a session that ends. */
   private void release(Session session) {
+    session.hasEnded = true;
     session.results.forgetUpTo(Long.MAX_VALUE);
     owners.remove(session.owner);
   }

@@ -182,7 +182,7 @@ final class StateMachines {
     sessions.expire(time);
     skipped.clear();
     skips.mark(instance, verdicts, skipped);
-    StateMachine only = skipped.isEmpty() ? onlyMachine(instance, entries, verdicts) : null;
+    StateMachine only = onlyMachine(instance, entries, verdicts);
     @Nullable Object[] outputs =
         only != null
             ? executeAll(only, instance, now, entries)
@@ -200,7 +200,7 @@ final class StateMachines {
    */
   private @Nullable StateMachine onlyMachine(
       long instance, List<Entry> entries, List<Verdict> verdicts) {
-    if (entries.isEmpty() || instance <= heldUpTo || stopped.getAsBoolean()) {
+    if (entries.isEmpty() || !skipped.isEmpty() || instance <= heldUpTo || stopped.getAsBoolean()) {
       return null;
     }
     for (int i = 0; i < entries.size(); i++) {
@@ -270,16 +270,21 @@ final class StateMachines {
   /** Returns whether a value has entries of a built-in machine, and notes their targets as used. */
   private boolean noteWrapped(int builtIn, List<Entry> entries, List<Verdict> verdicts) {
     boolean isFound = false;
+    int noted = 0;
     for (int i = 0; i < entries.size(); i++) {
       if (entries.get(i).machine() == builtIn && verdicts.get(i) == Verdict.EXECUTE) {
+        int target = entries.get(i).targetMachine();
+        if (!isFound || target != noted) {
+          used.add(target); // Also for a repetition, as checkpoints record it.
+        }
+        noted = target;
         isFound = true;
-        // Also for a repetition, as checkpoints record it.
-        used.add(entries.get(i).targetMachine());
       }
     }
     return isFound;
   }
 
+  @NotInlined
   private @Nullable Object[] executeInSessions(
       long instance, Instant now, List<Entry> entries, List<Verdict> verdicts)
       throws ExecutionFailedException {
@@ -287,11 +292,16 @@ final class StateMachines {
       return executeByMachine(instance, now, entries, verdicts);
     }
     SessionTable.Pass pass = sessions.new Pass(instance, now.toEpochMilli(), entries, verdicts);
-    @Nullable Object[] outputs = executeByMachine(instance, now, pass.entries, pass.verdicts);
-    pass.finish(outputs, machine -> instance > executedUpTo.getOrDefault(machine, 0L));
+    StateMachine only = messages == null ? onlyMachine(instance, pass.entries, pass.verdicts) : null;
+    @Nullable Object[] outputs =
+        only != null
+            ? executeAll(only, instance, now, pass.entries)
+            : executeByMachine(instance, now, pass.entries, pass.verdicts);
+    pass.finish(outputs, machine -> only != null || instance > executedUpTo.getOrDefault(machine, 0L));
     return outputs;
   }
 
+  @NotInlined
   private @Nullable Object[] executeByMachine(
       long instance, Instant now, List<Entry> entries, List<Verdict> verdicts)
       throws ExecutionFailedException {

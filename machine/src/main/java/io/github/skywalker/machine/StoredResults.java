@@ -40,9 +40,10 @@ public final class StoredResults {
 
   /** The results of one session, by sequence number. Any of them may disappear at any time. */
   final class OfSession {
-    private final Share ofLarge = new Share();
-    private final Share ofSmall = new Share();
+    private final ResultQueue ofLarge = new ResultQueue();
+    private final ResultQueue ofSmall = new ResultQueue();
 
+    /** Adds a result with a higher sequence number than all before. */
     void put(long sequence, SessionResult result) {
       synchronized (StoredResults.this) {
         if (outputBytes(result) > SMALL_OUTPUT_BYTES) {
@@ -55,8 +56,8 @@ public final class StoredResults {
 
     @Nullable SessionResult get(long sequence) {
       synchronized (StoredResults.this) {
-        SessionResult found = ofSmall.results.get(sequence);
-        return found != null ? found : ofLarge.results.get(sequence);
+        SessionResult found = ofSmall.get(sequence);
+        return found != null ? found : ofLarge.get(sequence);
       }
     }
 
@@ -69,50 +70,51 @@ public final class StoredResults {
 
     SortedMap<Long, SessionResult> copy() {
       synchronized (StoredResults.this) {
-        SortedMap<Long, SessionResult> all = new TreeMap<>(ofSmall.results);
-        all.putAll(ofLarge.results);
+        SortedMap<Long, SessionResult> all = new TreeMap<>();
+        ofSmall.copyTo(all);
+        ofLarge.copyTo(all);
         return all;
       }
     }
   }
 
-  /** The results of one session in one pool. */
-  private static final class Share {
-    final TreeMap<Long, SessionResult> results = new TreeMap<>();
-  }
 
   /** Results with a common bound. Guarded by the store. */
   private static final class Pool {
     private final int maxBytes;
 
     /** The shares that hold results, in the order of their newest ones. */
-    private final Set<Share> shares = new LinkedHashSet<>();
+    private final Set<ResultQueue> shares = new LinkedHashSet<>();
 
+    private @Nullable ResultQueue newest;
     private long bytes;
 
     Pool(int maxBytes) {
       this.maxBytes = maxBytes;
     }
 
-    void put(Share share, long sequence, SessionResult result) {
-      share.results.put(sequence, result);
+    void put(ResultQueue share, long sequence, SessionResult result) {
+      if (share != newest || share.isEmpty()) {
+        shares.remove(share);
+        shares.add(share);
+        newest = share;
+      }
+      share.add(sequence, result);
       bytes += OVERHEAD_BYTES + outputBytes(result);
-      shares.remove(share);
-      shares.add(share);
       while (bytes > maxBytes) {
-        Share oldest = shares.iterator().next();
-        forgetUpTo(oldest, oldest.results.firstKey());
+        ResultQueue oldest = shares.iterator().next();
+        forgetUpTo(oldest, oldest.firstSequence());
       }
     }
 
-    void forgetUpTo(Share share, long sequence) {
-      while (!share.results.isEmpty() && share.results.firstKey() <= sequence) {
-        Map.Entry<Long, SessionResult> first = share.results.pollFirstEntry();
-        bytes -= OVERHEAD_BYTES + outputBytes(first.getValue());
-        if (share.results.isEmpty()) {
+    void forgetUpTo(ResultQueue share, long sequence) {
+      while (!share.isEmpty() && share.firstSequence() <= sequence) {
+        bytes -= OVERHEAD_BYTES + outputBytes(share.removeFirst());
+        if (share.isEmpty()) {
           shares.remove(share);
         }
       }
+      share.trim();
     }
   }
 

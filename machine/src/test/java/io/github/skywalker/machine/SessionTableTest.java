@@ -30,7 +30,7 @@ final class SessionTableTest {
   private List<SessionResult> execute(SessionStep... steps) {
     List<Entry> entries =
         Stream.of(steps)
-            .map(step -> step.encode(ByteBuffer.allocate(1)))
+            .map(step -> step.payload(1))
             .map(bytes -> new Entry(1, 1, 1, Entry.SESSION, 0, bytes, 0, bytes.length))
             .toList();
     table.expire(time);

@@ -1,5 +1,6 @@
 package io.github.skywalker.network;
 
+import io.github.skywalker.network.requests.Runs;
 import io.github.skywalker.network.FrameDecoder.Payload;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.network.requests.Batcher;
@@ -115,16 +116,21 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
     if (requests.isEmpty()) {
       return;
     }
-    Frame sender = new Frame(backlog.add(requests.size(), payload.length(), clock.nanos()));
+    int count = requests.stream().mapToInt(Runs::count).sum();
+    if (count > Batches.MAX_ITEMS) {
+      throw new InvalidProtocolBufferException("too many requests");
+    }
+    Frame sender = new Frame(backlog.add(count, payload.length(), clock.nanos()));
     List<GroupRequest> accepted = new ArrayList<>(requests.size());
-    for (GroupRequest request : requests) {
+    for (GroupRequest whole : requests) {
+      for (GroupRequest request : Runs.fit(whole, true, maxValueBytes)) {
       GroupReply refusal = Replies.tooLarge(request, maxValueBytes, ClientTransport.VALUE_OPTION);
       if (refusal == null) {
         accepted.add(request);
       } else {
         sender.reply(refusal);
       }
-    }
+    }}
     visitors.received(sender, accepted);
     considerReading();
   }
@@ -133,7 +139,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
     List<GroupReply> all = new ArrayList<>(answers.size());
     for (Answer answer : answers) {
       all.add(answer.reply());
-      backlog.answered(answer.frame().counted);
+      backlog.answered(answer.frame().counted, Runs.count(answer.reply()));
     }
     Batches.split(
         all,

@@ -115,6 +115,7 @@ final class IncomingConnection extends Connection {
             .setCard(visitors.card())
             .setMaxValueBytes(clients.maxValueBytes())
             .setNamesNodes(hello.getClient())
+.setTakesRuns(hello.getClient())
             .build();
     ChannelFuture written = channel().writeAndFlush(Frames.of(channel().alloc(), answer));
     if (hello.getClient()) {

@@ -58,13 +58,14 @@ public final class ClientBacklog {
     return frame;
   }
 
-  /** Notes the reply to one request of a frame. */
-  public void answered(Frame frame) {
-    int freedBytes = --frame.unanswered == 0 ? frame.bytes : 0;
-    all--;
+  /** Notes the replies to some requests of a frame. */
+  public void answered(Frame frame, int requests) {
+    frame.unanswered -= requests;
+    int freedBytes = frame.unanswered == 0 ? frame.bytes : 0;
+    all -= requests;
     allBytes -= freedBytes;
     if (!frame.isOverdue) {
-      recent--;
+      recent -= requests;
       recentBytes -= freedBytes;
     }
     if (frame.unanswered == 0) {

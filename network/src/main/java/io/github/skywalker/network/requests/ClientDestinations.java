@@ -283,6 +283,8 @@ public final class ClientDestinations implements Destinations<Address> {
     /** Whether the node knows the request for the running nodes. */
     private boolean namesNodes;
 
+    private boolean takesRuns;
+
     /** Whether the node was asked for the running nodes, and has not named them since. */
     private boolean owesNodes;
 
@@ -315,6 +317,7 @@ public final class ClientDestinations implements Destinations<Address> {
       }
       maxValueBytes = Math.max(1, answer.getMaxValueBytes());
       namesNodes = answer.getNamesNodes();
+      takesRuns = answer.getTakesRuns();
       nodes.succeeded(node);
       named(answer.getCard().getNodesList());
       write(List.copyOf(early));
@@ -345,10 +348,11 @@ public final class ClientDestinations implements Destinations<Address> {
       }
       List<GroupRequest> sent = new ArrayList<>(all.size());
       List<GroupReply> refusals = new ArrayList<>();
-      for (GroupRequest request : all) {
+      for (GroupRequest whole : all) {
+        for (GroupRequest request : Runs.fit(whole, takesRuns, maxValueBytes)) {
         GroupReply refusal = Replies.tooLarge(request, maxValueBytes, ClientTransport.VALUE_OPTION);
         var unused = refusal == null ? sent.add(request) : refusals.add(refusal);
-      }
+      }}
       if (line.hasRoom(maxQueuedBytes)) {
         line.send(sent);
       } else {
@@ -359,13 +363,13 @@ public final class ClientDestinations implements Destinations<Address> {
 
     @Override
     public void received(List<GroupReply> replies) {
-      List<RequestRouter.Reply> ofGroups = new ArrayList<>(replies.size());
+      List<Reply> ofGroups = new ArrayList<>(replies.size());
       for (GroupReply reply : replies) {
         if (reply.getKind() == GroupReply.Kind.RUNNING_NODES) {
           named(reply.getNodesList());
         } else {
           watches.received(node, reply);
-          ofGroups.add(RequestRouter.Reply.of(reply));
+          ofGroups.add(Reply.of(reply));
         }
       }
       router.received(node, ofGroups);

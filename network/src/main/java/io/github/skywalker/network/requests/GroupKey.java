@@ -1,5 +1,6 @@
 package io.github.skywalker.network.requests;
 
+import org.jspecify.annotations.Nullable;
 import io.github.skywalker.proto.GroupRequest;
 
 /**
@@ -22,6 +23,18 @@ public record GroupKey(int id, String name) {
 
   GroupRequest.Builder request(GroupRequest.Kind kind) {
     return GroupRequest.newBuilder().setKind(kind).setGroup(id).setName(name);
+  }
+
+  // Each proposal calls these two methods, and the generated ones are several times slower.
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof GroupKey key && key.id == id && key.name.equals(name);
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * id + name.hashCode();
   }
 
   @Override

@@ -32,7 +32,7 @@ final class Places {
 
     void add(int count, long size) {
       requests += count;
-      bytes += count * size;
+      bytes += size;
     }
 
     boolean hasRoom(int size, long maxRequests, long maxBytes) {
@@ -128,10 +128,10 @@ final class Places {
         waiting + "; at most " + bound.requests() + " with " + bound.bytes() + " bytes");
   }
 
-  /** Frees the place of a request that has its result. */
-  void release(GroupKey group, int bytes, boolean isProposal, boolean hasSucceeded, long now) {
+  /** Frees the places of requests that have their results, and {@code bytes} together. */
+  void release(GroupKey group, int requests, long bytes, boolean isProposal, boolean hasSucceeded, long now) {
     Account account = Objects.requireNonNull(accounts.get(group));
-    count(account, -1, bytes, isProposal);
+    count(account, -requests, -bytes, isProposal);
     if (account.all.requests == 0) {
       accounts.remove(group);
     } else if (hasSucceeded) {
@@ -139,7 +139,7 @@ final class Places {
     }
   }
 
-  private void count(Account account, int change, int bytes, boolean isProposal) {
+  private void count(Account account, int change, long bytes, boolean isProposal) {
     total.add(change, bytes);
     account.all.add(change, bytes);
     if (isProposal) {

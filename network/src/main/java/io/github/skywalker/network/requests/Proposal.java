@@ -1,5 +1,6 @@
 package io.github.skywalker.network.requests;
 
+import java.util.List;
 import com.google.protobuf.UnsafeByteOperations;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
@@ -12,7 +13,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A proposal from the call of the user until its sequence number is used up. */
-final class Proposal {
+final class Proposal implements Runnable {
   final GroupKey group;
   final ProposeOptions how;
   final ProposeCallback callback;
@@ -62,8 +63,38 @@ final class Proposal {
     }
   }
 
+  /** Passes the result to the callback. */
+  @Override
+  public void run() {
+    callback.done(Objects.requireNonNull(result));
+  }
+
+  /** Whether one request can carry this proposal after another one; see {@link Runs}. */
+  boolean canFollow(Proposal first) {
+    return isPlain() && first.isPlain() && how.machineId().equals(first.how.machineId());
+  }
+
+  private boolean isPlain() {
+    return value != null
+        && how.requestId().isEmpty()
+        && how.requiredVersion() == 0
+        && how.masterVersion().isEmpty();
+  }
+
+  /** Returns the request for consecutive proposals, which {@link #canFollow} the first one. */
+  static GroupRequest.Builder request(List<Proposal> run) {
+    GroupRequest.Builder request = run.get(0).request();
+    if (run.size() > 1) {
+      request.setKind(GroupRequest.Kind.PROPOSE_RUN).clearValue();
+      for (Proposal each : run) {
+        request.addValues(UnsafeByteOperations.unsafeWrap(Objects.requireNonNull(each.value)));
+      }
+    }
+    return request;
+  }
+
   /** Returns the request for the proposal or its cancellation. */
-  GroupRequest.Builder request() {
+  private GroupRequest.Builder request() {
     GroupRequest.Builder request = GroupRequest.newBuilder().setSequence(sequence);
     if (value == null) {
       return request.setKind(GroupRequest.Kind.CANCEL);

@@ -1,5 +1,7 @@
 package io.github.skywalker.network.requests;
 
+import io.github.skywalker.util.NotInlined;
+import java.util.ArrayList;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeCallback;
@@ -42,7 +44,6 @@ public final class RequestRouter<T> {
   /** The period of the checks for repetitions and deadlines, while requests wait. */
   private static final long TICK_NANOS = 10_000_000;
 
-  private static final Logger log = LoggerFactory.getLogger(RequestRouter.class);
 
   /** The bounds of the proposals and queries that wait for their results. */
   public record Limits(int requests, long bytes) {
@@ -50,18 +51,6 @@ public final class RequestRouter<T> {
     public static final Limits NONE = new Limits(Integer.MAX_VALUE, Long.MAX_VALUE);
   }
 
-  /**
-   * A reply.
-   *
-   * @param output the output of the machine, which need not be in the message if it has run here
-   */
-  public record Reply(GroupReply message, @Nullable Object output) {
-    /** Returns a reply that has arrived over the network. */
-    public static Reply of(GroupReply message) {
-      return new Reply(
-          message, message.getOutputCount() == 0 ? null : message.getOutput(0).toByteArray());
-    }
-  }
 
   /** Queries that wait for a majority must not delay those that need none. */
   private record QueryKey(GroupKey group, ReadConsistency consistency) {}
@@ -69,11 +58,7 @@ public final class RequestRouter<T> {
   private final RunLoop loop;
   private final Clock clock;
   private final Attempts.Shared<T> shared;
-  private final Executor callbacks;
-  private final Batcher<Runnable> results;
-
-  /** The results that the executor of callbacks has taken, and not called yet. Thread: any. */
-  private final Queue<Runnable> due = new ConcurrentLinkedQueue<>();
+  private final Callbacks callbacks;
 
   private final Map<GroupKey, Session<T>> sessions = new LinkedHashMap<>();
   private final Map<Long, Session<T>> sessionsById = new HashMap<>();
@@ -86,8 +71,10 @@ public final class RequestRouter<T> {
 
   // Guarded by `this`.
   private final Places places;
-  private Batcher<Proposal> submitted;
   private @Nullable String closed;
+
+  /** The proposals for a task of the loop that has not begun; null if there is no such task. */
+  private @Nullable List<Proposal> submitted;
 
   /**
    * Creates a router.
@@ -106,15 +93,7 @@ public final class RequestRouter<T> {
     this.clock = clock;
     this.places = new Places(limits);
     this.shared = new Attempts.Shared<>(destinations, seed);
-    this.submitted = new Batcher<>(loop, this::begin);
-    this.callbacks = callbacks;
-    this.results =
-        new Batcher<>(
-            callbacks,
-            all -> {
-              due.addAll(all);
-              callDue();
-            });
+    this.callbacks = new Callbacks(callbacks);
     this.sweptAt = clock.nanos();
   }
 
@@ -138,9 +117,9 @@ public final class RequestRouter<T> {
       ProposeCallback callback) {
     Proposal proposal =
         new Proposal(group, value, how, how.timeout().orElse(timeout).toNanos(), callback);
-    ProposeResult refusal = admit(group, value.length, ofGroup, () -> submitted.add(proposal));
+    ProposeResult refusal = admit(group, value.length, ofGroup, () -> submit(proposal));
     if (refusal != null) {
-      call(() -> callback.done(refusal));
+      Callbacks.call(() -> callback.done(refusal));
     }
   }
 
@@ -236,23 +215,47 @@ public final class RequestRouter<T> {
     return refusal;
   }
 
-  private synchronized void release(
-      GroupKey group, int bytes, boolean isProposal, boolean hasSucceeded) {
-    places.release(group, bytes, isProposal, hasSucceeded, clock.nanos());
+  private synchronized void submit(Proposal proposal) {
+    if (submitted == null) {
+      List<Proposal> batch = new ArrayList<>();
+      submitted = batch;
+      batch.add(proposal);
+      loop.execute(() -> begin(batch));
+    } else {
+      submitted.add(proposal);
+    }
   }
 
+  /** Lets later proposals go to a new task. */
+  @SuppressWarnings("ReferenceEquality")
+  private synchronized void seal(List<Proposal> batch) {
+    if (submitted == batch) {
+      submitted = null;
+    }
+  }
+
+  private synchronized void release(
+      GroupKey group, int count, long bytes, boolean isProposal, boolean hasSucceeded) {
+    places.release(group, count, bytes, isProposal, hasSucceeded, clock.nanos());
+  }
+
+  @NotInlined
   private void begin(List<Proposal> proposals) {
+    seal(proposals);
     long now = clock.nanos();
     sweep(now);
     Set<Session<T>> changed = new LinkedHashSet<>();
+    Session<T> session = null;
     for (Proposal proposal : proposals) {
-      Session<T> session =
-          sessions.computeIfAbsent(
-              proposal.group, key -> new Session<>(key, shared, sessionsById, this::report, now));
+      if (session == null || !session.key().equals(proposal.group)) {
+        session =
+            sessions.computeIfAbsent(
+                proposal.group, key -> new Session<>(key, shared, sessionsById, this::report, now));
+        changed.add(session);
+      }
       session.add(proposal, now);
-      changed.add(session);
     }
-    changed.forEach(session -> pump(session, now));
+    changed.forEach(each -> pump(each, now));
   }
 
   private void begin(QueryKey key, Query<T> query, CompletableFuture<byte[]> answer) {
@@ -271,14 +274,15 @@ public final class RequestRouter<T> {
               if (failure == null) {
                 queue.answered(found.length);
               }
-              results.add(
+              Runnable complete =
                   () -> {
-                    release(key.group(), bytes, false, failure == null);
+                    release(key.group(), 1, bytes, false, failure == null);
                     var unusedToo =
                         failure == null
                             ? answer.complete(found)
                             : answer.completeExceptionally(failure);
-                  });
+                  };
+              callbacks.add(List.of(complete));
             });
     queue.add(query);
     queue.pump(now);
@@ -296,25 +300,22 @@ public final class RequestRouter<T> {
     }
   }
 
-  private void report(Proposal proposal) {
-    ProposeResult result = Objects.requireNonNull(proposal.result);
-    results.add(
-        () -> {
-          // Before the callback, which may propose again.
-          release(proposal.group, proposal.bytes, true, result.status() == Status.OK);
-          proposal.callback.done(result);
-        });
+  /** Passes on the results of some proposals of one session. */
+  private void report(List<Proposal> proposals) {
+    List<Runnable> calls = new ArrayList<>(proposals.size() + 1);
+    calls.add(() -> release(proposals)); // Before the callbacks, which may propose again.
+    calls.addAll(proposals);
+    callbacks.add(calls);
   }
 
-  private void callDue() {
-    boolean wasInterrupted = false;
-    for (Runnable next = due.poll(); next != null; next = due.poll()) {
-      call(next);
-      wasInterrupted |= Thread.interrupted(); // It must not interrupt the next callback.
+  private void release(List<Proposal> proposals) {
+    long bytes = 0;
+    boolean hasSucceeded = false;
+    for (Proposal proposal : proposals) {
+      bytes += proposal.bytes;
+      hasSucceeded |= Objects.requireNonNull(proposal.result).status() == Status.OK;
     }
-    if (wasInterrupted) {
-      Thread.currentThread().interrupt(); // The thread may belong to the application.
-    }
+    release(proposals.get(0).group, proposals.size(), bytes, true, hasSucceeded);
   }
 
   /**
@@ -322,18 +323,11 @@ public final class RequestRouter<T> {
    * any.
    */
   public void answerRest() {
-    callbacks.execute(this::callDue);
+    callbacks.callRest();
   }
 
-  private static void call(Runnable callback) {
-    try {
-      callback.run();
-    } catch (Throwable fault) {
-      MemoryAlarm.check(fault);
-      log.error("The callback of a proposal failed.", fault);
-    }
-  }
 
+  @NotInlined
   private void pump(Session<T> session, long now) {
     session.pump(now);
     if (session.isActive()) {
@@ -349,6 +343,7 @@ public final class RequestRouter<T> {
   }
 
   /** Takes the replies of a node. */
+  @NotInlined
   public void received(T from, List<Reply> replies) {
     if (sessionsById.isEmpty() && queries.isEmpty()) {
       return;
@@ -360,11 +355,11 @@ public final class RequestRouter<T> {
       Session<T> session = sessionsById.get(reply.message().getSession());
       Query<T> query = session == null ? queries.get(reply.message().getSession()) : null;
       if (session != null) {
-        session.received(from, reply.message(), reply.output(), now);
+        session.received(from, reply, now);
         changed.add(session);
       } else if (query != null) {
         Queries<T> queue = Objects.requireNonNull(queuesById.get(query.id));
-        query.received(from, reply.message(), reply.output(), now);
+        query.received(from, reply.message(), reply.output(0), now);
         answered.add(queue);
       }
     }
@@ -437,7 +432,7 @@ public final class RequestRouter<T> {
   synchronized void betweenRequests(Runnable task) {
     if (closed == null) {
       loop.execute(task);
-      submitted = new Batcher<>(loop, this::begin); // A batch that waits must take no later one.
+      submitted = null; // A batch that waits must take no later one.
     }
   }
 

@@ -15,6 +15,6 @@ public interface Requester {
     return 0;
   }
 
-  /** Sends a reply. Each request gets exactly one. */
+  /** Sends a reply. Each single request is answered exactly once; see {@link Runs}. */
   void reply(GroupReply reply);
 }

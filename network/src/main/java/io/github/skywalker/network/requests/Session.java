@@ -1,5 +1,6 @@
 package io.github.skywalker.network.requests;
 
+import java.util.ArrayList;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.GroupReply;
@@ -33,7 +34,7 @@ final class Session<T> {
   private final Attempts<T> attempts;
   private final SplittableRandom random;
   private final Map<Long, Session<T>> byId;
-  private final Consumer<Proposal> report;
+  private final Consumer<List<Proposal>> report;
 
   /** The proposals whose results the user has not got yet. */
   private final ArrayDeque<Proposal> unreported = new ArrayDeque<>();
@@ -75,7 +76,7 @@ final class Session<T> {
       GroupKey key,
       Attempts.Shared<T> shared,
       Map<Long, Session<T>> byId,
-      Consumer<Proposal> report,
+      Consumer<List<Proposal>> report,
       long now) {
     this.key = key;
     this.attempts = new Attempts<>(shared, key, shared.preferred, now);
@@ -132,8 +133,12 @@ final class Session<T> {
 
   /** Sends the proposals that the window allows, and reports the results that are known. */
   void pump(long now) {
+    List<Proposal> ended = new ArrayList<>(0);
     while (!unreported.isEmpty() && unreported.element().result != null) {
-      report.accept(unreported.remove());
+      ended.add(unreported.remove());
+    }
+    if (!ended.isEmpty()) {
+      report.accept(ended);
     }
     if (!isActive()) {
       attempts.end();
@@ -151,23 +156,36 @@ final class Session<T> {
   }
 
   private void sendProposals() {
-    while (sent.size() < window && sentBytes < MAX_SENT_BYTES) {
-      Proposal next = toRepeat.isEmpty() ? unnumbered.poll() : toRepeat.poll();
-      if (next == null) {
-        return;
-      }
-      if (next.sequence == 0) {
-        next.sequence = nextSequence++;
-      }
-      sent.add(next);
-      sentBytes += next.bytes;
+    for (List<Proposal> run = nextRun(); !run.isEmpty(); run = nextRun()) {
       attempts.send(
-          next.request()
+          Proposal.request(run)
               .setAttempt(attempts.id())
               .setGroup(group)
               .setSession(id)
               .setAnsweredUpTo(answeredUpTo));
     }
+  }
+
+  /** Moves the proposals for the next request to {@link #sent}, and returns them. */
+  private List<Proposal> nextRun() {
+    List<Proposal> run = new ArrayList<>();
+    long bytes = 0;
+    while (sent.size() < window && sentBytes < MAX_SENT_BYTES && run.size() < Batches.MAX_ITEMS) {
+      ArrayDeque<Proposal> waiting = toRepeat.isEmpty() ? unnumbered : toRepeat;
+      Proposal next = waiting.peek();
+      if (next == null
+          || !(run.isEmpty() || (bytes + next.bytes <= Runs.MAX_BYTES && next.canFollow(run.get(0))))) {
+        break;
+      }
+      if (next.sequence == 0) {
+        next.sequence = nextSequence++;
+      }
+      run.add(next);
+      bytes += next.bytes;
+      sent.add(waiting.remove());
+      sentBytes += next.bytes;
+    }
+    return run;
   }
 
   /** Makes the next attempt begin with the oldest unanswered request. */
@@ -183,7 +201,8 @@ final class Session<T> {
 
   /* Replies. */
 
-  void received(T from, GroupReply reply, @Nullable Object output, long now) {
+  void received(T from, Reply whole, long now) {
+    GroupReply reply = whole.message();
     if (Attempts.answersProbe(reply)) {
       if (attempts.endUnlessWorking(reply, now)) {
         rewind();
@@ -192,7 +211,7 @@ final class Session<T> {
     }
     switch (reply.getKind()) {
       case OPENED -> opened(from, reply, now);
-      case DONE, OUTPUT_LOST, CANCELLED, FORGOTTEN, UNKNOWN -> answered(from, reply, output, now);
+      case DONE, OUTPUT_LOST, CANCELLED, FORGOTTEN, UNKNOWN -> answered(from, whole, now);
       case EXPIRED ->
           close(
               ProposeResult.of(
@@ -243,7 +262,8 @@ final class Session<T> {
     }
   }
 
-  private void answered(T from, GroupReply reply, @Nullable Object output, long now) {
+  private void answered(T from, Reply whole, long now) {
+    GroupReply reply = whole.message();
     Proposal oldest = oldest();
     boolean isPresent = attempts.isPresent(reply);
     if (oldest == null || reply.getSequence() > oldest.sequence) {
@@ -252,17 +272,22 @@ final class Session<T> {
       }
       return;
     }
-    window = isPresent ? Math.min(MAX_WINDOW, window + 1) : window;
-    if (reply.getSequence() < oldest.sequence) {
+    int count = Math.min(Runs.count(reply), MAX_WINDOW);
+    window = isPresent ? Math.min(MAX_WINDOW, window + count) : window;
+    if (reply.getSequence() + count <= oldest.sequence) {
       return;
     }
-    if (sent.poll() != null) {
-      sentBytes -= oldest.bytes;
-    } else {
-      toRepeat.remove();
+    while (oldest != null && oldest.sequence < reply.getSequence() + count) {
+      if (sent.poll() != null) {
+        sentBytes -= oldest.bytes;
+      } else {
+        toRepeat.remove();
+      }
+      Object output = whole.output((int) (oldest.sequence - reply.getSequence()));
+      oldest.end(oldest.resultOf(reply, output));
+      answeredUpTo = oldest.sequence;
+      oldest = oldest();
     }
-    oldest.end(oldest.resultOf(reply, output));
-    answeredUpTo = oldest.sequence;
     repliedAt = now;
     if (attempts.succeeded(from, reply, now)) {
       rewind();

@@ -54,7 +54,7 @@ final class PlacesTest {
     assertNull(places.take(HEALTHY, 1, null, now));
     assertNull(places.take(HEALTHY, 1, null, now));
     now += Places.STALL_NANOS;
-    places.release(HEALTHY, 1, false, true, now);
+    places.release(HEALTHY, 1, 1, false, true, now);
     for (int dead = 1; dead <= 1_000; dead++) {
       fill(GroupKey.of(dead), 1);
     }
@@ -78,7 +78,7 @@ final class PlacesTest {
     assertEquals(10, fill(GroupKey.of(1), 100, new Limits(100, 1_000)));
     assertNull(places.take(HEALTHY, 1, null, now));
 
-    places.release(HEALTHY, 1, true, false, now);
+    places.release(HEALTHY, 1, 1, true, false, now);
     assertEquals(1, fill(HEALTHY, 1, new Limits(100, 1_000)));
   }
 }

@@ -56,7 +56,7 @@ final class RequestRouterTest {
 
     @Override
     public void send(String node, GroupRequest request) {
-      sent.add(request);
+      sent.addAll(Runs.fit(request, false, Integer.MAX_VALUE));
     }
 
     @Override
@@ -68,13 +68,13 @@ final class RequestRouterTest {
   /** Answers the requests that were sent, and returns their number. */
   private int answer(byte[] output) {
     List<GroupRequest> requests = destinations.takeSent();
-    List<RequestRouter.Reply> replies = new ArrayList<>();
+    List<Reply> replies = new ArrayList<>();
     for (GroupRequest request : requests) {
       boolean opens = request.getKind() == GroupRequest.Kind.OPEN;
       GroupReply.Builder reply =
           Replies.to(request, opens ? GroupReply.Kind.OPENED : GroupReply.Kind.DONE);
       replies.add(
-          new RequestRouter.Reply(reply.setOpened(request.getSession() + 1).build(), output));
+          new Reply(reply.setOpened(request.getSession() + 1).build(), List.of(output)));
     }
     router.received(NODE, replies);
     loop.run();
@@ -123,7 +123,7 @@ final class RequestRouterTest {
     GroupReply refusal =
         Replies.refusal(
             sent, Status.CONFLICT, "the kind or the sequence number of the request is invalid");
-    router.received(NODE, List.of(new RequestRouter.Reply(refusal, null)));
+    router.received(NODE, List.of(Reply.of(refusal)));
     loop.run();
 
     String message =

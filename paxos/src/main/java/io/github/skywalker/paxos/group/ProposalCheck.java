@@ -152,6 +152,25 @@ public final class ProposalCheck {
    * @throws IllegalArgumentException if the options do not name a machine of the group
    */
   @Nullable ProposeResult accept(int bytes, ProposeOptions how, long nanos) {
+    ProposeResult refusal = refusal(bytes, how, nanos);
+    return refusal != null ? refusal : takePlace(bytes);
+  }
+
+  /**
+   * Accepts several proposals without options, or none.
+   *
+   * @param bytes the size of all of them
+   * @param machine 0 for the only machine of the group
+   */
+  boolean acceptAll(int count, long bytes, int largest, int machine, long nanos) {
+    boolean isKnown = machine == 0 ? options.machines().size() == 1 : hasMachine(options, machine);
+    ProposeOptions how = ProposeOptions.DEFAULT;
+    return isKnown
+        && refusal(largest, machine == 0 ? how : how.withMachine(machine), nanos) == null
+        && pending.take(count, bytes);
+  }
+
+  private @Nullable ProposeResult refusal(int bytes, ProposeOptions how, long nanos) {
     GroupView now = group.get();
     if (isWitness) {
       return refused(Status.INVALID_NODE, now.master(), NoMachine.refusal(node));
@@ -205,7 +224,7 @@ public final class ProposalCheck {
     if (!waitLimit.admits(pending.taken(), nanos)) {
       return waitLimit.refusal();
     }
-    return takePlace(bytes);
+    return null;
   }
 
   /** Like {@link #accept}, with only the last rule. */
@@ -271,8 +290,8 @@ public final class ProposalCheck {
   }
 
   /** Frees the place of an accepted proposal. */
-  void release(int bytes) {
-    pending.giveBack(bytes);
+  void release(int count, long bytes) {
+    pending.giveBack(count, bytes);
   }
 
   /** Returns the number of accepted proposals that wait for their result. */
@@ -299,7 +318,7 @@ public final class ProposalCheck {
    * @throws IllegalArgumentException if the options do not name a machine of the group
    */
   static int machineOf(GroupOptions options, ProposeOptions how) {
-    if (how.machineId().isEmpty() ? options.machines().size() > 1 : !hasMachine(options, how)) {
+    if (how.machineId().isEmpty() ? options.machines().size() > 1 : !hasMachine(options, how.machineId().getAsInt())) {
       throw new IllegalArgumentException(
           "ProposeOptions.machineId: group "
               + options.id()
@@ -310,8 +329,7 @@ public final class ProposalCheck {
     return how.machineId().orElseGet(() -> options.machines().get(0).machineId());
   }
 
-  private static boolean hasMachine(GroupOptions options, ProposeOptions how) {
-    int id = how.machineId().orElseThrow();
+  private static boolean hasMachine(GroupOptions options, int id) {
     return options.machines().stream().anyMatch(machine -> machine.machineId() == id);
   }
 

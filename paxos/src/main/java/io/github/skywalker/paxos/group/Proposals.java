@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.group;
 
+import com.google.protobuf.ByteString;
 import io.github.skywalker.util.NotInlined;
 import static java.util.Objects.requireNonNull;
 
@@ -49,11 +50,17 @@ public final class Proposals {
   /** The result of an accepted proposal. */
   record Answer(Caller caller, ProposeResult result) {}
 
-  /** The callback of a proposal in a session. It runs like a {@link LibraryCallback}. */
-  private record SessionCallback(ProposeCallback callback) implements ProposeCallback {
+  /** Receives the results of consecutive proposals of a run, like a {@link LibraryCallback}. */
+  public interface RunCallback {
+    /** Takes the results from the proposal with the index {@code first} on. */
+    void done(int first, List<ProposeResult> results);
+  }
+
+  /** The callback of one proposal of the library. A single proposal is a run of its own. */
+  private record RunPart(RunCallback run, int index) implements ProposeCallback {
     @Override
     public void done(ProposeResult result) {
-      callback.done(result);
+      run.done(index, List.of(result));
     }
   }
 
@@ -149,12 +156,12 @@ public final class Proposals {
       long session,
       long sequence,
       long answeredUpTo,
-      @Nullable ByteBuffer value,
+      @Nullable ByteString value,
       ProposeOptions how,
       ProposeCallback callback) {
     long now = clock.nanos();
     int first = options.machines().get(0).machineId();
-    int bytes = value == null ? 0 : value.remaining();
+    int bytes = value == null ? 0 : value.size();
     if (accept(bytes, value == null ? how.withMachine(first) : how, callback, now)) {
       SessionStep step =
           new SessionStep(
@@ -164,12 +171,54 @@ public final class Proposals {
               value == null ? Entry.TOMBSTONE : how.machineId().orElse(first));
       enqueue(
           Entry.SESSION,
-          step.encode(value == null ? ByteBuffer.allocate(0) : value),
+          encode(step, value == null ? ByteString.EMPTY : value),
           bytes,
           how,
           ofLibrary(callback),
           now);
     }
+  }
+
+  /**
+   * Queues consecutive proposals of a session without options, like {@link #proposeInSession}.
+   *
+   * @param first the step of the first proposal; its machine is 0 for the only one of the group
+   * @return false if they cannot all be accepted. None is queued then, and nothing is called.
+   */
+  @NotInlined
+  public boolean proposeRun(SessionStep first, List<ByteString> values, RunCallback callback) {
+    long now = clock.nanos();
+    long bytes = 0;
+    int largest = 0;
+    for (ByteString value : values) {
+      bytes += value.size();
+      largest = Math.max(largest, value.size());
+    }
+    if (!check.acceptAll(values.size(), bytes, largest, first.machine(), now)) {
+      return false;
+    }
+    hasSessions = true;
+    int machine = first.machine() != 0 ? first.machine() : options.machines().get(0).machineId();
+    long timeout = options.proposeTimeout().toNanos();
+    List<Event.Proposal> run = new ArrayList<>(values.size());
+    for (int i = 0; i < values.size(); i++) {
+      ByteString value = values.get(i);
+      SessionStep step =
+          new SessionStep(first.session(), first.sequence() + i, first.answeredUpTo(), machine);
+      Caller caller = new Caller(new RunPart(callback, i), now, value.size(), false);
+      run.add(
+          new Event.Proposal(
+              caller, Entry.SESSION, 0, encode(step, value), null, now + timeout, timeout));
+    }
+    queue.addAll(run);
+    queued(now);
+    return true;
+  }
+
+  private static byte[] encode(SessionStep step, ByteString value) {
+    byte[] payload = step.payload(value.size());
+    value.copyTo(payload, payload.length - value.size());
+    return payload;
   }
 
   /** Queues a reset of the group's time. It is accepted like an empty proposal. Rule T1. */
@@ -236,7 +285,7 @@ public final class Proposals {
   /** Marks a callback that the thread with the result calls itself. */
   private ProposeCallback ofLibrary(ProposeCallback callback) {
     hasSessions = true;
-    return new SessionCallback(callback);
+    return new RunPart((first, results) -> callback.done(results.get(0)), 0);
   }
 
   /** Returns whether a proposal is accepted. If not, calls its callback. */
@@ -272,6 +321,10 @@ public final class Proposals {
             how.requestId().orElse(null),
             now + timeout,
             timeout));
+    queued(now);
+  }
+
+  private void queued(long now) {
     if (ended) {
       end();
     } else {
@@ -337,7 +390,7 @@ public final class Proposals {
     Interrupts interrupts = new Interrupts();
     ResultCounter.Batch counted = results.begin(now);
     for (Answer answer : answers) {
-      if (answer.caller().callback() instanceof SessionCallback) {
+      if (answer.caller().callback() instanceof RunPart) {
         counted.add(answer.result().status(), answer.caller().submittedNanos());
       } else {
         others.add(answer);
@@ -345,15 +398,41 @@ public final class Proposals {
     }
     counted.end();
     check.answered(answers.size() - others.size(), now);
-    for (Answer answer : answers) {
-      Caller caller = answer.caller();
-      if (caller.callback() instanceof SessionCallback) {
-        check.release(caller.bytes());
-        call(caller.callback(), caller.submittedNanos(), answer.result(), interrupts);
-      }
+    int next = 0;
+    while (next < answers.size()) {
+      next +=
+          answers.get(next).caller().callback() instanceof RunPart first
+              ? answerRun(first, answers.subList(next, answers.size()), interrupts)
+              : 1;
     }
     interrupts.restore();
     return others;
+  }
+
+  /** Passes on the first answers that continue a run, and returns their number. */
+  private int answerRun(RunPart first, List<Answer> answers, Interrupts interrupts) {
+    List<ProposeResult> run = new ArrayList<>();
+    long bytes = 0;
+    for (Answer answer : answers) {
+      Caller caller = answer.caller();
+      if (!(caller.callback() instanceof RunPart part)
+          || part.run != first.run
+          || part.index != first.index + run.size()) {
+        break;
+      }
+      run.add(answer.result());
+      bytes += caller.bytes();
+    }
+    check.release(run.size(), bytes);
+    for (int i = 0; i < run.size() - 1; i++) {
+      observe(answers.get(i).caller().submittedNanos(), run.get(i), interrupts);
+    }
+    call(
+        last -> first.run.done(first.index, run),
+        answers.get(0).caller().submittedNanos(),
+        run.get(run.size() - 1),
+        interrupts);
+    return run.size();
   }
 
   private void callAll(List<Answer> answers) {
@@ -374,7 +453,7 @@ public final class Proposals {
         counted.end(); // Before the last callback, so that a single result is counted at once.
       }
       wakeup.beforeCallback(i + 1 < answers.size());
-      check.release(waiting.bytes()); // Before the callback, which may propose again.
+      check.release(1, waiting.bytes()); // Before the callback, which may propose again.
       call(waiting.callback(), waiting.submittedNanos(), answers.get(i).result(), interrupts);
     }
     counted.end();
@@ -383,13 +462,17 @@ public final class Proposals {
     interrupts.restore();
   }
 
-  private void call(
-      ProposeCallback callback, long submittedNanos, ProposeResult result, Interrupts interrupts) {
+  private void observe(long submittedNanos, ProposeResult result, Interrupts interrupts) {
     if (results.isObserved()) { // Saves reading the clock for most nodes.
       results.tellObserver(
           options.id(), result.status(), Math.max(0, clock.nanos() - submittedNanos));
       interrupts.clear();
     }
+  }
+
+  private void call(
+      ProposeCallback callback, long submittedNanos, ProposeResult result, Interrupts interrupts) {
+    observe(submittedNanos, result, interrupts);
     try {
       callback.done(result);
     } catch (Throwable fault) {

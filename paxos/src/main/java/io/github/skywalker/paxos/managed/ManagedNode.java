@@ -410,9 +410,10 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
 
   /** See {@link io.github.skywalker.api.Node#propose}. */
   public void propose(int group, byte[] value, ProposeOptions how, ProposeCallback callback) {
+    Group own = view.local(group);
     destinations
         .router()
-        .propose(GroupKey.of(group), value, how, timeoutOf(group), limitsOf(group), callback);
+        .propose(GroupKey.of(group), value, how, timeoutOf(own), limitsOf(own), callback);
   }
 
   /** Returns a running full member of a managed group; this node if it is one, or knows none. */
@@ -426,8 +427,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   }
 
   /** Only a node with a replica has the options of a group. */
-  private RequestRouter.Limits limitsOf(int id) {
-    Group group = view.local(id);
+  private static RequestRouter.Limits limitsOf(@Nullable Group group) {
     return group == null
         ? RequestRouter.Limits.NONE
         : new RequestRouter.Limits(
@@ -439,11 +439,10 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
       int group, OptionalInt machine, byte[] question, ReadConsistency consistency) {
     return destinations
         .router()
-        .query(GroupKey.of(group), machine, question, consistency, timeoutOf(group));
+        .query(GroupKey.of(group), machine, question, consistency, timeoutOf(view.local(group)));
   }
 
-  private Duration timeoutOf(int id) {
-    Group group = view.local(id);
+  private static Duration timeoutOf(@Nullable Group group) {
     return group == null ? DEFAULT_TIMEOUT : Duration.ofNanos(group.readOnly().patienceNanos());
   }
 

@@ -1,5 +1,7 @@
 package io.github.skywalker.paxos.managed;
 
+import io.github.skywalker.network.requests.Reply;
+import io.github.skywalker.network.requests.Runs;
 import com.google.common.primitives.Longs;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.NodeOptions;
@@ -54,7 +56,7 @@ final class NodeDestinations implements Destinations<Integer> {
 
   final Watches<Integer> watches;
 
-  private final Batcher<RequestRouter.Reply> ownReplies;
+  private final Batcher<Reply> ownReplies;
   private final Map<Integer, Batcher<GroupRequest>> requests = new HashMap<>();
   private final Map<Integer, Requester> peers = new ConcurrentHashMap<>();
   private int turn;
@@ -68,12 +70,12 @@ final class NodeDestinations implements Destinations<Integer> {
 
         @Override
         public void reply(GroupReply reply) {
-          reply(reply, null);
+          reply(reply, List.of());
         }
 
         @Override
-        public void reply(GroupReply reply, @Nullable Object output) {
-          ownReplies.add(new RequestRouter.Reply(reply, output));
+        public void reply(GroupReply reply, List<? extends @Nullable Object> outputs) {
+          ownReplies.add(new Reply(reply, outputs));
         }
       };
 
@@ -144,6 +146,12 @@ final class NodeDestinations implements Destinations<Integer> {
 
   @Override
   public void send(Integer node, GroupRequest request) {
+    for (GroupRequest each : Runs.fit(request, node == self || view.hasFormat4(), maxValueBytes)) {
+      queue(node, each);
+    }
+  }
+
+  private void queue(int node, GroupRequest request) {
     GroupReply refusal =
         Replies.tooLarge(request, maxValueBytes, "half of NodeOptions.maxFrameBytes");
     if (refusal != null) {
@@ -180,14 +188,14 @@ final class NodeDestinations implements Destinations<Integer> {
       server.received(
           peers.computeIfAbsent(node, this::requester), message.getRequests().getRequestsList());
     } else {
-      List<RequestRouter.Reply> replies =
-          message.getReplies().getRepliesList().stream().map(RequestRouter.Reply::of).toList();
+      List<Reply> replies =
+          message.getReplies().getRepliesList().stream().map(Reply::of).toList();
       loop.execute(() -> received(node, replies));
     }
   }
 
   /** Each router ignores the replies to the others. */
-  private void received(int node, List<RequestRouter.Reply> replies) {
+  private void received(int node, List<Reply> replies) {
     router.received(node, replies);
     catalogRouter.received(node, replies);
     messageRouter.received(node, replies);

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.managed;
 
+import io.github.skywalker.network.requests.Runs;
 import io.github.skywalker.proto.GroupRequest;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,12 +14,12 @@ final class OpenAttempts {
   private final Map<Long, Integer> counts = new ConcurrentHashMap<>();
 
   void begun(GroupRequest request) {
-    count(request, 1);
+    count(request, Runs.count(request));
   }
 
   /** Call it after the reply, so that the answer to a later probe cannot overtake the reply. */
-  void answered(GroupRequest request) {
-    count(request, -1);
+  void answered(GroupRequest request, int singleRequests) {
+    count(request, -singleRequests);
   }
 
   private void count(GroupRequest request, int change) {

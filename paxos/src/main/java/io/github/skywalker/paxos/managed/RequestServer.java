@@ -1,5 +1,11 @@
 package io.github.skywalker.paxos.managed;
 
+import io.github.skywalker.machine.SessionStep;
+import io.github.skywalker.api.ProposeResult;
+import java.util.function.Consumer;
+import java.util.Collections;
+import io.github.skywalker.util.NotInlined;
+import io.github.skywalker.network.requests.Runs;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Enums;
@@ -38,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 final class RequestServer {
   /** A sender in this process, which also gets outputs that are not bytes. */
   interface LocalRequester extends Requester {
-    void reply(GroupReply reply, @Nullable Object output);
+    void reply(GroupReply reply, List<? extends @Nullable Object> outputs);
   }
 
   /** The most nodes that a client is told of at once. */
@@ -63,8 +69,20 @@ final class RequestServer {
 
   void received(Requester from, List<GroupRequest> requests) {
     // After a refusal, the later proposals of the session would only fill the log.
-    AtomicReference<@Nullable GroupReply> refusal = new AtomicReference<>();
+    received(from, requests, new AtomicReference<>());
+  }
+
+  /** Serves requests, and notes the last refusal of a proposal. */
+  @NotInlined
+  private void received(
+      Requester from, List<GroupRequest> requests, AtomicReference<@Nullable GroupReply> refusal) {
     for (GroupRequest request : requests) {
+      if (Runs.isRun(request)) {
+        if (refusal.get() != null || !proposeRun(from, request)) {
+          received(from, Runs.divide(request), refusal);
+        }
+        continue;
+      }
       if (request.getKind() == GroupRequest.Kind.PROBE) {
         from.reply(answerProbe(from, request));
         continue;
@@ -168,18 +186,7 @@ final class RequestServer {
         from.reply(reply);
         return;
       }
-      propose(
-          from,
-          request,
-          group,
-          result -> {
-            GroupReply reply =
-                result.fate() == Status.Fate.NEVER && result.status().retry() == Status.Retry.NEVER
-                    ? Replies.refusal(request, result.status(), result.detail())
-                    : retry(request, row, result.detail());
-            refusal.set(reply);
-            from.reply(reply);
-          });
+      propose(from, request, row, group, refusal::set);
     }
   }
 
@@ -253,7 +260,80 @@ final class RequestServer {
     }
   }
 
-  private void propose(Requester from, GroupRequest request, Group group, ProposeCallback failed) {
+  /** Proposes all values of a run, or none. Returns whether it has. */
+  private boolean proposeRun(Requester from, GroupRequest run) {
+    CatalogGroup row = find(from, run);
+    Group group = row == null ? null : view.local(row.getId());
+    if (row == null || group == null || !view.serves(row.getId()) || isFutile(run, row, group)) {
+      return false;
+    }
+    boolean isAccepted =
+        run.getSequence() >= 1
+            && run.getMasterVersion() == 0
+            && run.getRequestMillis() == 0
+            && run.getRequiredVersion() == 0
+            && group
+                .proposals()
+                .proposeRun(
+                    new SessionStep(
+                        run.getSession(), run.getSequence(), run.getAnsweredUpTo(), run.getMachine()),
+                    run.getValuesList(),
+                    (first, results) -> answerRun(from, run, row, group, first, results));
+    if (isAccepted) {
+      attempts.begun(run);
+    }
+    return isAccepted;
+  }
+
+  /** Sends results of a run, with one reply for those that differ only in their outputs. */
+  @NotInlined
+  private void answerRun(
+      Requester to,
+      GroupRequest run,
+      CatalogGroup row,
+      Group group,
+      int first,
+      List<ProposeResult> results) {
+    int next = 0;
+    while (next < results.size()) {
+      List<@Nullable Object> outputs = CommonReply.outputs(results, next, maxOutputBytes);
+      if (!outputs.isEmpty() && results.get(next).output() instanceof SessionResult outcome) {
+        GroupReply.Builder reply =
+            replyOf(run, outcome)
+                .setSequence(run.getSequence() + first + next)
+                .setFurther(outputs.size() - 1);
+        answer(to, masterOf(group), reply.setGroup(group.id()), outputs);
+        next += outputs.size();
+      } else {
+        answerProposal(to, Runs.single(run, first + next), row, group, results.get(next), failure -> {});
+        next++;
+      }
+    }
+    attempts.answered(run, results.size());
+  }
+
+  private void answerProposal(
+      Requester to,
+      GroupRequest request,
+      CatalogGroup row,
+      Group group,
+      ProposeResult result,
+      Consumer<GroupReply> refused) {
+    if (result.output() instanceof SessionResult outcome) {
+      GroupReply.Builder reply = replyOf(request, outcome).setGroup(group.id());
+      answer(to, masterOf(group), reply, Collections.singletonList(outcome.output()));
+      return;
+    }
+    GroupReply reply =
+        result.fate() == Status.Fate.NEVER && result.status().retry() == Status.Retry.NEVER
+            ? Replies.refusal(request, result.status(), result.detail())
+            : retry(request, row, result.detail());
+    refused.accept(reply);
+    to.reply(reply);
+  }
+
+  private void propose(
+      Requester from, GroupRequest request, CatalogGroup row, Group group, Consumer<GroupReply> refused) {
     boolean opens = request.getKind() == GroupRequest.Kind.OPEN;
     boolean proposes =
         request.getKind() == GroupRequest.Kind.PROPOSE
@@ -270,19 +350,11 @@ final class RequestServer {
             request.getSession(),
             request.getSequence(),
             opens ? from.owner() : request.getAnsweredUpTo(),
-            proposes ? request.getValue().asReadOnlyByteBuffer() : null,
+            proposes ? request.getValue() : null,
             proposes ? optionsOf(request) : ProposeOptions.DEFAULT,
             result -> {
-              if (result.output() instanceof SessionResult outcome) {
-                answer(
-                    from,
-                    masterOf(group),
-                    replyOf(request, outcome).setGroup(group.id()),
-                    outcome.output());
-              } else {
-                failed.done(result);
-              }
-              attempts.answered(request);
+              answerProposal(from, request, row, group, result, refused);
+              attempts.answered(request, 1);
             });
     attempts.begun(request);
   }
@@ -320,15 +392,18 @@ final class RequestServer {
   }
 
   /** Sends a result, and names the node to which further requests of its kind should go. */
-  private void answer(Requester to, int best, GroupReply.Builder reply, @Nullable Object output) {
+  private void answer(
+      Requester to, int best, GroupReply.Builder reply, List<? extends @Nullable Object> outputs) {
     if (to instanceof LocalRequester local) {
-      local.reply(reply.build(), output);
+      local.reply(reply.build(), outputs);
       return;
     }
-    if (output instanceof byte[] bytes && bytes.length <= maxOutputBytes) {
-      reply.addOutput(ByteString.copyFrom(bytes));
-    } else if (output != null) {
-      reply.setKind(GroupReply.Kind.OUTPUT_LOST);
+    for (Object output : outputs) {
+      if (output instanceof byte[] bytes && bytes.length <= maxOutputBytes) {
+        reply.addOutput(ByteString.copyFrom(bytes));
+      } else if (output != null) {
+        reply.setKind(GroupReply.Kind.OUTPUT_LOST);
+      }
     }
     if (best != view.self() && view.isUp(best)) {
       name(reply, best);
@@ -369,7 +444,7 @@ final class RequestServer {
                       : thrown;
               if (failure == null && bytes.length <= maxOutputBytes) {
                 int best = nearest.find(request.getZone(), row, masterOf(group));
-                answer(from, best, Replies.to(request, GroupReply.Kind.DONE), bytes);
+                answer(from, best, Replies.to(request, GroupReply.Kind.DONE), List.of(bytes));
               } else if (failure == null) {
                 from.reply(
                     Replies.refusal(
@@ -386,7 +461,7 @@ final class RequestServer {
                     Replies.refusal(
                         request, Status.CONFLICT, String.valueOf(failure.getMessage())));
               }
-              attempts.answered(request);
+              attempts.answered(request, 1);
             });
     attempts.begun(request);
   }

@@ -38,13 +38,18 @@ public final class Quota {
 
   /** Takes a place for a request of a size; returns false if there is no room. */
   public boolean take(int bytes) {
-    if (taken.incrementAndGet() > most) {
-      taken.decrementAndGet();
+    return take(1, bytes);
+  }
+
+  /** Takes several places with {@code bytes} together, or none. */
+  public boolean take(int count, long bytes) {
+    if (taken.addAndGet(count) > most) {
+      taken.addAndGet(-count);
       return false;
     }
-    if (addBytes(bytes) > mostBytes || (within != null && !within.take(bytes))) {
+    if (addBytes(bytes) > mostBytes || (within != null && !within.take(count, bytes))) {
       addBytes(-bytes);
-      taken.decrementAndGet();
+      taken.addAndGet(-count);
       return false;
     }
     return true;
@@ -52,15 +57,20 @@ public final class Quota {
 
   /** Frees the place of a request of a size. */
   public void giveBack(int bytes) {
-    taken.decrementAndGet();
+    giveBack(1, bytes);
+  }
+
+  /** Gives back several places with {@code bytes} together. */
+  public void giveBack(int count, long bytes) {
+    taken.addAndGet(-count);
     addBytes(-bytes);
     if (within != null) {
-      within.giveBack(bytes);
+      within.giveBack(count, bytes);
     }
   }
 
   /** Adds to the used bytes and returns the total. Skips the atomic update for 0, as for reads. */
-  private long addBytes(int bytes) {
+  private long addBytes(long bytes) {
     return bytes == 0 ? takenBytes.get() : takenBytes.addAndGet(bytes);
   }
 
