@@ -21,7 +21,6 @@ import java.util.function.ToDoubleFunction;
  * Compares the throughput of a client with that of proposals on the master, in alternating rounds.
  */
 final class ClientBenchmark {
-  private static final int WINDOW = 1_024;
   private static final int STATIC_GROUP = 0;
   private static final double NANOS_PER_SECOND = 1e9;
 
@@ -29,6 +28,7 @@ final class ClientBenchmark {
   private record Round(double onStaticMaster, double onMaster, double ofClient) {}
 
   private final ManagedNodes cluster;
+  private final int window;
   private final int rounds;
   private final Duration duration;
   private final PrintStream out;
@@ -36,9 +36,10 @@ final class ClientBenchmark {
   /** The answers to all proposals so far, by the id of the group. */
   private final Map<Integer, LoadTotals> totals = new TreeMap<>();
 
-  ClientBenchmark(ManagedNodes cluster, int rounds, Duration duration, PrintStream out) {
+  ClientBenchmark(ManagedNodes cluster, int window, int rounds, Duration duration, PrintStream out) {
     this.cluster = cluster;
-    this.rounds = rounds;
+    this.window = window;
+this.rounds = rounds;
     this.duration = duration;
     this.out = out;
   }
@@ -46,7 +47,7 @@ final class ClientBenchmark {
   void run() throws IOException, InterruptedException {
     out.printf(
         "client: starting %d nodes; proposals per second with %d in flight%n",
-        ManagedNodes.ZONES, WINDOW);
+        ManagedNodes.ZONES, window);
     cluster.found(ManagedNodes.ZONES);
     cluster.createStaticGroup(STATIC_GROUP);
     int group = cluster.createGroup(0).join();
@@ -77,7 +78,7 @@ final class ClientBenchmark {
   private double measure(int group, ManagedLoad.Sender sender) throws InterruptedException {
     ManagedLoad load = new ManagedLoad(sender);
     long begun = System.nanoTime();
-    Generator generator = load.beginWindow(WINDOW);
+    Generator generator = load.beginWindow(window);
     Thread.sleep(duration.toMillis());
     LoadTotals answers = generator.finish();
     double seconds = (System.nanoTime() - begun) / NANOS_PER_SECOND;
@@ -110,7 +111,9 @@ final class ClientBenchmark {
         median(measured, round -> round.ofClient / round.onMaster));
     out.printf(
         Locale.ROOT,
-        "client / master of a static group: %.2f%n",
+        "master / master of a static group: %.2f (target: at least 0.9)%n"
+            + "client / master of a static group: %.2f (target: at least 0.7)%n",
+        median(measured, round -> round.onMaster / round.onStaticMaster),
         median(measured, round -> round.ofClient / round.onStaticMaster));
   }
 

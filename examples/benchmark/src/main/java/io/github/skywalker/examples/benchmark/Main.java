@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 /**
  * The command line program, with the commands {@code run}, {@code sweep}, {@code limit}, {@code
  * table}, {@code reads}, {@code idle}, {@code failover}, {@code overload}, {@code managed}, {@code
- * sites} and {@code store}.
+ * sites}, {@code store} and {@code threads}.
  */
 @Command(
     name = "benchmark",
@@ -33,7 +33,8 @@ import picocli.CommandLine.Option;
       ManagedCommand.class,
       SitesCommand.class,
       StoreCommand.class,
-      TableCommand.class
+      TableCommand.class,
+ ThreadsCommand.class
     },
     mixinStandardHelpOptions = true,
     description = "Measures the library, and compares it with the limits of this machine.")

@@ -62,6 +62,12 @@ final class ManagedCommand implements Callable<Integer> {
   Duration warmup = Duration.ofSeconds(8);
 
   @Option(
+      names = "--window",
+      paramLabel = "N",
+      description = "client: proposals in flight; default ${DEFAULT-VALUE}")
+  int window = 1_024;
+
+  @Option(
       names = "--rounds",
       paramLabel = "N",
       description = "client: number of rounds after the first; default ${DEFAULT-VALUE}")
@@ -92,8 +98,8 @@ final class ManagedCommand implements Callable<Integer> {
               + "; got "
               + groups);
     }
-    if (rate < 1 || rounds < 1 || duration.toMillis() < 1) {
-      throw new IllegalArgumentException("--rate, --rounds and --duration must be above 0");
+    if (rate < 1 || window < 1 || rounds < 1 || duration.toMillis() < 1) {
+      throw new IllegalArgumentException("--rate, --window, --rounds and --duration must be above 0");
     }
     Files.createDirectories(data);
     LimitMeter.checkIsDisk(data);
@@ -105,7 +111,7 @@ final class ManagedCommand implements Callable<Integer> {
               new GrowthBenchmark(
                       cluster, Objects.requireNonNullElse(groups, GROWTH_GROUPS), rate, warmup, out)
                   .run();
-          case CLIENT -> new ClientBenchmark(cluster, rounds, duration, out).run();
+          case CLIENT -> new ClientBenchmark(cluster, window, rounds, duration, out).run();
           case CREATION ->
               new CreationBenchmark(
                       cluster, Objects.requireNonNullElse(groups, CREATED_GROUPS), out)

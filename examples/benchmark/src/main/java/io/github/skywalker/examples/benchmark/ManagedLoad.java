@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.benchmark;
 
+import io.github.skywalker.examples.benchmark.system.LocalNode;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
@@ -57,12 +58,7 @@ final class ManagedLoad implements Target {
           if (result.status() != Status.OK) {
             firstFailure.compareAndSet(null, result);
           }
-          done.done(
-              switch (result.fate()) {
-                case APPLIED -> Fate.DONE;
-                case NEVER -> Fate.NEVER;
-                case UNKNOWN -> Fate.UNKNOWN;
-              });
+          done.done(LocalNode.fateOf(result));
         });
   }
 

@@ -82,6 +82,12 @@ final class MeasuredSystem implements AutoCloseable {
     }
   }
 
+  /** Replaces the JVMs of the system by new ones. */
+  void restart() throws IOException {
+    child.close();
+    child = ChildProcess.start(command);
+  }
+
   /** Returns why a case has no result; null if it has one. */
   @Nullable String failure(Table.Case what) {
     return failures.get(what);

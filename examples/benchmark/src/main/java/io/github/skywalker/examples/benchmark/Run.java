@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.benchmark;
 
+import java.util.Arrays;
 import io.github.skywalker.examples.benchmark.limit.LimitMeter;
 import io.github.skywalker.examples.benchmark.load.Load;
 import io.github.skywalker.examples.benchmark.load.LoadTotals;
@@ -104,6 +105,9 @@ final class Run {
 
   private Measured measure(List<Endpoint> endpoints, Path directory) throws IOException {
     int[] leaders = Endpoints.awaitLeaders(endpoints, work.groups(), LONGEST_ELECTION);
+    if (work.proposeAt() == Workload.ProposeAt.CLIENT) {
+      Arrays.fill(leaders, endpoints.size() - 1);
+    }
     List<Load> loads = Load.spread(work, endpoints.size(), leaders);
     for (int i = 0; i < endpoints.size(); i++) {
       endpoints.get(i).begin(loads.get(i));

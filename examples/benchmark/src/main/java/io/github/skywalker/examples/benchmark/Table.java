@@ -41,8 +41,9 @@ final class Table {
    * @param firstWarmup the load that each case gets once, before all rounds
    * @param warmup the time before each measurement
    * @param duration the duration of each measurement
+   * @param newJvms whether each measurement has its own JVMs, without the first warm-up
    */
-  record Schedule(Duration firstWarmup, Duration warmup, Duration duration, int rounds) {
+  record Schedule(Duration firstWarmup, Duration warmup, Duration duration, int rounds, boolean newJvms) {
     Schedule {
       if (rounds < 1) {
         throw new IllegalArgumentException("--rounds must be at least 1; got " + rounds);
@@ -158,7 +159,7 @@ final class Table {
         running.put(
             each, MeasuredSystem.start(each.name(), each.command(), data.resolve(each.name())));
       }
-      for (Case each : cases) {
+      for (Case each : schedule.newJvms() ? List.<Case>of() : cases) {
         measure(running, each, 0, out);
       }
       for (Case each : cases) {
@@ -195,6 +196,9 @@ final class Table {
       Duration longest = work.warmup().plus(work.duration()).plus(LONGEST_START);
       String line = system.measure(each, String.join("\t", words), longest, round > 0);
       out.printf("%s %d: %s%n", system.name(), round, line);
+      if (schedule.newJvms()) {
+        system.restart();
+      }
     }
   }
 

@@ -91,6 +91,15 @@ final class TableCommand implements Callable<Integer> {
   boolean noLimit;
 
   @Option(
+      names = "--new-jvms",
+      description =
+          "start new JVMs for each measurement, so that --warmup is all the load that they have had")
+  boolean newJvms;
+
+  @Option(names = "--client", description = "all systems get their load from a client in its own process")
+  boolean client;
+
+  @Option(
       names = "--variant",
       paramLabel = "NAME=OPTIONS",
       description =
@@ -135,7 +144,7 @@ final class TableCommand implements Callable<Integer> {
     if (peerClassPath != null && peers.isEmpty()) {
       throw new IllegalArgumentException("--peer-class-path needs --peer");
     }
-    Table.Schedule schedule = new Table.Schedule(firstWarmup, warmup, duration, rounds);
+    Table.Schedule schedule = new Table.Schedule(firstWarmup, warmup, duration, rounds, newJvms);
     Table table = new Table(data.toAbsolutePath().normalize(), mode, schedule, allCases());
     String classPath = System.getProperty("java.class.path");
     table.add(library("skywalker", classPath, List.of()));
@@ -181,7 +190,11 @@ final class TableCommand implements Callable<Integer> {
   }
 
   private List<String> words(List<String> options) {
-    List<String> words = new ArrayList<>(options);
+    List<String> words = new ArrayList<>();
+    if (client) {
+      words.add("--propose-at=" + Workload.ProposeAt.CLIENT);
+    }
+    words.addAll(options);
     if (noLimit) {
       words.add(Worker.NO_LIMIT);
     }

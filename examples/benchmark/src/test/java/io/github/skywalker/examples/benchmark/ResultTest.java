@@ -149,7 +149,7 @@ class ResultTest {
                 new Table(
                     Path.of("data"),
                     Workload.Mode.ONE_JVM,
-                    new Table.Schedule(second, second, second, rounds),
+                    new Table.Schedule(second, second, second, rounds, false),
                     List.of(wrong)));
     assertEquals(sentence, refusal.getMessage());
   }

@@ -39,7 +39,7 @@ class TableTest {
         new Table(
             data,
             Workload.Mode.PROCESSES,
-            new Table.Schedule(second, second, second, 1),
+            new Table.Schedule(second, second, second, 1, false),
             Table.parse(List.of("1x100x1", "8x100x8")));
     List<String> warm = worker(",\"" + Worker.EARLIER_RUNS + "\":1");
     table.add(new Table.Entrant("one", warm, List.of(), what -> true));

@@ -56,10 +56,15 @@ final class AeronNode implements Endpoint {
 
   private AeronNode(int member, List<String> members, IdleStrategy idle, Path directory)
       throws IOException {
+    Path own = newSharedMemory(directory);
+    this.settings = new AeronSettings(member, members, idle, own, directory, this::failed);
+  }
+
+  /** Returns the directory for a media driver. The caller deletes its parent. */
+  static Path newSharedMemory(Path directory) throws IOException {
     Files.createDirectories(directory);
     Path memory = Files.isDirectory(SHARED_MEMORY) ? SHARED_MEMORY : directory;
-    Path own = Files.createTempDirectory(memory, "benchmark-aeron-").resolve("driver");
-    this.settings = new AeronSettings(member, members, idle, own, directory, this::failed);
+    return Files.createTempDirectory(memory, "benchmark-aeron-").resolve("driver");
   }
 
   static AeronNode start(int member, List<String> members, IdleStrategy idle, Path directory)

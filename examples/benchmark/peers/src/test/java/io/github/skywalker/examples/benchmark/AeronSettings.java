@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.benchmark;
 
+import java.util.concurrent.TimeUnit;
 import io.aeron.Aeron;
 import io.aeron.RethrowingErrorHandler;
 import io.aeron.archive.Archive;
@@ -145,6 +146,16 @@ record AeronSettings(
         .clientLock(NoOpLock.INSTANCE)
         .preTouchMappedMemory(true)
         .subscriberErrorHandler(RethrowingErrorHandler.INSTANCE)
+        .errorHandler(errors);
+  }
+
+  /** Returns the settings of a client in another process. The first member is always the leader. */
+  AeronCluster.Context udpClient() {
+    return new AeronCluster.Context()
+        .ingressChannel(UDP + "|" + LARGE_TERMS)
+        .ingressEndpoints("0=" + members.get(0).split(",", -1)[1])
+        .egressChannel("aeron:udp?endpoint=" + HOST + ":0")
+        .messageTimeoutNs(TimeUnit.MINUTES.toNanos(1)) // The nodes may still be electing.
         .errorHandler(errors);
   }
 

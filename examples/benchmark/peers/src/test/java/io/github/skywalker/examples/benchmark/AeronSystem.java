@@ -55,8 +55,15 @@ final class AeronSystem implements SystemUnderTest {
     if (work.groups() != 1 || work.reads() > 0 || !work.sync()) {
       throw new IOException("Aeron Cluster is measured with one group, on disk and without reads.");
     }
-    IdleStrategy idle =
-        parks ? new SleepingIdleStrategy(PARK_NANOS) : YieldingIdleStrategy.INSTANCE;
-    return AeronNode.start(id - 1, addresses, idle, directory);
+    return AeronNode.start(id - 1, addresses, idle(), directory);
+  }
+
+  @Override
+  public Endpoint startClient(List<String> addresses, Workload work, Path directory) throws IOException {
+    return new AeronUdpClient(addresses, idle(), directory);
+  }
+
+  private IdleStrategy idle() {
+    return parks ? new SleepingIdleStrategy(PARK_NANOS) : YieldingIdleStrategy.INSTANCE;
   }
 }

@@ -28,7 +28,7 @@ public record Load(
   /**
    * Distributes a workload over endpoints.
    *
-   * @param leaders for each group, the endpoint that leads it
+   * @param leaders for each group, the endpoint that leads it; or that of the client, if it proposes
    */
   public static List<Load> spread(Workload work, int endpoints, int[] leaders) {
     List<List<List<Integer>>> lanes =
@@ -38,7 +38,7 @@ public record Load(
     if (work.window() >= work.groups()) {
       for (int i = 0; i < work.window(); i++) {
         int group = i % work.groups();
-        boolean atMaster = work.proposeAt() == Workload.ProposeAt.MASTER;
+        boolean atMaster = work.proposeAt() != Workload.ProposeAt.ANY;
         int endpoint = atMaster ? leaders[group] : (group + i / work.groups()) % endpoints;
         lanes.get(endpoint).add(List.of(group));
       }
@@ -46,7 +46,7 @@ public record Load(
       // There are fewer operations in flight than groups. Each operation uses all groups that its
       // endpoint may propose to, in turn.
       for (int i = 0; i < work.window(); i++) {
-        int endpoint = work.proposeAt() == Workload.ProposeAt.MASTER ? leaders[i] : i % endpoints;
+        int endpoint = work.proposeAt() != Workload.ProposeAt.ANY ? leaders[i] : i % endpoints;
         lanes.get(endpoint).add(round(work, i, endpoint, leaders));
       }
     }

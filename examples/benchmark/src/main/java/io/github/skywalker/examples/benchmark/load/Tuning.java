@@ -21,6 +21,9 @@ public final class Tuning {
   @Option(names = "--fast-failover", description = "turn on fast failover in all groups")
   public boolean fastFailover;
 
+  @Option(names = "--managed", description = "use the groups of a managed cluster")
+  public boolean managed;
+
   @Option(
       names = "--polling",
       paramLabel = "TIME",
@@ -35,6 +38,9 @@ public final class Tuning {
     }
     if (fastFailover) {
       words.add("--fast-failover");
+    }
+    if (managed) {
+      words.add("--managed");
     }
     if (polling != null) {
       words.add("--polling=" + polling.toMillis() + "ms");

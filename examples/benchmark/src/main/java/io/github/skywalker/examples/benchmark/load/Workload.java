@@ -56,7 +56,10 @@ public record Workload(
   /** Which node proposes to a group. */
   public enum ProposeAt {
     MASTER,
-    ANY;
+    ANY,
+
+    /** A client in the process that controls the run. For the library, this implies managed groups. */
+    CLIENT;
 
     @Override
     public String toString() {
@@ -165,6 +168,11 @@ public record Workload(
         other,
         rate,
         tuning);
+  }
+
+  /** Whether the library runs as a managed cluster. */
+  public boolean isManaged() {
+    return tuning.managed || proposeAt == ProposeAt.CLIENT;
   }
 
   /** Whether acknowledged values are synced. */

@@ -20,6 +20,7 @@ public final class Deployment implements SystemUnderTest, AutoCloseable {
 
   private final SystemUnderTest system;
   private final Class<?> main;
+  private final List<String> javaOptions;
   private final List<ChildProcess> processes = new ArrayList<>();
 
   /**
@@ -28,13 +29,24 @@ public final class Deployment implements SystemUnderTest, AutoCloseable {
    * @param main a program that calls {@link NodeProcess#serve} if its argument is {@code node}
    */
   public Deployment(SystemUnderTest system, Class<?> main) {
+    this(system, main, List.of());
+  }
+
+  /** Creates a deployment whose JVMs get further options. */
+  public Deployment(SystemUnderTest system, Class<?> main, List<String> javaOptions) {
+    this.javaOptions = javaOptions;
     this.system = system;
     this.main = main;
   }
 
   /** Starts a JVM for a node. */
   public static ChildProcess startProcess(Class<?> main) throws IOException {
+    return startProcess(main, List.of());
+  }
+
+  private static ChildProcess startProcess(Class<?> main, List<String> javaOptions) throws IOException {
     List<String> command = new ArrayList<>(ChildProcess.java());
+    command.addAll(javaOptions);
     String options = System.getProperty(NODE_OPTIONS, "");
     if (!options.isEmpty()) {
       command.addAll(List.of(options.split(" ", -1)));
@@ -60,9 +72,14 @@ public final class Deployment implements SystemUnderTest, AutoCloseable {
       return system.startNode(id, addresses, work, directory);
     }
     while (processes.size() < NODES) {
-      processes.add(startProcess(main));
+      processes.add(startProcess(main, javaOptions));
     }
     return RemoteNode.open(processes.get(id - 1), id, addresses, work, directory);
+  }
+
+  @Override
+  public Endpoint startClient(List<String> addresses, Workload work, Path directory) throws IOException {
+    return system.startClient(addresses, work, directory);
   }
 
   /** A single group is always led by the first process, in which the leader's code is warm. */
@@ -73,7 +90,7 @@ public final class Deployment implements SystemUnderTest, AutoCloseable {
     }
     List<Endpoint> endpoints = SystemUnderTest.super.start(work, directory);
     try {
-      if (work.groups() == 1 && work.proposeAt() == Workload.ProposeAt.MASTER) {
+      if (work.groups() == 1 && work.proposeAt() != Workload.ProposeAt.ANY) {
         Endpoints.moveLeaderToFirst(endpoints, LONGEST_ELECTION);
       }
       return endpoints;

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.benchmark.system;
 
+import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Member;
@@ -25,12 +26,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A node of the library in this process, with its state machines. */
-public final class LocalNode implements Endpoint, Target {
+public final class LocalNode extends LoadedEndpoint {
 
   private final Node node;
   private final List<CountingMachine> machines;
   private volatile ReadConsistency consistency = ReadConsistency.LINEARIZABLE;
-  private @Nullable Generator generator;
 
   /**
    * Starts the node. All options that the workload does not set have the defaults of the library.
@@ -77,6 +77,7 @@ public final class LocalNode implements Endpoint, Target {
       Path directory,
       UnaryOperator<GroupOptions.Builder> groupOptions)
       throws IOException {
+    super(work.groups());
     this.machines = new ArrayList<>();
     options
         .dataDirectory(directory)
@@ -95,7 +96,7 @@ public final class LocalNode implements Endpoint, Target {
     this.node = PaxosNode.start(options.build());
   }
 
-  private static void tune(NodeOptions.Builder options, Tuning tuning) {
+  static void tune(NodeOptions.Builder options, Tuning tuning) {
     if (tuning.polling != null) {
       options.polling(tuning.polling);
     }
@@ -107,16 +108,16 @@ public final class LocalNode implements Endpoint, Target {
 
   @Override
   public void propose(int group, byte[] value, Done done) {
-    node.propose(
-        group,
-        value,
-        result ->
-            done.done(
-                switch (result.fate()) {
-                  case APPLIED -> Fate.DONE;
-                  case NEVER -> Fate.NEVER;
-                  case UNKNOWN -> Fate.UNKNOWN;
-                }));
+    node.propose(group, value, result -> done.done(fateOf(result)));
+  }
+
+  /** Returns the fate of a proposal, in the terms of the load. */
+  public static Fate fateOf(ProposeResult result) {
+    return switch (result.fate()) {
+      case APPLIED -> Fate.DONE;
+      case NEVER -> Fate.NEVER;
+      case UNKNOWN -> Fate.UNKNOWN;
+    };
   }
 
   @Override
@@ -164,19 +165,7 @@ public final class LocalNode implements Endpoint, Target {
   @Override
   public void begin(Load load) {
     consistency = ReadConsistency.valueOf(load.consistency().name());
-    Generator begun = new Generator(this, load);
-    generator = begun;
-    begun.begin();
-  }
-
-  @Override
-  public Sample take() {
-    return generator == null ? Sample.nothing() : generator.take();
-  }
-
-  @Override
-  public LoadTotals finish() {
-    return generator == null ? LoadTotals.none(machines.size()) : generator.finish();
+    super.begin(load);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.benchmark.system;
 
+import io.github.skywalker.examples.benchmark.meter.ThreadTimes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.skywalker.examples.benchmark.load.Load;
@@ -100,6 +101,7 @@ public final class NodeProcess {
         LoadTotals answers = endpoint.finish();
         yield join(answers.done()) + ";" + join(answers.unknown());
       }
+      case "threads" -> ThreadTimes.ofThisProcess().toString();
       case "digests" -> join(endpoint.digests().get(0));
       default -> ChildProcess.TROUBLE + "unknown request: " + word;
     };

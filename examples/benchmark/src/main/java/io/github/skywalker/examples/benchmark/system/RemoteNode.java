@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.benchmark.system;
 
+import io.github.skywalker.examples.benchmark.meter.ThreadTimes;
 import io.github.skywalker.examples.benchmark.load.Load;
 import io.github.skywalker.examples.benchmark.load.LoadTotals;
 import io.github.skywalker.examples.benchmark.load.Sample;
@@ -82,6 +83,11 @@ public final class RemoteNode implements Endpoint {
 
   private static Stream<String> split(String line) {
     return line.isEmpty() ? Stream.of() : Stream.of(line.split(" ", -1));
+  }
+
+  /** Returns the processor time of each thread of the process so far. */
+  public ThreadTimes threadTimes() throws IOException {
+    return ThreadTimes.parse(child.ask("threads"));
   }
 
   /** Lets the node close and its process exit, without waiting. */

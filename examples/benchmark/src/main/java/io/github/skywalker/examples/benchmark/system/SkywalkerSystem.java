@@ -25,7 +25,18 @@ public final class SkywalkerSystem implements SystemUnderTest {
   public Endpoint startNode(int id, List<String> addresses, Workload work, Path directory)
       throws IOException {
     List<Member> members = addresses.stream().map(Member::parse).toList();
-    return new LocalNode(members.get(id - 1), members, work, directory);
+    return work.isManaged()
+        ? new LocalManagedNode(id - 1, hostsAndPorts(members), work, directory)
+        : new LocalNode(members.get(id - 1), members, work, directory);
+  }
+
+  @Override
+  public Endpoint startClient(List<String> addresses, Workload work, Path directory) throws IOException {
+    return new LocalClient(hostsAndPorts(addresses.stream().map(Member::parse).toList()), work);
+  }
+
+  private static List<String> hostsAndPorts(List<Member> members) {
+    return members.stream().map(member -> member.host() + ":" + member.port()).toList();
   }
 
   /** Finds three free addresses. */

@@ -18,8 +18,13 @@ public interface SystemUnderTest extends NodeStarter {
   /** Finds free addresses on loopback. Returns them as {@link #startNode} expects them. */
   List<String> addresses();
 
+  /** Starts a client of the running nodes in this process. */
+  default Endpoint startClient(List<String> addresses, Workload work, Path directory) throws IOException {
+    throw new IOException(name() + " cannot be measured with --propose-at client");
+  }
+
   /**
-   * Starts all nodes.
+   * Starts all nodes, and then the client if the workload has one.
    *
    * @param directory an empty directory, which the caller deletes afterwards
    * @return the places to which load can be applied; the caller closes them
@@ -30,6 +35,9 @@ public interface SystemUnderTest extends NodeStarter {
     try {
       for (int id = 1; id <= NODES; id++) {
         endpoints.add(startNode(id, addresses, work, directory.resolve("node-" + id)));
+      }
+      if (work.proposeAt() == Workload.ProposeAt.CLIENT) {
+        endpoints.add(startClient(addresses, work, directory.resolve("client")));
       }
       return endpoints;
     } catch (IOException | RuntimeException failed) {

@@ -1,0 +1,32 @@
+package io.github.skywalker.examples.benchmark.system;
+
+import io.github.skywalker.client.Client;
+import io.github.skywalker.client.RemoteGroup;
+import io.github.skywalker.examples.benchmark.load.Workload;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** A client of a managed cluster in this process. */
+final class LocalClient extends ClientEndpoint {
+
+  private final Client client;
+  private final List<RemoteGroup> groups;
+
+  LocalClient(List<String> addresses, Workload work) throws IOException {
+    super(work.groups());
+    this.client = Client.connect(addresses.toArray(String[]::new));
+    this.groups =
+        IntStream.range(0, work.groups()).mapToObj(ManagedNodes::nameOf).map(client::group).toList();
+  }
+
+  @Override
+  public void propose(int group, byte[] value, Done done) {
+    groups.get(group).propose(value, result -> done.done(LocalNode.fateOf(result)));
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}
