@@ -104,6 +104,7 @@ final class RoutedBatcher {
     undecidedBytes -= bytes;
     if (result.output() instanceof byte[] encoded) {
       RoutedProposal.Output output = RoutedProposal.decode(encoded, batch.size());
+      cluster.reached(id);
       cluster.learn(id, output.state());
       for (int i = 0; i < batch.size(); i++) {
         RoutedProposal.Result own = output.results().get(i);

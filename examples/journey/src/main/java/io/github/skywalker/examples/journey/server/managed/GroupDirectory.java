@@ -217,6 +217,11 @@ public final class GroupDirectory implements AutoCloseable {
             + ": no majority of the members is available";
   }
 
+  /** Notes that a group has executed a proposal. The layout shows its majority a moment later. */
+  public void reached(int id) {
+    outages.computeIfPresent(id, (same, since) -> System.nanoTime());
+  }
+
   /** Whether tracking clients may have missed changes for some seconds. */
   public boolean isBehind() {
     long now = System.nanoTime();
