@@ -97,6 +97,7 @@
     <nullaway.version>0.12.10</nullaway.version>
 
     <!-- Maven plugins. -->
+    <asm.version>9.10.1</asm.version>
     <exec-maven-plugin.version>3.6.4</exec-maven-plugin.version>
     <gmavenplus-plugin.version>5.1.0</gmavenplus-plugin.version>
     <groovy.version>6.0.1</groovy.version>
@@ -267,6 +268,39 @@
   <build>
     <pluginManagement>
       <plugins>
+        <!-- For the modules that use the annotation NotInlined. -->
+        <plugin>
+          <groupId>org.codehaus.gmavenplus</groupId>
+          <artifactId>gmavenplus-plugin</artifactId>
+          <version>${gmavenplus-plugin.version}</version>
+          <dependencies>
+            <dependency>
+              <groupId>org.apache.groovy</groupId>
+              <artifactId>groovy</artifactId>
+              <version>${groovy.version}</version>
+            </dependency>
+            <dependency>
+              <groupId>org.ow2.asm</groupId>
+              <artifactId>asm</artifactId>
+              <version>${asm.version}</version>
+            </dependency>
+          </dependencies>
+          <executions>
+            <execution>
+              <id>not-inlined</id>
+              <phase>process-classes</phase>
+              <goals>
+                <goal>execute</goal>
+              </goals>
+              <configuration>
+                <includeClasspath>PLUGIN_ONLY</includeClasspath>
+                <scripts>
+                  <script>${maven.multiModuleProjectDirectory}/.mvn/NotInlined.groovy</script>
+                </scripts>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-clean-plugin</artifactId>
@@ -615,9 +649,12 @@
           <plugin>
             <groupId>org.codehaus.gmavenplus</groupId>
             <artifactId>gmavenplus-plugin</artifactId>
-            <version>${gmavenplus-plugin.version}</version>
             <inherited>false</inherited>
             <executions>
+              <execution>
+                <id>not-inlined</id>
+                <phase>none</phase>
+              </execution>
               <execution>
                 <phase>validate</phase>
                 <goals>
@@ -631,13 +668,6 @@
                 <script>.mvn/ShortOutput.groovy</script>
               </scripts>
             </configuration>
-            <dependencies>
-              <dependency>
-                <groupId>org.apache.groovy</groupId>
-                <artifactId>groovy</artifactId>
-                <version>${groovy.version}</version>
-              </dependency>
-            </dependencies>
           </plugin>
         </plugins>
       </build>

@@ -84,6 +84,10 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.codehaus.gmavenplus</groupId>
+        <artifactId>gmavenplus-plugin</artifactId>
+      </plugin>
       <!-- Netty tracks every buffer. A test class fails if it does not release a buffer. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

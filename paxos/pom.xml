@@ -93,6 +93,10 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.codehaus.gmavenplus</groupId>
+        <artifactId>gmavenplus-plugin</artifactId>
+      </plugin>
       <!-- The tests of the admin port and of the command use ManagedCluster. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

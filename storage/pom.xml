@@ -47,6 +47,10 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.codehaus.gmavenplus</groupId>
+        <artifactId>gmavenplus-plugin</artifactId>
+      </plugin>
       <!-- The tests use the simulated disk of the test kit. A dependency on that module would be a cycle. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

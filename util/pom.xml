@@ -46,6 +46,10 @@
       </resource>
     </resources>
     <plugins>
+      <plugin>
+        <groupId>org.codehaus.gmavenplus</groupId>
+        <artifactId>gmavenplus-plugin</artifactId>
+      </plugin>
       <!-- The tests of other modules use the classes that damage valid input. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -109,7 +109,7 @@ final class LocalManagedNode extends LoadedEndpoint {
     for (Layout.Host host : catalog().layout().nodes()) {
       if (host.zone().equals(zoneOf(0))) {
         // The caller checks the effect.
-        var unused = node.control().local().transferMaster(ids[0], host.member().nodeId()).join();
+        var unused = node.control().local().moveMaster(ids[0], host.member().nodeId()).join();
       }
     }
   }
