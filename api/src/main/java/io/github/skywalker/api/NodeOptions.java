@@ -245,6 +245,18 @@ public final class NodeOptions {
   }
 
   /**
+   * The number of further threads that read, write and encrypt the open connections to other nodes
+   * and clients. Each connection belongs to one of them. A node sends to each other node on one
+   * connection and receives on another, so a cluster of three keeps four threads busy.
+   *
+   * <p>Default: 0, so that one thread serves all connections. That gives the lowest latency under
+   * light load. Increase it if that thread is busy all the time.
+   */
+  public int connectionLoops() {
+    return values.connectionLoops;
+  }
+
+  /**
    * For how long the thread that serves the connections polls for more work before it sleeps.
    * Waking a thread takes longer than most messages, so polling lowers the latency of few proposals
    * in flight. It uses a processor meanwhile, but yields it to other threads. It has no effect with
@@ -559,6 +571,7 @@ public final class NodeOptions {
     private int maxClockDriftPpm = 200_000;
     private int masterPriority;
     private int groupLoops = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+    private int connectionLoops;
     private int applyLoops = 2;
     private Duration polling = Duration.ZERO;
     private int backgroundThreads = 2;
@@ -702,6 +715,12 @@ public final class NodeOptions {
     /** Sets {@link NodeOptions#groupLoops}: 1 to 256. */
     public Builder groupLoops(int threads) {
       this.groupLoops = Checks.between("NodeOptions.groupLoops", threads, 1, 256);
+      return this;
+    }
+
+    /** Sets {@link NodeOptions#connectionLoops}: 0 to 256. */
+    public Builder connectionLoops(int threads) {
+      this.connectionLoops = Checks.between("NodeOptions.connectionLoops", threads, 0, 256);
       return this;
     }
 

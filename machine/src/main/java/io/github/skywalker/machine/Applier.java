@@ -1,12 +1,12 @@
 package io.github.skywalker.machine;
 
-import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.MemoryAlarm;
+import io.github.skywalker.util.NotInlined;
 import java.io.IOException;
 import java.util.List;
 import java.util.PriorityQueue;

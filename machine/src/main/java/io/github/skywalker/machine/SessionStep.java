@@ -2,7 +2,6 @@ package io.github.skywalker.machine;
 
 import io.github.skywalker.util.ByteReader;
 import io.github.skywalker.util.ByteWriter;
-import java.nio.ByteBuffer;
 
 /**
  * The header of an entry that belongs to a session. The value for the machine follows it. Rule E10.

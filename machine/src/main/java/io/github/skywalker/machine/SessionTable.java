@@ -1,8 +1,8 @@
 package io.github.skywalker.machine;
 
-import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.SessionResult.Kind;
+import io.github.skywalker.util.NotInlined;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

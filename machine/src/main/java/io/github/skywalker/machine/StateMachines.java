@@ -1,6 +1,5 @@
 package io.github.skywalker.machine;
 
-import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
@@ -10,6 +9,7 @@ import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.NotInlined;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -292,12 +292,14 @@ final class StateMachines {
       return executeByMachine(instance, now, entries, verdicts);
     }
     SessionTable.Pass pass = sessions.new Pass(instance, now.toEpochMilli(), entries, verdicts);
-    StateMachine only = messages == null ? onlyMachine(instance, pass.entries, pass.verdicts) : null;
+    StateMachine only =
+        messages == null ? onlyMachine(instance, pass.entries, pass.verdicts) : null;
     @Nullable Object[] outputs =
         only != null
             ? executeAll(only, instance, now, pass.entries)
             : executeByMachine(instance, now, pass.entries, pass.verdicts);
-    pass.finish(outputs, machine -> only != null || instance > executedUpTo.getOrDefault(machine, 0L));
+    pass.finish(
+        outputs, machine -> only != null || instance > executedUpTo.getOrDefault(machine, 0L));
     return outputs;
   }
 

@@ -1,7 +1,6 @@
 package io.github.skywalker.machine;
 
 import java.util.LinkedHashSet;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -77,7 +76,6 @@ public final class StoredResults {
       }
     }
   }
-
 
   /** Results with a common bound. Guarded by the store. */
   private static final class Pool {

@@ -1,13 +1,13 @@
 package io.github.skywalker.machine;
 
-import io.github.skywalker.util.NotInlined;
-import io.github.skywalker.util.ByteReader;
-import io.github.skywalker.util.ByteWriter;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.RequestId;
 import io.github.skywalker.machine.feed.FullTargets;
+import io.github.skywalker.util.ByteReader;
+import io.github.skywalker.util.ByteWriter;
 import io.github.skywalker.util.Invariant;
+import io.github.skywalker.util.NotInlined;
 import java.nio.BufferUnderflowException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -63,9 +63,7 @@ final class ValueCodec {
 
   /** Reads the marks of a valid value. */
   static Marks marksOf(byte[] value) {
-    return value[0] == FORMAT_WITH_MARKS
-        ? getMarks(new ByteReader(value, 2))
-        : Marks.NONE;
+    return value[0] == FORMAT_WITH_MARKS ? getMarks(new ByteReader(value, 2)) : Marks.NONE;
   }
 
   private static Marks getMarks(ByteReader in) {

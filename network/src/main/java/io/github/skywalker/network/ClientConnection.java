@@ -1,14 +1,14 @@
 package io.github.skywalker.network;
 
-import io.github.skywalker.network.requests.Runs;
-import io.github.skywalker.network.FrameDecoder.Payload;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.github.skywalker.network.FrameDecoder.Payload;
 import io.github.skywalker.network.requests.Batcher;
 import io.github.skywalker.network.requests.Batches;
 import io.github.skywalker.network.requests.ClientBacklog;
 import io.github.skywalker.network.requests.ClientTransport;
 import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.Requester;
+import io.github.skywalker.network.requests.Runs;
 import io.github.skywalker.proto.GroupReplies;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
@@ -24,7 +24,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The connection of one client to this node. It reads no further requests while many wait, or while
- * the client does not read its replies. Thread: network loop, unless a method says otherwise.
+ * the client does not read its replies. Thread: the loop of the connection, unless a method says
+ * otherwise.
  */
 final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
   /** The period of the checks whether requests have become overdue, while the backlog is full. */
@@ -124,13 +125,14 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
     List<GroupRequest> accepted = new ArrayList<>(requests.size());
     for (GroupRequest whole : requests) {
       for (GroupRequest request : Runs.fit(whole, true, maxValueBytes)) {
-      GroupReply refusal = Replies.tooLarge(request, maxValueBytes, ClientTransport.VALUE_OPTION);
-      if (refusal == null) {
-        accepted.add(request);
-      } else {
-        sender.reply(refusal);
+        GroupReply refusal = Replies.tooLarge(request, maxValueBytes, ClientTransport.VALUE_OPTION);
+        if (refusal == null) {
+          accepted.add(request);
+        } else {
+          sender.reply(refusal);
+        }
       }
-    }}
+    }
     visitors.received(sender, accepted);
     considerReading();
   }

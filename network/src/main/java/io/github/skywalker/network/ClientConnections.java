@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The clients that are connected to a node, up to a limit. Thread: network loop. */
 final class ClientConnections {
+  private final ConnectionLoops loops;
   private final int maxClients;
   private final int maxValueBytes;
   private final long maxOutgoingBytes;
@@ -20,7 +21,9 @@ final class ClientConnections {
   private final Reporter reporter;
   private final Set<Channel> open = new LinkedHashSet<>();
 
-  ClientConnections(NodeOptions options, Timeouts timeouts, Reporter reporter) {
+  ClientConnections(
+      ConnectionLoops loops, NodeOptions options, Timeouts timeouts, Reporter reporter) {
+    this.loops = loops;
     this.maxClients = options.managed().map(ManagedOptions::maxClients).orElse(0);
     this.maxValueBytes = options.managed().map(ManagedOptions::maxClientValueBytes).orElse(0);
     this.maxOutgoingBytes = options.maxOutgoingBytes();
@@ -42,19 +45,30 @@ final class ClientConnections {
     return maxValueBytes;
   }
 
-  /** Takes over a connection whose handshake is complete. */
-  void add(Channel channel, ChannelHandler greeter, String name, Visitors visitors) {
+  /**
+   * Takes over a connection whose handshake is complete.
+   *
+   * @param answer sends the last message of the handshake, on the loop of the connection
+   */
+  void add(
+      Channel channel, ChannelHandler greeter, String name, Visitors visitors, Runnable answer) {
     ClientConnection client =
         new ClientConnection(
             channel, name, visitors, reporter, Clock.SYSTEM, maxValueBytes, maxOutgoingBytes);
     channel.pipeline().replace(greeter, "client", client);
     FrameDecoder frames = channel.pipeline().get(FrameDecoder.class);
     frames.limit(maxValueBytes + 2 * Batches.MAX_BYTES);
-    StallDetector.watchReceiving(channel, frames, stallMillis, client::stalledInFrame);
-    StallDetector.watchSending(
-        channel, stallMillis, () -> client.fail("it does not read its replies"));
     open.add(channel);
-    channel.closeFuture().addListener(closed -> open.remove(channel));
+    channel.closeFuture().addListener(closed -> loops.onNetworkLoop(() -> open.remove(channel)));
+    loops.adopt(
+        channel,
+        ConnectionLoops.Use.CLIENT,
+        () -> {
+          StallDetector.watchReceiving(channel, frames, stallMillis, client::stalledInFrame);
+          StallDetector.watchSending(
+              channel, stallMillis, () -> client.fail("it does not read its replies"));
+          answer.run();
+        });
   }
 
   void close() {

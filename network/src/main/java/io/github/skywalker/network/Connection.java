@@ -1,8 +1,8 @@
 package io.github.skywalker.network;
 
-import io.github.skywalker.network.FrameDecoder.Payload;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.network.Admission.Verdict;
+import io.github.skywalker.network.FrameDecoder.Payload;
 import io.github.skywalker.proto.Hello;
 import io.github.skywalker.proto.RefusalKind;
 import io.netty.channel.Channel;
@@ -18,7 +18,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One end of a connection, from its handshake to its end. Any failure or violation of the protocol
- * closes the connection. Thread: network loop.
+ * closes the connection.
+ *
+ * <p>Thread: network loop. Once the connection is open, its frames and failures arrive on its own
+ * loop; see {@link ConnectionLoops}.
  */
 abstract class Connection extends SimpleChannelInboundHandler<Payload> {
 
@@ -39,15 +42,22 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
     CLOSED
   }
 
+  private final ConnectionLoops loops;
   private final Handshake handshake;
   private final @Nullable Tls tls;
   private final Reporter reporter;
   private final int handshakeMillis;
-  private Phase phase = Phase.GREETING;
+  private volatile Phase phase = Phase.GREETING;
   private @Nullable Channel channel;
   private @Nullable Future<?> timeout;
 
-  Connection(Handshake handshake, @Nullable Tls tls, Reporter reporter, int handshakeMillis) {
+  Connection(
+      ConnectionLoops loops,
+      Handshake handshake,
+      @Nullable Tls tls,
+      Reporter reporter,
+      int handshakeMillis) {
+    this.loops = loops;
     this.handshake = handshake;
     this.tls = tls;
     this.reporter = reporter;
@@ -89,6 +99,10 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
 
   /** Called when the connection has ended. */
   abstract void ended();
+
+  final ConnectionLoops loops() {
+    return loops;
+  }
 
   final Handshake handshake() {
     return handshake;
@@ -191,7 +205,7 @@ abstract class Connection extends SimpleChannelInboundHandler<Payload> {
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
     channel = context.channel();
-    channel.closeFuture().addListener(done -> channelClosed());
+    channel.closeFuture().addListener(done -> loops.onNetworkLoop(this::channelClosed));
     timeout = channel.eventLoop().schedule(this::timedOut, handshakeMillis, TimeUnit.MILLISECONDS);
   }
 

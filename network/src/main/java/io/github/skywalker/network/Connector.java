@@ -24,6 +24,7 @@ final class Connector {
   private static final String REFUSED_ERROR = "111";
 
   private final EventLoop loop;
+  private final ConnectionLoops loops;
   private final Bootstrap client;
   private final Resolver resolver;
   private final Handshake handshake;
@@ -33,12 +34,14 @@ final class Connector {
 
   Connector(
       Transport transport,
+      ConnectionLoops loops,
       Resolver resolver,
       Handshake handshake,
       @Nullable Tls tls,
       Reporter reporter,
       Timeouts timeouts) {
     this.loop = transport.loop();
+    this.loops = loops;
     this.client = transport.client();
     this.resolver = resolver;
     this.handshake = handshake;
@@ -53,7 +56,7 @@ final class Connector {
 
   /** Creates a connection to an address of a peer, without connecting it. */
   OutgoingConnection connection(Link link, Member address, Lane lane) {
-    return new OutgoingConnection(handshake, tls, reporter, timeouts, link, address, lane);
+    return new OutgoingConnection(loops, handshake, tls, reporter, timeouts, link, address, lane);
   }
 
   /** Starts to connect. The connection reports the result to its link. */

@@ -1,10 +1,10 @@
 package io.github.skywalker.network;
 
-import io.github.skywalker.network.FrameDecoder.Payload;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.TlsOptions;
+import io.github.skywalker.network.FrameDecoder.Payload;
 import io.github.skywalker.network.requests.Batches;
 import io.github.skywalker.network.requests.ClientTransport;
 import io.github.skywalker.proto.GroupReplies;

@@ -1,13 +1,13 @@
 package io.github.skywalker.network;
 
-import io.github.skywalker.util.NotInlined;
-import io.github.skywalker.util.ByteWriter;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.WireFormat;
 import io.github.skywalker.proto.Frame;
+import io.github.skywalker.util.ByteWriter;
+import io.github.skywalker.util.NotInlined;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;

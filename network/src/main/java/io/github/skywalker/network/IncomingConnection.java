@@ -1,40 +1,47 @@
 package io.github.skywalker.network;
 
-import io.github.skywalker.util.NotInlined;
-import io.github.skywalker.network.FrameDecoder.Payload;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.network.Admission.Verdict;
+import io.github.skywalker.network.FrameDecoder.Payload;
 import io.github.skywalker.network.Network.Lane;
 import io.github.skywalker.network.Network.Receiver;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Hello;
 import io.github.skywalker.proto.NodeCard;
 import io.github.skywalker.proto.RefusalKind;
-import io.netty.channel.ChannelFuture;
+import io.github.skywalker.util.NotInlined;
 import io.netty.channel.ChannelFutureListener;
 import java.net.InetSocketAddress;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection that a peer has opened. It carries messages from the peer to this node. Thread:
- * network loop.
+ * A connection that a peer has opened. It carries messages from the peer to this node. Thread: see
+ * {@link Connection}.
  */
 final class IncomingConnection extends Connection {
 
+  private static final int MAX_PASSED_BYTES = 4 << 20;
+
   private final IncomingConnections incomingConnections;
   private final Receiver receiver;
+
+  /** The size of the messages that wait for the network loop. */
+  private final AtomicLong passedBytes = new AtomicLong();
+
   private Lane lane = Lane.PROMPT;
   private @Nullable Identity peer;
 
   IncomingConnection(
+      ConnectionLoops loops,
       Handshake handshake,
       @Nullable Tls tls,
       Reporter reporter,
       int handshakeMillis,
       IncomingConnections incomingConnections,
       Receiver receiver) {
-    super(handshake, tls, reporter, handshakeMillis);
+    super(loops, handshake, tls, reporter, handshakeMillis);
     this.incomingConnections = incomingConnections;
     this.receiver = receiver;
   }
@@ -115,17 +122,24 @@ final class IncomingConnection extends Connection {
             .setCard(visitors.card())
             .setMaxValueBytes(clients.maxValueBytes())
             .setNamesNodes(hello.getClient())
-.setTakesRuns(hello.getClient())
+            .setTakesRuns(hello.getClient())
             .build();
-    ChannelFuture written = channel().writeAndFlush(Frames.of(channel().alloc(), answer));
     if (hello.getClient()) {
       open();
       incomingConnections.ended(this, null);
-      clients.add(channel(), this, peerName().replace("a connection", "a client"), visitors);
+      String name = peerName().replace("a connection", "a client");
+      clients.add(channel(), this, name, visitors, () -> send(answer));
     } else {
-      written.addListener(ChannelFutureListener.CLOSE);
+      channel()
+          .writeAndFlush(Frames.of(channel().alloc(), answer))
+          .addListener(ChannelFutureListener.CLOSE);
       visitors.visited(hello.getCard());
     }
+  }
+
+  private void send(Hello answer) {
+    var unused =
+        channel().writeAndFlush(Frames.of(channel().alloc(), answer), channel().voidPromise());
   }
 
   /** Whether the visitor is a program with static groups. A managed node shows its own card. */
@@ -145,13 +159,9 @@ final class IncomingConnection extends Connection {
       refused(STALE_BOOT);
       return;
     }
-    var unused =
-        channel()
-            .writeAndFlush(
-                Frames.of(channel().alloc(), handshake().answer(lane, admitted.nodeId())),
-                channel().voidPromise());
+    Hello answer = handshake().answer(lane, admitted.nodeId());
     open();
-    incomingConnections.opened(this);
+    incomingConnections.opened(this, () -> send(answer));
     known.add(this);
   }
 
@@ -168,8 +178,25 @@ final class IncomingConnection extends Connection {
   @NotInlined
   private void take(byte[] bytes, int offset, int length) throws InvalidProtocolBufferException {
     if (!isClosed() && !receiver.receivedEncoded(identity().nodeId(), bytes, offset, length)) {
-      take(Envelope.parser().parseFrom(bytes, offset, length));
+      pass(Envelope.parser().parseFrom(bytes, offset, length), length);
     }
+  }
+
+  /** Passes a message to the network loop, and stops reading while that loop lags. */
+  private void pass(Envelope message, int length) {
+    long cost = (long) length + Outbox.MESSAGE_OVERHEAD_BYTES;
+    long waiting = passedBytes.addAndGet(cost);
+    if (waiting > MAX_PASSED_BYTES && waiting > cost) {
+      channel().config().setAutoRead(false);
+    }
+    loops()
+        .onNetworkLoop(
+            () -> {
+              if (passedBytes.addAndGet(-cost) == 0) {
+                channel().config().setAutoRead(true);
+              }
+              take(message);
+            });
   }
 
   private void take(Envelope message) {

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class IncomingConnections extends ChannelInitializer<Channel> {
 
+  private final ConnectionLoops loops;
   private final Handshake handshake;
   private final @Nullable Tls tls;
   private final Reporter reporter;
@@ -34,6 +35,7 @@ final class IncomingConnections extends ChannelInitializer<Channel> {
   private volatile int count;
 
   IncomingConnections(
+      ConnectionLoops loops,
       Handshake handshake,
       @Nullable Tls tls,
       Reporter reporter,
@@ -41,6 +43,7 @@ final class IncomingConnections extends ChannelInitializer<Channel> {
       Peers peers,
       Receiver receiver,
       NodeOptions options) {
+    this.loops = loops;
     this.handshake = handshake;
     this.tls = tls;
     this.reporter = reporter;
@@ -51,7 +54,7 @@ final class IncomingConnections extends ChannelInitializer<Channel> {
     this.maxConnections = options.maxConnections();
     this.maxHelloBytes =
         options.managed().isPresent() ? Handshake.MAX_CARD_BYTES : Handshake.MAX_HELLO_BYTES;
-    this.clients = new ClientConnections(options, timeouts, reporter);
+    this.clients = new ClientConnections(loops, options, timeouts, reporter);
   }
 
   @Override
@@ -73,7 +76,7 @@ final class IncomingConnections extends ChannelInitializer<Channel> {
     }
     IncomingConnection incoming =
         new IncomingConnection(
-            handshake, tls, reporter, timeouts.handshakeMillis(), this, receiver);
+            loops, handshake, tls, reporter, timeouts.handshakeMillis(), this, receiver);
     greeting.add(incoming);
     count = greeting.size() + open.size();
     if (tls != null) {
@@ -100,17 +103,25 @@ final class IncomingConnections extends ChannelInitializer<Channel> {
   /**
    * Called when the handshake of a connection is complete. Raises the limit of its frames, which
    * was the size of a handshake message until then.
+   *
+   * @param answer sends the last message of the handshake, on the loop of the connection
    */
-  void opened(IncomingConnection incoming) {
+  void opened(IncomingConnection incoming, Runnable answer) {
     FrameDecoder frames = incoming.channel().pipeline().get(FrameDecoder.class);
     frames.limit(maxFrameBytes);
-    StallDetector.watchReceiving(
-        incoming.channel(),
-        frames,
-        timeouts.stallMillis(),
-        () -> incoming.fail("it stopped in the middle of a frame"));
     greeting.remove(incoming);
     open.add(incoming);
+    loops.adopt(
+        incoming.channel(),
+        ConnectionLoops.Use.of(incoming.lane()),
+        () -> {
+          StallDetector.watchReceiving(
+              incoming.channel(),
+              frames,
+              timeouts.stallMillis(),
+              () -> incoming.fail("it stopped in the middle of a frame"));
+          answer.run();
+        });
   }
 
   /**

@@ -1,9 +1,9 @@
 package io.github.skywalker.network;
 
-import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.BusyTime;
 import io.github.skywalker.util.FaultReport;
 import io.github.skywalker.util.InlineRunner.Guest;
+import io.github.skywalker.util.NotInlined;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import java.time.Duration;
 import java.util.ArrayDeque;

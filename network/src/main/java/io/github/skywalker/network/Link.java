@@ -1,21 +1,19 @@
 package io.github.skywalker.network;
 
-import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.network.Network.Lane;
+import io.github.skywalker.util.NotInlined;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.util.Objects;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The outgoing traffic to one peer on one lane: the waiting messages, and the connection that sends
- * them or the attempts to establish it. Thread: network loop, except {@link #offer} and {@link
- * #queuedBytes}.
+ * them or the attempts to establish it. Thread: network loop, unless a method says otherwise.
  *
  * <p>The link first tries the address that has worked last. While this fails or hangs, it also
  * tries the other addresses of the peer, in turn, at the same time. So a wrong address never delays
@@ -55,6 +53,9 @@ final class Link {
   /** An attempt to connect to another address of the peer at the same time. */
   private @Nullable OutgoingConnection second;
 
+  /** The channel of the open connection; null in the other states. */
+  private volatile @Nullable Channel sending;
+
   private @Nullable Identity other;
   private @Nullable Future<?> retry;
   private long openedNanos;
@@ -67,18 +68,7 @@ final class Link {
     this.loop = connector.loop();
     this.backoff = new Backoff(limits.reconnectNanos());
     this.rarePauseNanos = limits.rarePauseNanos();
-    Runnable flush = this::flush;
-    this.outbox =
-        new Outbox(
-            limits.maxOutgoingBytes(),
-            limits.maxFrameBytes(),
-            () -> {
-              try {
-                loop.execute(flush);
-              } catch (RejectedExecutionException closed) {
-                // The network is closed, so nothing needs to be sent.
-              }
-            });
+    this.outbox = new Outbox(limits.maxOutgoingBytes(), limits.maxFrameBytes(), this::wake);
     // The bulk lane connects when the first message is offered. The message waits in the outbox.
     outbox.accepting(lane == Lane.BULK);
   }
@@ -149,8 +139,9 @@ final class Link {
 
   /** Sends as many waiting messages as the socket accepts, and closes the link. */
   void close() {
-    if (state == State.OPEN) {
-      write();
+    Channel open = sending;
+    if (open != null) {
+      write(open);
     }
     drop("closed");
     state = State.CLOSED;
@@ -175,6 +166,7 @@ final class Link {
       slower.close(); // The peer keeps only one connection on each lane.
     }
     state = State.OPEN;
+    sending = by.channel();
     other = node;
     openedNanos = System.nanoTime();
     outbox.accepting(true);
@@ -221,9 +213,9 @@ final class Link {
    * Sends as many waiting messages as the connection accepts. Connects if no attempt was made yet.
    * Drops the messages during the pause before the next attempt, and if the link is closed.
    */
-  void flush() {
+  private void flush() {
     switch (state) {
-      case OPEN -> write();
+      case OPEN -> wake();
       case RESTING -> connect();
       case CONNECTING -> {}
       case WAITING, CLOSED -> {
@@ -234,10 +226,25 @@ final class Link {
     }
   }
 
+  /** Makes the loop of the open connection send the waiting messages. Thread: any. */
+  private void wake() {
+    Channel open = sending;
+    if (open == null) {
+      Dialer.executeUnlessClosed(loop, this::flush);
+    } else {
+      Dialer.executeUnlessClosed(open.eventLoop(), () -> write(open));
+    }
+  }
+
+  /** Sends as many waiting messages as a connection accepts, if it is the open one. Thread: any. */
   @NotInlined
-  private void write() {
-    Channel channel = channel();
+  @SuppressWarnings("ReferenceEquality")
+  void write(Channel channel) {
     do {
+      if (channel != sending) {
+        wake(); // The messages need another connection.
+        return;
+      }
       boolean wrote = false;
       while (channel.isWritable()) {
         ByteBuf frame = outbox.nextFrame(channel.alloc());
@@ -251,10 +258,11 @@ final class Link {
         channel.flush();
       }
       if (!channel.isWritable()) {
-        // The channel calls flush() when it accepts more, so new messages need not wake this loop.
+        // The channel calls this method when it accepts more, so new messages need not wake this
+        // loop.
         return;
       }
-    } while (state == State.OPEN && !outbox.sleep());
+    } while (!outbox.sleep());
   }
 
   private void connect() {
@@ -317,6 +325,7 @@ final class Link {
     boolean wasOpen = state == State.OPEN;
     OutgoingConnection was = connection;
     state = State.WAITING;
+    sending = null;
     connection = null;
     other = null;
     outbox.accepting(false);
@@ -343,13 +352,5 @@ final class Link {
       retry.cancel(false);
       retry = null;
     }
-  }
-
-  private Channel channel() {
-    OutgoingConnection present = connection;
-    if (present == null) {
-      throw new IllegalStateException("An open link has no connection");
-    }
-    return present.channel();
   }
 }

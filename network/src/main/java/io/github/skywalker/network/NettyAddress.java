@@ -27,6 +27,7 @@ public final class NettyAddress implements BoundAddress {
   private final Timeouts timeouts;
   private final Reporter reporter;
   private final @Nullable Tls tls;
+  private final ConnectionLoops loops;
   private final Channel socket;
   private final AtomicBoolean taken = new AtomicBoolean();
 
@@ -41,7 +42,14 @@ public final class NettyAddress implements BoundAddress {
     this.timeouts = timeouts;
     this.reporter = reporter;
     this.tls = tls;
-    this.socket = bind(OwnName.await(options.listen()));
+    InetSocketAddress address = OwnName.await(options.listen());
+    this.loops = new ConnectionLoops(transport.loop(), options);
+    try {
+      this.socket = bind(address);
+    } catch (IOException | RuntimeException failed) {
+      loops.close();
+      throw failed;
+    }
   }
 
   /**
@@ -110,7 +118,8 @@ public final class NettyAddress implements BoundAddress {
     Identity self = new Identity(options.self(), ByteString.copyFrom(dataId), boot);
     Handshake handshake = new Handshake(self, options.clusterName(), admission);
     NettyNetwork network =
-        new NettyNetwork(socket, transport, options, handshake, tls, reporter, receiver, timeouts);
+        new NettyNetwork(
+            socket, transport, loops, options, handshake, tls, reporter, receiver, timeouts);
     incomingConnections = network.incomingConnections();
     socket.config().setAutoRead(true);
     return network;
@@ -125,6 +134,7 @@ public final class NettyAddress implements BoundAddress {
   public void close() {
     if (!taken.getAndSet(true)) {
       socket.close().awaitUninterruptibly();
+      loops.close();
       if (tls != null) {
         tls.close();
       }

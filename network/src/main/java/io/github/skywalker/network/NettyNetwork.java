@@ -26,9 +26,10 @@ import org.jspecify.annotations.Nullable;
  * determines the sender of all messages on the connection. If an unknown node is admitted, it
  * becomes a known peer, with the address that it advertises.
  *
- * <p>A single loop serves all connections and calls the receiver. Any thread can add messages to
- * the queue of a connection, which is limited in size. The loop sends a single message immediately,
- * and combines messages that wait together into few frames. Messages are dropped, and reported to
+ * <p>The network loop establishes all connections and calls the receiver. It also serves the open
+ * connections, unless there are {@link ConnectionLoops}. Any thread can add messages to the queue
+ * of a connection, which is limited in size. The loop sends a single message immediately, and
+ * combines messages that wait together into few frames. Messages are dropped, and reported to
  * {@code NodeObserver.dropped}, if the queue is full or there is no connection. The bulk lane is an
  * exception: its first message waits until the connection that it needs is open.
  *
@@ -45,6 +46,7 @@ public final class NettyNetwork implements Network {
 
   private final Channel listening;
   private final Transport transport;
+  private final ConnectionLoops loops;
   private final Resolver resolver;
   private final GuardedReceiver receiver;
   private final Reporter reporter;
@@ -62,6 +64,7 @@ public final class NettyNetwork implements Network {
   NettyNetwork(
       Channel listening,
       Transport transport,
+      ConnectionLoops loops,
       NodeOptions options,
       Handshake handshake,
       @Nullable Tls tls,
@@ -74,6 +77,7 @@ public final class NettyNetwork implements Network {
     this.reporter = reporter;
     this.tls = tls;
     this.transport = transport;
+    this.loops = loops;
     this.resolver = new Resolver("skywalker-resolver-" + self);
     LinkLimits limits =
         new LinkLimits(
@@ -81,10 +85,12 @@ public final class NettyNetwork implements Network {
             options.maxOutgoingBytes(),
             options.reconnectPeriod().toNanos(),
             TimeUnit.SECONDS.toNanos(RARE_PAUSE_SECONDS));
-    Connector connector = new Connector(transport, resolver, handshake, tls, reporter, timeouts);
+    Connector connector =
+        new Connector(transport, loops, resolver, handshake, tls, reporter, timeouts);
     this.peers = new Peers(self, connector, limits, reporter, this.receiver);
     this.incomingConnections =
-        new IncomingConnections(handshake, tls, reporter, timeouts, peers, this.receiver, options);
+        new IncomingConnections(
+            loops, handshake, tls, reporter, timeouts, peers, this.receiver, options);
     this.dialer = new Dialer(transport, resolver, tls, options.clusterName(), timeouts);
     if (tls != null) {
       tls.watch(transport.loop(), timeouts.tlsRefreshMillis());
@@ -191,6 +197,7 @@ public final class NettyNetwork implements Network {
             .submit(this::closeConnections)
             .awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
       }
+      loops.close();
       resolver.close();
       if (tls != null) {
         tls.close();

@@ -168,6 +168,7 @@ public interface Network extends AutoCloseable {
 
     /**
      * Offers the bytes of a message before they are parsed. They are valid only during the call.
+     * Thread: the loop of the connection. So a message that is handled here may overtake others.
      *
      * @return whether the receiver has handled the message; if not, {@link #received} follows
      */

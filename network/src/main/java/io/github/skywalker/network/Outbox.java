@@ -1,7 +1,7 @@
 package io.github.skywalker.network;
 
-import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.util.NotInlined;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayList;
@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The queue of messages for one connection, limited in bytes. Any thread adds messages, and the
- * network loop removes them. The loop is woken once for all messages that are added before it runs.
+ * loop of the connection removes them. The loop is woken once for all messages that are added
+ * before it runs.
  */
 final class Outbox {
 
@@ -105,7 +106,7 @@ final class Outbox {
    * empty.
    */
   @NotInlined
-  @Nullable ByteBuf nextFrame(ByteBufAllocator buffers) {
+  synchronized @Nullable ByteBuf nextFrame(ByteBufAllocator buffers) {
     int payloadBytes = 0;
     long taken = 0;
     while (true) {
@@ -145,7 +146,7 @@ final class Outbox {
   }
 
   /** Removes all messages and returns their number. */
-  int clear() {
+  synchronized int clear() {
     int dropped = 0;
     for (Queue<OutgoingMessage> from : List.of(first, queue)) {
       for (OutgoingMessage next = from.poll(); next != null; next = from.poll()) {

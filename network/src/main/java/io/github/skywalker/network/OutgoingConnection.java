@@ -1,8 +1,8 @@
 package io.github.skywalker.network;
 
-import io.github.skywalker.network.FrameDecoder.Payload;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.network.Admission.Verdict;
+import io.github.skywalker.network.FrameDecoder.Payload;
 import io.github.skywalker.network.Network.Lane;
 import io.github.skywalker.proto.Hello;
 import io.netty.channel.ChannelHandlerContext;
@@ -23,7 +23,7 @@ final class OutgoingConnection extends Connection {
   private boolean established;
 
   /** The reason why the connection has failed; null if none is known. */
-  private @Nullable String failure;
+  private volatile @Nullable String failure;
 
   private boolean isPortClosed;
 
@@ -33,6 +33,7 @@ final class OutgoingConnection extends Connection {
    * @param address the id of the expected node, and the address to connect to
    */
   OutgoingConnection(
+      ConnectionLoops loops,
       Handshake handshake,
       @Nullable Tls tls,
       Reporter reporter,
@@ -40,7 +41,7 @@ final class OutgoingConnection extends Connection {
       Link link,
       Member address,
       Lane lane) {
-    super(handshake, tls, reporter, timeouts.handshakeMillis());
+    super(loops, handshake, tls, reporter, timeouts.handshakeMillis());
     this.link = link;
     this.address = address;
     this.lane = lane;
@@ -88,7 +89,7 @@ final class OutgoingConnection extends Connection {
 
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
-    link.flush();
+    link.write(context.channel());
     context.fireChannelWritabilityChanged();
   }
 
@@ -116,13 +117,23 @@ final class OutgoingConnection extends Connection {
 
   @Override
   void admitted(Identity peer) {
+    open();
+    loops()
+        .adopt(
+            channel(),
+            ConnectionLoops.Use.of(lane),
+            () -> {
+              StallDetector.watchSending(channel(), stallMillis, this::close);
+              loops().onNetworkLoop(() -> begin(peer));
+            });
+  }
+
+  private void begin(Identity peer) {
     if (link.isStale(peer.boot())) {
       refused(STALE_BOOT);
-      return;
+    } else if (!isClosed()) {
+      link.opened(this, peer);
     }
-    open();
-    StallDetector.watchSending(channel(), stallMillis, this::close);
-    link.opened(this, peer);
   }
 
   /**

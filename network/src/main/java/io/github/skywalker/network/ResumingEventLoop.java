@@ -1,7 +1,7 @@
 package io.github.skywalker.network;
 
-import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.FaultReport;
+import io.github.skywalker.util.NotInlined;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.SingleThreadEventLoop;
 import io.netty.channel.SingleThreadIoEventLoop;

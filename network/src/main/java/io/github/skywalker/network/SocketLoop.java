@@ -1,10 +1,10 @@
 package io.github.skywalker.network;
 
-import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.FaultReport;
 import io.github.skywalker.util.InlineRunner;
 import io.github.skywalker.util.InlineRunner.Guest;
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.RunLoop;
 import io.github.skywalker.util.TimerQueue;
 import io.netty.channel.EventLoop;

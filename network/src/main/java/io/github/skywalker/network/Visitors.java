@@ -21,6 +21,6 @@ public interface Visitors {
     return true;
   }
 
-  /** Called with the requests of a client. */
+  /** Called with the requests of a client. Thread: the loop of its connection. */
   void received(Requester client, List<GroupRequest> requests);
 }

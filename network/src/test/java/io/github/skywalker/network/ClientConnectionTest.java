@@ -12,7 +12,6 @@ import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.GroupRequests;
 import io.github.skywalker.proto.NodeCard;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -44,7 +43,7 @@ final class ClientConnectionTest {
         @Override
         public void received(Requester client, List<GroupRequest> requests) {
           for (GroupRequest request : requests) {
-            if (request.getValue().isEmpty()) {
+            if (request.getValue().isEmpty() && request.getValuesCount() == 0) {
               client.reply(GroupReply.getDefaultInstance());
             } else {
               waiting.add(client);
@@ -54,11 +53,15 @@ final class ClientConnectionTest {
       };
 
   private void receive(int count, int bytes) {
-    GroupRequest request =
-        GroupRequest.newBuilder().setValue(ByteString.copyFrom(new byte[bytes])).build();
+    receive(
+        count, GroupRequest.newBuilder().setValue(ByteString.copyFrom(new byte[bytes])).build());
+  }
+
+  private void receive(int count, GroupRequest request) {
     GroupRequests frame =
         GroupRequests.newBuilder().addAllRequests(Collections.nCopies(count, request)).build();
-    channel.writeInbound(Unpooled.wrappedBuffer(frame.toByteArray()));
+    channel.writeInbound(
+        new FrameDecoder.Payload(frame.toByteArray(), 0, frame.getSerializedSize()));
     channel.runPendingTasks();
   }
 
@@ -104,6 +107,29 @@ final class ClientConnectionTest {
     waiting.get(0).reply(GroupReply.getDefaultInstance());
     channel.runPendingTasks();
     assertTrue(channel.config().isAutoRead());
+  }
+
+  private static GroupRequest run(int proposals) {
+    return GroupRequest.newBuilder()
+        .setKind(GroupRequest.Kind.PROPOSE_RUN)
+        .addAllValues(Collections.nCopies(proposals, ByteString.EMPTY))
+        .build();
+  }
+
+  @Test
+  void eachProposalOfARunCountsTowardsTheBounds() {
+    for (int frame = 0; frame < 8; frame++) {
+      receive(1, run(1_024));
+    }
+    assertFalse(channel.config().isAutoRead());
+
+    waiting.get(0).reply(GroupReply.newBuilder().setFurther(1_023).build());
+    channel.runPendingTasks();
+    receive(1, run(1_023));
+    assertTrue(channel.config().isAutoRead());
+
+    receive(2, run(513));
+    assertFalse(channel.isOpen());
   }
 
   @Test

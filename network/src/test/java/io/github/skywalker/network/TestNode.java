@@ -35,6 +35,10 @@ final class TestNode implements Network.Receiver, NodeObserver, AutoCloseable {
   final Map<String, LongAdder> dropped = new ConcurrentHashMap<>();
   final Map<String, LongAdder> refused = new ConcurrentHashMap<>();
   final Map<Integer, Integer> connected = new ConcurrentHashMap<>();
+
+  /** The number of messages that were read from the connections. */
+  final LongAdder offered = new LongAdder();
+
   final NettyNetwork network;
   private final SocketLoop loop;
 
@@ -47,6 +51,7 @@ final class TestNode implements Network.Receiver, NodeObserver, AutoCloseable {
             .dataDirectory(Path.of("nowhere"))
             .clusterName(Messages.CLUSTER)
             .reconnectPeriod(Duration.ofMillis(10))
+            .connectionLoops(self.nodeId() % 2 == 0 ? 2 : 0) // So each test covers both kinds.
             .observer(this);
     setup.tune.accept(options);
     try {
@@ -149,6 +154,12 @@ final class TestNode implements Network.Receiver, NodeObserver, AutoCloseable {
   @Override
   public void received(int node, int boot, Envelope message) {
     received.add(new Received(node, boot, message));
+  }
+
+  @Override
+  public boolean receivedEncoded(int node, byte[] bytes, int offset, int length) {
+    offered.increment();
+    return false;
   }
 
   @Override

@@ -144,7 +144,10 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
-  /** The number of group loops of each node. The extended tests use four instead of one. */
+  /**
+   * The number of group loops of each node. The extended tests use four instead of one, and then
+   * give every second node connection loops.
+   */
   static final int GROUP_LOOPS = Integer.getInteger("groupLoops", 1);
 
   private final Path directory;
@@ -242,6 +245,7 @@ public final class TestCluster implements AutoCloseable {
         .segmentBytes(4 << 20)
         .diskReserveBytes(0)
         .groupLoops(GROUP_LOOPS)
+        .connectionLoops(id % 2 == 0 ? GROUP_LOOPS - 1 : 0)
         .seeds(List.copyOf(founding().members()));
   }
 

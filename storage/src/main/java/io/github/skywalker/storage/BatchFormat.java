@@ -1,7 +1,7 @@
 package io.github.skywalker.storage;
 
-import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.ByteWriter;
+import io.github.skywalker.util.NotInlined;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

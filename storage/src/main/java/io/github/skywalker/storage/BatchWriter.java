@@ -1,8 +1,8 @@
 package io.github.skywalker.storage;
 
-import io.github.skywalker.util.NotInlined;
-import io.github.skywalker.util.ByteWriter;
 import io.github.skywalker.storage.disk.Disk;
+import io.github.skywalker.util.ByteWriter;
+import io.github.skywalker.util.NotInlined;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

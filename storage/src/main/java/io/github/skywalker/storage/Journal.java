@@ -1,10 +1,10 @@
 package io.github.skywalker.storage;
 
-import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.storage.disk.DamagedException;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.IdHash;
 import io.github.skywalker.storage.index.SegmentIndex;
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.Progress;
 import io.github.skywalker.util.RunLoop;
 import java.io.Closeable;
@@ -367,7 +367,8 @@ public final class Journal implements LogStore {
       return !retired.isEmpty() || newestBatch == 0;
     }
     return records == copies
-        || records.stream().allMatch(record -> record.kind() == LogRecord.Kind.CLEAN);
+        || (records.get(0).kind() == LogRecord.Kind.CLEAN // Saves the stream for most batches.
+            && records.stream().allMatch(record -> record.kind() == LogRecord.Kind.CLEAN));
   }
 
   private Segment roll(int size, boolean frees) throws IOException {

@@ -1,7 +1,7 @@
 package io.github.skywalker.storage;
 
-import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.storage.index.SegmentIndex;
+import io.github.skywalker.util.NotInlined;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

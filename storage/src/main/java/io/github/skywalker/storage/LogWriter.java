@@ -1,9 +1,9 @@
 package io.github.skywalker.storage;
 
-import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.Invariant;
 import io.github.skywalker.util.MemoryAlarm;
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.util.List;

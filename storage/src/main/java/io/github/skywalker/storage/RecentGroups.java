@@ -1,7 +1,7 @@
 package io.github.skywalker.storage;
 
-import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.storage.disk.Disk;
+import io.github.skywalker.util.NotInlined;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -21,7 +21,8 @@ class ByteWriterTest {
       ByteWriter out = new ByteWriter(bytes);
       out.putLong(large);
       out.putInt(small);
-      assertArrayEquals(ByteBuffer.allocate(bytes.length).putLong(large).putInt(small).array(), bytes);
+      assertArrayEquals(
+          ByteBuffer.allocate(bytes.length).putLong(large).putInt(small).array(), bytes);
 
       ByteReader in = new ByteReader(bytes, 0);
       assertEquals(large, in.getLong());

@@ -16,24 +16,28 @@ import org.junit.jupiter.api.io.TempDir;
 class NotInlinedTest {
 
   @Test
-  void aMarkedMethodIsNotInlinedIntoItsHotCaller(@TempDir Path directory) throws IOException, InterruptedException {
+  void aMarkedMethodIsNotInlinedIntoItsHotCaller(@TempDir Path directory)
+      throws IOException, InterruptedException {
     Path output = directory.resolve("output");
     Process process =
         Jvm.of(NotInlinedTest.class)
+            .optimized()
             .options(
                 "-XX:-TieredCompilation",
                 "-Xbatch",
                 "-XX:CompileCommand=compileonly,io.github.skywalker.*::*",
                 "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:+BytecodeVerificationRemote",
                 "-XX:+PrintInlining")
             .start(output);
     assertEquals(0, process.waitFor());
 
     List<String> decisions =
-        Files.readAllLines(output).stream().filter(line -> line.contains("ThreadLoop::execute (")).toList();
+        Files.readAllLines(output).stream()
+            .filter(line -> line.contains("ThreadLoop::execute ("))
+            .toList();
     assertFalse(decisions.isEmpty());
-    decisions.forEach(line -> assertTrue(line.contains("too big") || line.contains("too large"), line));
+    decisions.forEach(
+        line -> assertTrue(line.contains("too big") || line.contains("too large"), line));
   }
 
   public static void main(String[] arguments) {

@@ -1,7 +1,7 @@
 package io.github.skywalker.network.requests;
 
-import io.github.skywalker.proto.GroupRequest;
 import com.google.protobuf.MessageLite;
+import io.github.skywalker.proto.GroupRequest;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -58,7 +58,9 @@ final class Callbacks {
   private void callDue() {
     boolean wasInterrupted = false;
     for (Calls calls = due.peek(); calls != null; calls = due.peek()) {
-      for (int i = calls.next.getAndIncrement(); i < calls.all.size(); i = calls.next.getAndIncrement()) {
+      for (int i = calls.next.getAndIncrement();
+          i < calls.all.size();
+          i = calls.next.getAndIncrement()) {
         call(calls.all.get(i));
         wasInterrupted |= Thread.interrupted(); // It must not interrupt the next callback.
       }

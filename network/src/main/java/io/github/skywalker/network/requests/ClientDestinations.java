@@ -350,9 +350,11 @@ public final class ClientDestinations implements Destinations<Address> {
       List<GroupReply> refusals = new ArrayList<>();
       for (GroupRequest whole : all) {
         for (GroupRequest request : Runs.fit(whole, takesRuns, maxValueBytes)) {
-        GroupReply refusal = Replies.tooLarge(request, maxValueBytes, ClientTransport.VALUE_OPTION);
-        var unused = refusal == null ? sent.add(request) : refusals.add(refusal);
-      }}
+          GroupReply refusal =
+              Replies.tooLarge(request, maxValueBytes, ClientTransport.VALUE_OPTION);
+          var unused = refusal == null ? sent.add(request) : refusals.add(refusal);
+        }
+      }
       if (line.hasRoom(maxQueuedBytes)) {
         line.send(sent);
       } else {

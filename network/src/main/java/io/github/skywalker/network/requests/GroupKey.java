@@ -1,7 +1,7 @@
 package io.github.skywalker.network.requests;
 
-import org.jspecify.annotations.Nullable;
 import io.github.skywalker.proto.GroupRequest;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The group that a request is for. Nodes use its id, and clients its name.

@@ -129,7 +129,13 @@ final class Places {
   }
 
   /** Frees the places of requests that have their results, and {@code bytes} together. */
-  void release(GroupKey group, int requests, long bytes, boolean isProposal, boolean hasSucceeded, long now) {
+  void release(
+      GroupKey group,
+      int requests,
+      long bytes,
+      boolean isProposal,
+      boolean hasSucceeded,
+      long now) {
     Account account = Objects.requireNonNull(accounts.get(group));
     count(account, -requests, -bytes, isProposal);
     if (account.all.requests == 0) {

@@ -1,7 +1,5 @@
 package io.github.skywalker.network.requests;
 
-import io.github.skywalker.util.NotInlined;
-import java.util.ArrayList;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeCallback;
@@ -10,13 +8,13 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.CreateGroup;
-import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.MemoryAlarm;
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.RunLoop;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -24,14 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends the proposals and queries of a node or a client to managed groups, wherever these are.
@@ -44,13 +38,11 @@ public final class RequestRouter<T> {
   /** The period of the checks for repetitions and deadlines, while requests wait. */
   private static final long TICK_NANOS = 10_000_000;
 
-
   /** The bounds of the proposals and queries that wait for their results. */
   public record Limits(int requests, long bytes) {
     /** No bounds. */
     public static final Limits NONE = new Limits(Integer.MAX_VALUE, Long.MAX_VALUE);
   }
-
 
   /** Queries that wait for a majority must not delay those that need none. */
   private record QueryKey(GroupKey group, ReadConsistency consistency) {}
@@ -325,7 +317,6 @@ public final class RequestRouter<T> {
   public void answerRest() {
     callbacks.callRest();
   }
-
 
   @NotInlined
   private void pump(Session<T> session, long now) {

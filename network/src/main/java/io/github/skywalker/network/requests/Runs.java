@@ -51,8 +51,7 @@ public final class Runs {
    * Returns any other request as it is.
    */
   public static List<GroupRequest> fit(GroupRequest request, boolean takesRuns, int maxValueBytes) {
-    boolean fits =
-        !isRun(request) || (takesRuns && !hasLarger(request, maxValueBytes));
+    boolean fits = !isRun(request) || (takesRuns && !hasLarger(request, maxValueBytes));
     return fits ? List.of(request) : divide(request);
   }
 

@@ -1,11 +1,11 @@
 package io.github.skywalker.network.requests;
 
-import java.util.ArrayList;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -174,7 +174,8 @@ final class Session<T> {
       ArrayDeque<Proposal> waiting = toRepeat.isEmpty() ? unnumbered : toRepeat;
       Proposal next = waiting.peek();
       if (next == null
-          || !(run.isEmpty() || (bytes + next.bytes <= Runs.MAX_BYTES && next.canFollow(run.get(0))))) {
+          || !(run.isEmpty()
+              || (bytes + next.bytes <= Runs.MAX_BYTES && next.canFollow(run.get(0))))) {
         break;
       }
       if (next.sequence == 0) {

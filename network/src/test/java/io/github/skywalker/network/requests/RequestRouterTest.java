@@ -35,6 +35,7 @@ final class RequestRouterTest {
   private final class OneNode implements Destinations<String> {
     final List<GroupRequest> sent = new ArrayList<>();
     String lastPreferred;
+    boolean takesRuns;
 
     List<GroupRequest> takeSent() {
       loop.run();
@@ -56,7 +57,7 @@ final class RequestRouterTest {
 
     @Override
     public void send(String node, GroupRequest request) {
-      sent.addAll(Runs.fit(request, false, Integer.MAX_VALUE));
+      sent.addAll(Runs.fit(request, takesRuns, Integer.MAX_VALUE));
     }
 
     @Override
@@ -73,8 +74,7 @@ final class RequestRouterTest {
       boolean opens = request.getKind() == GroupRequest.Kind.OPEN;
       GroupReply.Builder reply =
           Replies.to(request, opens ? GroupReply.Kind.OPENED : GroupReply.Kind.DONE);
-      replies.add(
-          new Reply(reply.setOpened(request.getSession() + 1).build(), List.of(output)));
+      replies.add(new Reply(reply.setOpened(request.getSession() + 1).build(), List.of(output)));
     }
     router.received(NODE, replies);
     loop.run();
@@ -197,6 +197,65 @@ final class RequestRouterTest {
     ask(1, new byte[0]);
     loop.run();
     assertNull(destinations.lastPreferred);
+  }
+
+  private void openSessionWithRuns() {
+    propose(GROUP, result -> {});
+    answerAll(new byte[0]);
+    destinations.takesRuns = true;
+  }
+
+  private void answerRun(GroupRequest run, long sequence, List<String> outputs) {
+    GroupReply.Builder reply = Replies.to(run, GroupReply.Kind.DONE).setSequence(sequence);
+    router.received(
+        NODE, List.of(new Reply(reply.setFurther(outputs.size() - 1).build(), outputs)));
+    loop.run();
+  }
+
+  @Test
+  void onlyProposalsWithTheSameMachineAndWithoutOtherOptionsShareARequest() {
+    openSessionWithRuns();
+    ProposeOptions plain = ProposeOptions.DEFAULT;
+    ProposeOptions other = plain.withMachine(1002);
+    for (ProposeOptions how :
+        List.of(
+            plain,
+            plain,
+            other,
+            other,
+            other,
+            plain.withMasterVersion(1),
+            plain.withRequiredVersion(1),
+            plain,
+            plain)) {
+      router.propose(GROUP, new byte[1], how, TIMEOUT, result -> {});
+    }
+    router.propose(GROUP, new byte[Runs.MAX_BYTES], plain, TIMEOUT, result -> {});
+
+    List<GroupRequest> sent = destinations.takeSent();
+    assertEquals(List.of(2, 3, 1, 1, 2, 1), sent.stream().map(Runs::count).toList());
+    assertEquals(
+        List.of(2L, 4L, 7L, 8L, 9L, 11L), sent.stream().map(GroupRequest::getSequence).toList());
+    assertEquals(1002, sent.get(1).getMachine());
+  }
+
+  @Test
+  void repliesThatOverlapAnswerEachProposalOfARunOnceWithItsOwnOutput() {
+    openSessionWithRuns();
+    List<Object> outputs = new ArrayList<>();
+    for (int i = 0; i < 5; i++) {
+      propose(GROUP, result -> outputs.add(result.output()));
+    }
+    GroupRequest run = destinations.takeSent().get(0);
+
+    answerRun(run, 2, List.of("a", "b"));
+    router.unreachable(NODE, "closed");
+    assertEquals(4, destinations.takeSent().get(0).getSequence());
+    answerRun(run, 3, List.of("b", "c", "d"));
+    answerRun(run, 2, List.of("a", "b"));
+    assertEquals(List.of("a", "b", "c", "d"), outputs);
+    answerRun(run, 6, List.of("e"));
+    assertEquals(List.of("a", "b", "c", "d", "e"), outputs);
   }
 
   @Test

@@ -1,7 +1,5 @@
 package io.github.skywalker.paxos.codec;
 
-import io.github.skywalker.util.NotInlined;
-import io.github.skywalker.util.ByteWriter;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Ballot;
@@ -11,6 +9,8 @@ import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.core.Write;
 import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.LogRecord.Kind;
+import io.github.skywalker.util.ByteWriter;
+import io.github.skywalker.util.NotInlined;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

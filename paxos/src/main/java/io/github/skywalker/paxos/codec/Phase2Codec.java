@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.codec;
 
-import io.github.skywalker.util.NotInlined;
 import static io.github.skywalker.proto.Ballot.BOOT_FIELD_NUMBER;
 import static io.github.skywalker.proto.Ballot.EPOCH_FIELD_NUMBER;
 import static io.github.skywalker.proto.Ballot.NODE_FIELD_NUMBER;
@@ -17,6 +16,7 @@ import io.github.skywalker.proto.Accepted;
 import io.github.skywalker.proto.Chosen;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Stamp;
+import io.github.skywalker.util.NotInlined;
 import org.jspecify.annotations.Nullable;
 
 /**

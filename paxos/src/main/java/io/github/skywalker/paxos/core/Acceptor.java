@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.core;
 
-import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.Value;
@@ -20,6 +19,7 @@ import io.github.skywalker.paxos.core.Message.Untaught;
 import io.github.skywalker.paxos.peers.GrantStamp;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.util.Invariant;
+import io.github.skywalker.util.NotInlined;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

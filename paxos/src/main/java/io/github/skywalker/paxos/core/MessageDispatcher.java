@@ -1,8 +1,8 @@
 package io.github.skywalker.paxos.core;
 
-import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
+import io.github.skywalker.util.NotInlined;
 
 /**
  * Checks each message of a peer, and hands it to the roles that it concerns. A message that no

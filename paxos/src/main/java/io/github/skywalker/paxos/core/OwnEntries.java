@@ -1,11 +1,11 @@
 package io.github.skywalker.paxos.core;
 
-import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Caller;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.OriginTable;
 import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.util.NotInlined;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

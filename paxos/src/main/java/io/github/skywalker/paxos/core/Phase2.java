@@ -1,12 +1,12 @@
 package io.github.skywalker.paxos.core;
 
-import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.core.Message.Accept;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.Shortages;
+import io.github.skywalker.util.NotInlined;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

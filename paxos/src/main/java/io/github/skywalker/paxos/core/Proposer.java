@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.core;
 
-import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Ballot;
@@ -10,6 +9,7 @@ import io.github.skywalker.paxos.core.Message.Favour;
 import io.github.skywalker.paxos.core.Message.Promise;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.util.Invariant;
+import io.github.skywalker.util.NotInlined;
 import org.jspecify.annotations.Nullable;
 
 /**

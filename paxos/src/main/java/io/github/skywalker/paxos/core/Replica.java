@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.core;
 
-import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Status;
@@ -13,6 +12,7 @@ import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.paxos.peers.Shortages;
 import io.github.skywalker.paxos.peers.WallClocks;
 import io.github.skywalker.util.Invariant;
+import io.github.skywalker.util.NotInlined;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;

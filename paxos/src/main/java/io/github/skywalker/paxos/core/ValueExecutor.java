@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.core;
 
-import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
@@ -11,6 +10,7 @@ import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.Value;
 import io.github.skywalker.util.Invariant;
+import io.github.skywalker.util.NotInlined;
 import java.util.List;
 
 /**

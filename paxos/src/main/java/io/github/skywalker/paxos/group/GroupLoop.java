@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.group;
 
-import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupReport.Phase;
 import io.github.skywalker.machine.Applier;
@@ -12,6 +11,7 @@ import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.MemoryAlarm;
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.util.ArrayList;

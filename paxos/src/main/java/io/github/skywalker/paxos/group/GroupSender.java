@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.group;
 
-import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.network.EncodedEnvelope;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.codec.MessageCodec;
@@ -10,6 +9,7 @@ import io.github.skywalker.paxos.core.Outcome;
 import io.github.skywalker.paxos.core.Ready;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.RunLoop;
 import java.util.Collections;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.group;
 
-import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Master;
@@ -18,6 +17,7 @@ import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.Interrupts;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.util.MemoryAlarm;
+import io.github.skywalker.util.NotInlined;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -318,7 +318,9 @@ public final class ProposalCheck {
    * @throws IllegalArgumentException if the options do not name a machine of the group
    */
   static int machineOf(GroupOptions options, ProposeOptions how) {
-    if (how.machineId().isEmpty() ? options.machines().size() > 1 : !hasMachine(options, how.machineId().getAsInt())) {
+    if (how.machineId().isEmpty()
+        ? options.machines().size() > 1
+        : !hasMachine(options, how.machineId().getAsInt())) {
       throw new IllegalArgumentException(
           "ProposeOptions.machineId: group "
               + options.id()

@@ -1,9 +1,8 @@
 package io.github.skywalker.paxos.group;
 
-import com.google.protobuf.ByteString;
-import io.github.skywalker.util.NotInlined;
 import static java.util.Objects.requireNonNull;
 
+import com.google.protobuf.ByteString;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
@@ -23,8 +22,8 @@ import io.github.skywalker.paxos.runtime.StuckThreads;
 import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.MemoryAlarm;
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.TaskLoop;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -197,7 +196,6 @@ public final class Proposals {
     if (!check.acceptAll(values.size(), bytes, largest, first.machine(), now)) {
       return false;
     }
-    hasSessions = true;
     int machine = first.machine() != 0 ? first.machine() : options.machines().get(0).machineId();
     long timeout = options.proposeTimeout().toNanos();
     List<Event.Proposal> run = new ArrayList<>(values.size());
@@ -205,7 +203,7 @@ public final class Proposals {
       ByteString value = values.get(i);
       SessionStep step =
           new SessionStep(first.session(), first.sequence() + i, first.answeredUpTo(), machine);
-      Caller caller = new Caller(new RunPart(callback, i), now, value.size(), false);
+      Caller caller = new Caller(part(callback, i), now, value.size(), false);
       run.add(
           new Event.Proposal(
               caller, Entry.SESSION, 0, encode(step, value), null, now + timeout, timeout));
@@ -284,8 +282,14 @@ public final class Proposals {
 
   /** Marks a callback that the thread with the result calls itself. */
   private ProposeCallback ofLibrary(ProposeCallback callback) {
-    hasSessions = true;
-    return new RunPart((first, results) -> callback.done(results.get(0)), 0);
+    return part((first, results) -> callback.done(results.get(0)), 0);
+  }
+
+  private RunPart part(RunCallback run, int index) {
+    if (index == 0) {
+      hasSessions = true;
+    }
+    return new RunPart(run, index);
   }
 
   /** Returns whether a proposal is accepted. If not, calls its callback. */

@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.group;
 
-import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.machine.Ballot;
 import io.github.skywalker.machine.BuiltInState;
 import io.github.skywalker.machine.Value;
@@ -12,6 +11,7 @@ import io.github.skywalker.paxos.runtime.LogHandoff;
 import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.LogWriter;
+import io.github.skywalker.util.NotInlined;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;

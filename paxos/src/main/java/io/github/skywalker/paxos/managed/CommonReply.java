@@ -14,8 +14,8 @@ final class CommonReply {
 
   /**
    * Returns the outputs of the proposals from an index on that were executed in the same instance.
-   * Either all of them are null, or all are small arrays. Empty if the first result needs a reply of
-   * its own.
+   * Either all of them are null, or all are small arrays. Empty if the first result needs a reply
+   * of its own.
    */
   static List<@Nullable Object> outputs(List<ProposeResult> results, int from, int maxOutputBytes) {
     List<@Nullable Object> outputs = new ArrayList<>(results.size() - from);
@@ -29,7 +29,8 @@ final class CommonReply {
       first = first == null ? next : first;
       Object output = next.output();
       room -= output instanceof byte[] bytes ? bytes.length : 0;
-      boolean fits = first.output() == null ? output == null : output instanceof byte[] && room >= 0;
+      boolean fits =
+          first.output() == null ? output == null : output instanceof byte[] && room >= 0;
       if (!fits || next.number() != first.number()) {
         break;
       }

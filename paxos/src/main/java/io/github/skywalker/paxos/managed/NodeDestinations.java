@@ -1,7 +1,5 @@
 package io.github.skywalker.paxos.managed;
 
-import io.github.skywalker.network.requests.Reply;
-import io.github.skywalker.network.requests.Runs;
 import com.google.common.primitives.Longs;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.NodeOptions;
@@ -11,8 +9,10 @@ import io.github.skywalker.network.requests.Batches;
 import io.github.skywalker.network.requests.Destinations;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.Replies;
+import io.github.skywalker.network.requests.Reply;
 import io.github.skywalker.network.requests.RequestRouter;
 import io.github.skywalker.network.requests.Requester;
+import io.github.skywalker.network.requests.Runs;
 import io.github.skywalker.network.requests.Watches;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogGroup;
@@ -188,8 +188,7 @@ final class NodeDestinations implements Destinations<Integer> {
       server.received(
           peers.computeIfAbsent(node, this::requester), message.getRequests().getRequestsList());
     } else {
-      List<Reply> replies =
-          message.getReplies().getRepliesList().stream().map(Reply::of).toList();
+      List<Reply> replies = message.getReplies().getRepliesList().stream().map(Reply::of).toList();
       loop.execute(() -> received(node, replies));
     }
   }

@@ -1,11 +1,5 @@
 package io.github.skywalker.paxos.managed;
 
-import io.github.skywalker.machine.SessionStep;
-import io.github.skywalker.api.ProposeResult;
-import java.util.function.Consumer;
-import java.util.Collections;
-import io.github.skywalker.util.NotInlined;
-import io.github.skywalker.network.requests.Runs;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Enums;
@@ -13,26 +7,31 @@ import com.google.protobuf.ByteString;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeOptions;
-import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.RequestId;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.SessionResult;
+import io.github.skywalker.machine.SessionStep;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.Requester;
+import io.github.skywalker.network.requests.Runs;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.util.NotInlined;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -276,7 +275,10 @@ final class RequestServer {
                 .proposals()
                 .proposeRun(
                     new SessionStep(
-                        run.getSession(), run.getSequence(), run.getAnsweredUpTo(), run.getMachine()),
+                        run.getSession(),
+                        run.getSequence(),
+                        run.getAnsweredUpTo(),
+                        run.getMachine()),
                     run.getValuesList(),
                     (first, results) -> answerRun(from, run, row, group, first, results));
     if (isAccepted) {
@@ -305,7 +307,8 @@ final class RequestServer {
         answer(to, masterOf(group), reply.setGroup(group.id()), outputs);
         next += outputs.size();
       } else {
-        answerProposal(to, Runs.single(run, first + next), row, group, results.get(next), failure -> {});
+        answerProposal(
+            to, Runs.single(run, first + next), row, group, results.get(next), failure -> {});
         next++;
       }
     }
@@ -333,7 +336,11 @@ final class RequestServer {
   }
 
   private void propose(
-      Requester from, GroupRequest request, CatalogGroup row, Group group, Consumer<GroupReply> refused) {
+      Requester from,
+      GroupRequest request,
+      CatalogGroup row,
+      Group group,
+      Consumer<GroupReply> refused) {
     boolean opens = request.getKind() == GroupRequest.Kind.OPEN;
     boolean proposes =
         request.getKind() == GroupRequest.Kind.PROPOSE

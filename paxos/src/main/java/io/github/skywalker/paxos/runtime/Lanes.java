@@ -1,7 +1,7 @@
 package io.github.skywalker.paxos.runtime;
 
-import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.RunLoop;
 import io.github.skywalker.util.TaskLoop;
 import java.time.Duration;

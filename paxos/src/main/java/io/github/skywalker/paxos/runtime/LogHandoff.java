@@ -1,9 +1,9 @@
 package io.github.skywalker.paxos.runtime;
 
-import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.LogWriter;
 import io.github.skywalker.util.FaultReport;
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.TaskLoop;
 import java.util.ArrayList;
 import java.util.List;

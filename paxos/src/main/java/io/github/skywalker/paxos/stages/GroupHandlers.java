@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.stages;
 
-import io.github.skywalker.util.NotInlined;
 import com.google.common.util.concurrent.Runnables;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.paxos.codec.MessageCodec;
@@ -13,6 +12,7 @@ import io.github.skywalker.paxos.runtime.Mailbox;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Envelope.MessageCase;
+import io.github.skywalker.util.NotInlined;
 import java.util.Map;
 import java.util.stream.Stream;
 

@@ -1,11 +1,11 @@
 package io.github.skywalker.storage.disk;
 
-import io.github.skywalker.util.NotInlined;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.github.skywalker.util.Descriptors;
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.OperatingSystem;
 import java.io.Closeable;
 import java.io.IOException;
@@ -20,6 +20,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +66,21 @@ public final class FileDisk implements Disk {
    * Contains the time of the last change because the file system can give the key of a deleted file
    * to a new file.
    */
-  private record Identity(@Nullable Object key, FileTime modified) {}
+  private record Identity(@Nullable Object key, FileTime modified) {
+
+    /** Runs twice for each batch of the log, and the generated method is several times slower. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Identity that
+          && Objects.equals(key, that.key)
+          && modified.equals(that.modified);
+    }
+
+    @Override
+    public int hashCode() {
+      return Objects.hash(key, modified);
+    }
+  }
 
   @Override
   @NotInlined

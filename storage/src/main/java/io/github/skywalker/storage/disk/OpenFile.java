@@ -1,9 +1,9 @@
 package io.github.skywalker.storage.disk;
 
-import io.github.skywalker.util.NotInlined;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.github.skywalker.util.Descriptors;
+import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.OperatingSystem;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.github.skywalker.storage.disk;
 
-import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.NoDescriptorException;
+import io.github.skywalker.util.NotInlined;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -36,10 +36,11 @@ final class ClientBenchmark {
   /** The answers to all proposals so far, by the id of the group. */
   private final Map<Integer, LoadTotals> totals = new TreeMap<>();
 
-  ClientBenchmark(ManagedNodes cluster, int window, int rounds, Duration duration, PrintStream out) {
+  ClientBenchmark(
+      ManagedNodes cluster, int window, int rounds, Duration duration, PrintStream out) {
     this.cluster = cluster;
     this.window = window;
-this.rounds = rounds;
+    this.rounds = rounds;
     this.duration = duration;
     this.out = out;
   }

@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
       SitesCommand.class,
       StoreCommand.class,
       TableCommand.class,
- ThreadsCommand.class
+      ThreadsCommand.class
     },
     mixinStandardHelpOptions = true,
     description = "Measures the library, and compares it with the limits of this machine.")

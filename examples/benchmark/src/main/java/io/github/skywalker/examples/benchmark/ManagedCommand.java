@@ -99,7 +99,8 @@ final class ManagedCommand implements Callable<Integer> {
               + groups);
     }
     if (rate < 1 || window < 1 || rounds < 1 || duration.toMillis() < 1) {
-      throw new IllegalArgumentException("--rate, --window, --rounds and --duration must be above 0");
+      throw new IllegalArgumentException(
+          "--rate, --window, --rounds and --duration must be above 0");
     }
     Files.createDirectories(data);
     LimitMeter.checkIsDisk(data);

@@ -1,6 +1,5 @@
 package io.github.skywalker.examples.benchmark;
 
-import io.github.skywalker.examples.benchmark.system.LocalNode;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
@@ -8,6 +7,7 @@ import io.github.skywalker.examples.benchmark.load.Generator;
 import io.github.skywalker.examples.benchmark.load.Load;
 import io.github.skywalker.examples.benchmark.load.Target;
 import io.github.skywalker.examples.benchmark.load.Workload;
+import io.github.skywalker.examples.benchmark.system.LocalNode;
 import java.io.PrintStream;
 import java.util.Collections;
 import java.util.List;

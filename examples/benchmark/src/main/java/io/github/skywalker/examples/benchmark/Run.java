@@ -1,6 +1,5 @@
 package io.github.skywalker.examples.benchmark;
 
-import java.util.Arrays;
 import io.github.skywalker.examples.benchmark.limit.LimitMeter;
 import io.github.skywalker.examples.benchmark.load.Load;
 import io.github.skywalker.examples.benchmark.load.LoadTotals;
@@ -21,6 +20,7 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;

@@ -43,7 +43,8 @@ final class Table {
    * @param duration the duration of each measurement
    * @param newJvms whether each measurement has its own JVMs, without the first warm-up
    */
-  record Schedule(Duration firstWarmup, Duration warmup, Duration duration, int rounds, boolean newJvms) {
+  record Schedule(
+      Duration firstWarmup, Duration warmup, Duration duration, int rounds, boolean newJvms) {
     Schedule {
       if (rounds < 1) {
         throw new IllegalArgumentException("--rounds must be at least 1; got " + rounds);

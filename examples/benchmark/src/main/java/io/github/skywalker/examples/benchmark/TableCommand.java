@@ -93,10 +93,13 @@ final class TableCommand implements Callable<Integer> {
   @Option(
       names = "--new-jvms",
       description =
-          "start new JVMs for each measurement, so that --warmup is all the load that they have had")
+          "start new JVMs for each measurement, so that --warmup is all the load that they have"
+              + " had")
   boolean newJvms;
 
-  @Option(names = "--client", description = "all systems get their load from a client in its own process")
+  @Option(
+      names = "--client",
+      description = "all systems get their load from a client in its own process")
   boolean client;
 
   @Option(

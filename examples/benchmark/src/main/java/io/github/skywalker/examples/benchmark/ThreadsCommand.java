@@ -3,8 +3,8 @@ package io.github.skywalker.examples.benchmark;
 import io.github.skywalker.examples.benchmark.limit.LimitMeter;
 import io.github.skywalker.examples.benchmark.load.Load;
 import io.github.skywalker.examples.benchmark.load.LoadTotals;
+import io.github.skywalker.examples.benchmark.load.Tuning;
 import io.github.skywalker.examples.benchmark.load.Workload;
-import io.github.skywalker.examples.benchmark.load.WorkloadOptions;
 import io.github.skywalker.examples.benchmark.meter.ThreadTimes;
 import io.github.skywalker.examples.benchmark.meter.Waiting;
 import io.github.skywalker.examples.benchmark.system.Deployment;
@@ -24,6 +24,7 @@ import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The command {@code threads}. */
@@ -46,15 +47,19 @@ final class ThreadsCommand implements Callable<Integer> {
           new Kind("network", Pattern.compile("-network")),
           new Kind("log writer", Pattern.compile("-log$")),
           new Kind("group loop", Pattern.compile("-groups-")),
-          new Kind("apply, callbacks", Pattern.compile("-(apply|callbacks|machines|worker)")));
+          new Kind("apply, callbacks", Pattern.compile("-machines-")));
 
   @Option(
       names = "--processors",
       paramLabel = "N",
-      description = "number of processors that the JVM of each node reports; default ${DEFAULT-VALUE}")
+      description =
+          "number of processors that the JVM of each node reports; default ${DEFAULT-VALUE}")
   int processors = 16;
 
-  @Option(names = "--groups", paramLabel = "N", description = "number of groups; default ${DEFAULT-VALUE}")
+  @Option(
+      names = "--groups",
+      paramLabel = "N",
+      description = "number of groups; default ${DEFAULT-VALUE}")
   int groups = 48;
 
   @Option(
@@ -71,10 +76,16 @@ final class ThreadsCommand implements Callable<Integer> {
       description = "size of the values in each row; default ${DEFAULT-VALUE}")
   List<Integer> sizes = new ArrayList<>();
 
-  @Option(names = "--warmup", paramLabel = "TIME", description = "load before each measurement; default 30s")
+  @Option(
+      names = "--warmup",
+      paramLabel = "TIME",
+      description = "load before each measurement; default 30s")
   Duration warmup = Duration.ofSeconds(30);
 
-  @Option(names = "--duration", paramLabel = "TIME", description = "duration of each measurement; default 10s")
+  @Option(
+      names = "--duration",
+      paramLabel = "TIME",
+      description = "duration of each measurement; default 10s")
   Duration duration = Duration.ofSeconds(10);
 
   @Option(names = "--all", description = "also print each thread of the first node")
@@ -86,17 +97,22 @@ final class ThreadsCommand implements Callable<Integer> {
       description = "directory on the disk to measure; default ${DEFAULT-VALUE}")
   Path data = Path.of("benchmark-data");
 
+  @Mixin Tuning tuning = new Tuning();
+
   PrintStream out = System.out;
 
   @Override
   public Integer call() throws IOException {
     if (processors < 4 || processors > 1_024) {
-      throw new IllegalArgumentException("--processors must be between 4 and 1024; got " + processors);
+      throw new IllegalArgumentException(
+          "--processors must be between 4 and 1024; got " + processors);
     }
     List<Workload> rows = sizes.stream().map(this::workload).toList();
     Files.createDirectories(data);
     LimitMeter.checkIsDisk(data);
-    out.printf("The busiest thread of each kind, in percent of its node. Each row takes %d s.%n", warmup.plus(duration).toSeconds());
+    out.printf(
+        "The busiest thread of each kind, in percent of its node. Each row takes %d s.%n",
+        warmup.plus(duration).toSeconds());
     out.printf("%7s%14s", "bytes", "proposals/s");
     KINDS.forEach(kind -> out.printf("%18s", kind.title()));
     out.printf("%20s%n", "the gain ends at");
@@ -127,7 +143,8 @@ final class ThreadsCommand implements Callable<Integer> {
         data.toAbsolutePath(),
         0,
         Workload.Consistency.LINEARIZABLE,
-        0);
+        0,
+        tuning);
   }
 
   private void measure(List<Endpoint> nodes, Workload work) throws IOException {
@@ -171,8 +188,11 @@ final class ThreadsCommand implements Callable<Integer> {
     out.printf(Locale.ROOT, "%14.1f cores%n", 1 / share(nodes, ANY));
     if (all) {
       ThreadTimes first = nodes.get(0);
-      first.nanos().forEach(
-          (name, nanos) -> out.printf(Locale.ROOT, "%21.1f %%  %s%n", 100.0 * nanos / first.total(), name));
+      first
+          .nanos()
+          .forEach(
+              (name, nanos) ->
+                  out.printf(Locale.ROOT, "%21.1f %%  %s%n", 100.0 * nanos / first.total(), name));
     }
   }
 

@@ -157,7 +157,8 @@ class JoinedUpgradeTest {
     for (int server = 0; server < 2; server++) {
       // A server refuses commands until it has noticed the return of the other one.
       RawClient client = connect(server);
-      Conditions.await("a write at server " + server, () -> client.call("SET other 1").equals("+OK"));
+      Conditions.await(
+          "a write at server " + server, () -> client.call("SET other 1").equals("+OK"));
     }
     writer = connect(0);
     assertEquals("+OK", writer.call("CONFIG SET notify-keyspace-events K$"));

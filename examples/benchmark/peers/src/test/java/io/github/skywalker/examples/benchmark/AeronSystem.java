@@ -59,7 +59,8 @@ final class AeronSystem implements SystemUnderTest {
   }
 
   @Override
-  public Endpoint startClient(List<String> addresses, Workload work, Path directory) throws IOException {
+  public Endpoint startClient(List<String> addresses, Workload work, Path directory)
+      throws IOException {
     return new AeronUdpClient(addresses, idle(), directory);
   }
 

@@ -25,7 +25,8 @@ final class AeronUdpClient extends ClientEndpoint {
   AeronUdpClient(List<String> members, IdleStrategy idle, Path directory) throws IOException {
     super(1);
     Path memory = AeronNode.newSharedMemory(directory);
-    this.settings = new AeronSettings(0, members, idle, memory, directory, Throwable::printStackTrace);
+    this.settings =
+        new AeronSettings(0, members, idle, memory, directory, Throwable::printStackTrace);
     MediaDriver driver = MediaDriver.launch(settings.driver());
     this.ended =
         CompletableFuture.runAsync(() -> run(driver), task -> new Thread(task, "client").start());
@@ -42,7 +43,9 @@ final class AeronUdpClient extends ClientEndpoint {
         Aeron aeron = Aeron.connect(settings.connection(media))) {
       client.connect(settings.udpClient().aeron(aeron));
       while (!isClosing) {
-        settings.idle().idle(client.poll() + aeron.conductorAgentInvoker().invoke() + media.invoke());
+        settings
+            .idle()
+            .idle(client.poll() + aeron.conductorAgentInvoker().invoke() + media.invoke());
         if (!connected.isDone() && client.isConnected()) {
           connected.complete(null);
         }

@@ -28,7 +28,8 @@ public record Load(
   /**
    * Distributes a workload over endpoints.
    *
-   * @param leaders for each group, the endpoint that leads it; or that of the client, if it proposes
+   * @param leaders for each group, the endpoint that leads it; or that of the client, if it
+   *     proposes
    */
   public static List<Load> spread(Workload work, int endpoints, int[] leaders) {
     List<List<List<Integer>>> lanes =

@@ -18,6 +18,12 @@ public final class Tuning {
       description = "number of group loops of each node; default: that of the library")
   public @Nullable Integer groupLoops;
 
+  @Option(
+      names = "--connection-loops",
+      paramLabel = "N",
+      description = "number of further threads for the connections of each node; default 0")
+  public @Nullable Integer connectionLoops;
+
   @Option(names = "--fast-failover", description = "turn on fast failover in all groups")
   public boolean fastFailover;
 
@@ -35,6 +41,9 @@ public final class Tuning {
     List<String> words = new ArrayList<>();
     if (groupLoops != null) {
       words.add("--group-loops=" + groupLoops);
+    }
+    if (connectionLoops != null) {
+      words.add("--connection-loops=" + connectionLoops);
     }
     if (fastFailover) {
       words.add("--fast-failover");

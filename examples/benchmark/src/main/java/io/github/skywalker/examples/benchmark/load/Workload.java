@@ -58,7 +58,9 @@ public record Workload(
     MASTER,
     ANY,
 
-    /** A client in the process that controls the run. For the library, this implies managed groups. */
+    /**
+     * A client in the process that controls the run. For the library, this implies managed groups.
+     */
     CLIENT;
 
     @Override

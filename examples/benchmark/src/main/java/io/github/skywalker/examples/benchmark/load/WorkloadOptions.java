@@ -58,7 +58,9 @@ public final class WorkloadOptions {
       names = "--propose-at",
       paramLabel = "NODE",
       defaultValue = "master",
-      description = "nodes that propose: master, any for all nodes, or client for a client of a managed cluster; default ${DEFAULT-VALUE}")
+      description =
+          "nodes that propose: master, any for all nodes, or client for a client of a managed"
+              + " cluster; default ${DEFAULT-VALUE}")
   private Workload.ProposeAt proposeAt = Workload.ProposeAt.MASTER;
 
   @Option(

@@ -44,7 +44,8 @@ public final class Deployment implements SystemUnderTest, AutoCloseable {
     return startProcess(main, List.of());
   }
 
-  private static ChildProcess startProcess(Class<?> main, List<String> javaOptions) throws IOException {
+  private static ChildProcess startProcess(Class<?> main, List<String> javaOptions)
+      throws IOException {
     List<String> command = new ArrayList<>(ChildProcess.java());
     command.addAll(javaOptions);
     String options = System.getProperty(NODE_OPTIONS, "");
@@ -78,7 +79,8 @@ public final class Deployment implements SystemUnderTest, AutoCloseable {
   }
 
   @Override
-  public Endpoint startClient(List<String> addresses, Workload work, Path directory) throws IOException {
+  public Endpoint startClient(List<String> addresses, Workload work, Path directory)
+      throws IOException {
     return system.startClient(addresses, work, directory);
   }
 

@@ -17,7 +17,10 @@ final class LocalClient extends ClientEndpoint {
     super(work.groups());
     this.client = Client.connect(addresses.toArray(String[]::new));
     this.groups =
-        IntStream.range(0, work.groups()).mapToObj(ManagedNodes::nameOf).map(client::group).toList();
+        IntStream.range(0, work.groups())
+            .mapToObj(ManagedNodes::nameOf)
+            .map(client::group)
+            .toList();
   }
 
   @Override

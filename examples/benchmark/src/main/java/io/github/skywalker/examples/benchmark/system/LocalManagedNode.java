@@ -5,7 +5,6 @@ import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
-import io.github.skywalker.examples.benchmark.load.Load;
 import io.github.skywalker.examples.benchmark.load.Workload;
 import io.github.skywalker.paxos.PaxosNode;
 import java.io.IOException;
@@ -83,9 +82,12 @@ final class LocalManagedNode extends LoadedEndpoint {
   private void createGroups() throws IOException {
     ManagedNodes.await(
         "the nodes have not joined",
-        () -> catalog().layout().nodes().stream().filter(Layout.Host::isUp).count() == SystemUnderTest.NODES);
+        () ->
+            catalog().layout().nodes().stream().filter(Layout.Host::isUp).count()
+                == SystemUnderTest.NODES);
     IntStream.range(0, ids.length)
-        .mapToObj(group -> catalog().createGroup(ManagedNodes.nameOf(group), TYPE, SystemUnderTest.NODES))
+        .mapToObj(
+            group -> catalog().createGroup(ManagedNodes.nameOf(group), TYPE, SystemUnderTest.NODES))
         .toList()
         .forEach(CompletableFuture::join);
   }
@@ -101,7 +103,10 @@ final class LocalManagedNode extends LoadedEndpoint {
   @Override
   public List<Integer> ledGroups() throws IOException {
     ManagedNodes.await("a node has not opened its groups", this::findGroups);
-    return IntStream.range(0, ids.length).filter(group -> node.isMaster(ids[group])).boxed().toList();
+    return IntStream.range(0, ids.length)
+        .filter(group -> node.isMaster(ids[group]))
+        .boxed()
+        .toList();
   }
 
   @Override
@@ -127,7 +132,9 @@ final class LocalManagedNode extends LoadedEndpoint {
   @Override
   public List<List<Digest>> digests() {
     return List.of(
-        Arrays.stream(ids).mapToObj(id -> Objects.requireNonNull(machines.get(id)).digest()).toList());
+        Arrays.stream(ids)
+            .mapToObj(id -> Objects.requireNonNull(machines.get(id)).digest())
+            .toList());
   }
 
   @Override

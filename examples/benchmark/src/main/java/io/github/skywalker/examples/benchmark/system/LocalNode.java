@@ -1,18 +1,14 @@
 package io.github.skywalker.examples.benchmark.system;
 
-import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
-import io.github.skywalker.examples.benchmark.load.Generator;
 import io.github.skywalker.examples.benchmark.load.Load;
-import io.github.skywalker.examples.benchmark.load.LoadTotals;
-import io.github.skywalker.examples.benchmark.load.Sample;
-import io.github.skywalker.examples.benchmark.load.Target;
 import io.github.skywalker.examples.benchmark.load.Tuning;
 import io.github.skywalker.examples.benchmark.load.Workload;
 import io.github.skywalker.paxos.PaxosNode;
@@ -23,7 +19,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /** A node of the library in this process, with its state machines. */
 public final class LocalNode extends LoadedEndpoint {
@@ -101,6 +96,9 @@ public final class LocalNode extends LoadedEndpoint {
       options.polling(tuning.polling);
     }
 
+    if (tuning.connectionLoops != null) {
+      options.connectionLoops(tuning.connectionLoops);
+    }
     if (tuning.groupLoops != null) {
       options.groupLoops(tuning.groupLoops);
     }

@@ -134,7 +134,11 @@ public final class ManagedNodes implements AutoCloseable {
     List<Node> masters = new ArrayList<>();
     await(
         "group " + group + " has no master",
-        () -> masters.addAll(nodes.stream().filter(node -> node.groups().contains(group) && node.isMaster(group)).toList()));
+        () ->
+            masters.addAll(
+                nodes.stream()
+                    .filter(node -> node.groups().contains(group) && node.isMaster(group))
+                    .toList()));
     return masters.get(0);
   }
 

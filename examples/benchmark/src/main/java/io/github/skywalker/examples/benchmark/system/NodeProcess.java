@@ -1,6 +1,5 @@
 package io.github.skywalker.examples.benchmark.system;
 
-import io.github.skywalker.examples.benchmark.meter.ThreadTimes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.skywalker.examples.benchmark.load.Load;
@@ -8,6 +7,7 @@ import io.github.skywalker.examples.benchmark.load.LoadTotals;
 import io.github.skywalker.examples.benchmark.load.WorkloadOptions;
 import io.github.skywalker.examples.benchmark.meter.Allocation;
 import io.github.skywalker.examples.benchmark.meter.ProcessCpu;
+import io.github.skywalker.examples.benchmark.meter.ThreadTimes;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,11 +1,11 @@
 package io.github.skywalker.examples.benchmark.system;
 
-import io.github.skywalker.examples.benchmark.meter.ThreadTimes;
 import io.github.skywalker.examples.benchmark.load.Load;
 import io.github.skywalker.examples.benchmark.load.LoadTotals;
 import io.github.skywalker.examples.benchmark.load.Sample;
 import io.github.skywalker.examples.benchmark.load.Workload;
 import io.github.skywalker.examples.benchmark.load.WorkloadOptions;
+import io.github.skywalker.examples.benchmark.meter.ThreadTimes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -31,7 +31,8 @@ public final class SkywalkerSystem implements SystemUnderTest {
   }
 
   @Override
-  public Endpoint startClient(List<String> addresses, Workload work, Path directory) throws IOException {
+  public Endpoint startClient(List<String> addresses, Workload work, Path directory)
+      throws IOException {
     return new LocalClient(hostsAndPorts(addresses.stream().map(Member::parse).toList()), work);
   }
 

@@ -19,7 +19,8 @@ public interface SystemUnderTest extends NodeStarter {
   List<String> addresses();
 
   /** Starts a client of the running nodes in this process. */
-  default Endpoint startClient(List<String> addresses, Workload work, Path directory) throws IOException {
+  default Endpoint startClient(List<String> addresses, Workload work, Path directory)
+      throws IOException {
     throw new IOException(name() + " cannot be measured with --propose-at client");
   }
 

@@ -111,7 +111,7 @@ public final class SimClientTransport implements ClientTransport {
                     .setCard(node.visitors().card())
                     .setMaxValueBytes(MAX_VALUE_BYTES)
                     .setNamesNodes(true)
-.setTakesRuns(true)
+                    .setTakesRuns(true)
                     .build();
             if (fabric.conditions().isCut(host, ClientProcess.HOST)) {
               fabric.scheduler().after(Scheduler.SECONDS, () -> closeSoon("it has not answered"));
