@@ -137,6 +137,7 @@ final class InlineWork {
   }
 
   /** See {@link InlineRunner#offer}. */
+  @NotInlined
   boolean offer(Guest guest) {
     return ownWork.isShort() && System.nanoTime() - lightFrom >= 0 && take(guest);
   }

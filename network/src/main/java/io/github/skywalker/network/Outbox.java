@@ -2,12 +2,12 @@ package io.github.skywalker.network;
 
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.util.NotInlined;
+import io.github.skywalker.util.ThreadSafeQueue;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -32,10 +32,10 @@ final class Outbox {
   private final long maxBytes;
   private final int maxPayloadBytes;
   private final Runnable wake;
-  private final Queue<OutgoingMessage> queue = new ConcurrentLinkedQueue<>();
+  private final Queue<OutgoingMessage> queue = new ThreadSafeQueue<>();
 
   /** The messages that are sent before all others. */
-  private final Queue<OutgoingMessage> first = new ConcurrentLinkedQueue<>();
+  private final Queue<OutgoingMessage> first = new ThreadSafeQueue<>();
 
   private final AtomicLong queuedBytes = new AtomicLong();
   private final AtomicBoolean awake = new AtomicBoolean();

@@ -6,6 +6,7 @@ import io.github.skywalker.util.InlineRunner;
 import io.github.skywalker.util.InlineRunner.Guest;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.RunLoop;
+import io.github.skywalker.util.ThreadSafeQueue;
 import io.github.skywalker.util.TimerQueue;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SingleThreadEventLoop;
@@ -15,7 +16,6 @@ import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.netty.util.concurrent.Promise;
 import java.time.Duration;
 import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -48,7 +48,7 @@ public final class SocketLoop implements RunLoop {
   private final InlineWork inline = new InlineWork(this::abandon);
 
   /** The tasks that run before all others. */
-  private final Queue<Runnable> firstTasks = new ConcurrentLinkedQueue<>();
+  private final Queue<Runnable> firstTasks = new ThreadSafeQueue<>();
 
   /* The fields below are used only by the loop. */
 

@@ -1,12 +1,13 @@
 package io.github.skywalker.storage;
 
 import io.github.skywalker.util.NotInlined;
+import io.github.skywalker.util.ThreadSafeQueue;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Queue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +42,7 @@ final class AppendQueue {
     }
   }
 
-  private final ConcurrentLinkedQueue<Append> queue = new ConcurrentLinkedQueue<>();
+  private final Queue<Append> queue = new ThreadSafeQueue<>();
 
   /** The total memory of all appends, waiting or taken. */
   private final AtomicLong memory = new AtomicLong();

@@ -1,5 +1,6 @@
 package io.github.skywalker.storage;
 
+import io.github.skywalker.util.NotInlined;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntToLongFunction;
@@ -33,6 +34,7 @@ final class Batch {
    * @param cleanedUpTo returns the instance up to which a group has cleaned
    * @throws IllegalArgumentException if a record is invalid
    */
+  @NotInlined
   void take(List<LogRecord> batch, IntToLongFunction cleanedUpTo) {
     records = batch;
     count = batch.size();

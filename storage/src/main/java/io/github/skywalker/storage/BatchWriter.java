@@ -54,6 +54,7 @@ final class BatchWriter {
    *
    * @throws IllegalArgumentException if a file cannot have this size
    */
+  @NotInlined
   static int size(Batch batch, int[] groups, List<RecentGroups.Range> earlierGroups) {
     long size = headBytes(groups, earlierGroups) + batch.recordBytes();
     if (size > Integer.MAX_VALUE - 4 * PAGE_BYTES) {

@@ -330,6 +330,7 @@ public final class Journal implements LogStore {
     }
   }
 
+  @NotInlined
   private void secureSpace(SegmentFile file, int size, List<LogRecord> records) throws IOException {
     boolean frees = frees(records);
     try {
@@ -460,6 +461,7 @@ public final class Journal implements LogStore {
   }
 
   @Override
+  @NotInlined
   public @Nullable List<LogRecord> upkeep(boolean idle) throws IOException {
     checkUsable();
     if (unsynced || !damage.isEmpty()) {

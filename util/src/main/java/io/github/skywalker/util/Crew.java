@@ -5,7 +5,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Queue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -91,7 +91,7 @@ public final class Crew {
   /** One loop. A thread that runs the loop holds it until the loop has no tasks left. */
   private final class SharedLoop implements TaskLoop, InlineRunner.Guest {
     private final int place;
-    private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+    private final Queue<Runnable> tasks = new ThreadSafeQueue<>();
     private final AtomicReference<@Nullable Thread> holder = new AtomicReference<>();
     private final CountDownLatch ended = new CountDownLatch(1);
     private final BusyTime busyTime = new BusyTime(INLINE_LIMIT);

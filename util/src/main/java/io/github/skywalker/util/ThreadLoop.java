@@ -1,7 +1,7 @@
 package io.github.skywalker.util;
 
 import java.time.Duration;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -23,10 +23,10 @@ public final class ThreadLoop implements RunLoop, InlineRunner.Guest {
 
   private final Clock clock;
   private final Thread thread;
-  private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+  private final Queue<Runnable> tasks = new ThreadSafeQueue<>();
 
   /** The tasks that run before all others. */
-  private final ConcurrentLinkedQueue<Runnable> firstTasks = new ConcurrentLinkedQueue<>();
+  private final Queue<Runnable> firstTasks = new ThreadSafeQueue<>();
 
   private final AtomicBoolean parked = new AtomicBoolean();
   private final TimerQueue timers = new TimerQueue();
@@ -104,6 +104,7 @@ public final class ThreadLoop implements RunLoop, InlineRunner.Guest {
   }
 
   @Override
+  @NotInlined
   public void wakeOwnThread() {
     if (parked.get() && parked.compareAndSet(true, false)) {
       LockSupport.unpark(thread);
@@ -139,6 +140,7 @@ public final class ThreadLoop implements RunLoop, InlineRunner.Guest {
   }
 
   @Override
+  @NotInlined
   public Timer at(long nanos, Runnable task) {
     TimerQueue.Entry timer = new TimerQueue.Entry(nanos, task);
     if (inLoop()) {

@@ -1,9 +1,9 @@
 package io.github.skywalker.network.requests;
 
+import io.github.skywalker.util.ThreadSafeQueue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 public final class Batcher<T> {
   private final Executor executor;
   private final Consumer<List<T>> consumer;
-  private final Queue<T> items = new ConcurrentLinkedQueue<>();
+  private final Queue<T> items = new ThreadSafeQueue<>();
   private final AtomicBoolean scheduled = new AtomicBoolean();
 
   /**

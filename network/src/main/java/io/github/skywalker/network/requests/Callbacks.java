@@ -2,9 +2,9 @@ package io.github.skywalker.network.requests;
 
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
+import io.github.skywalker.util.ThreadSafeQueue;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
@@ -31,7 +31,7 @@ final class Callbacks {
   private final Batcher<Calls> added;
 
   /** The calls that the executor has taken, and not finished yet. */
-  private final Queue<Calls> due = new ConcurrentLinkedQueue<>();
+  private final Queue<Calls> due = new ThreadSafeQueue<>();
 
   /** Creates the queue for an executor that runs one task at a time. */
   Callbacks(Executor executor) {

@@ -321,6 +321,7 @@ final class Acceptor {
    *
    * @return whether it has voted
    */
+  @NotInlined
   boolean accept(int from, Accept asked, long now) {
     if (isSuspended()) {
       return false;

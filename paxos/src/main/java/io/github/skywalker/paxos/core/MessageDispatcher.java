@@ -199,6 +199,7 @@ final class MessageDispatcher implements Message.Handler {
   }
 
   @Override
+  @NotInlined
   public void accept(int from, Message.Accept asked) {
     boolean canBe = isPlausible(asked.instance()) && isNumber(asked.upTo());
     if (!canBe || !isOwnedBy(from, asked.ballot(), now)) {

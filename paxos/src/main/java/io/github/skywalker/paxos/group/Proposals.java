@@ -24,10 +24,11 @@ import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.TaskLoop;
+import io.github.skywalker.util.ThreadSafeQueue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -48,20 +49,6 @@ public final class Proposals {
 
   /** The result of an accepted proposal. */
   record Answer(Caller caller, ProposeResult result) {}
-
-  /** Receives the results of consecutive proposals of a run, like a {@link LibraryCallback}. */
-  public interface RunCallback {
-    /** Takes the results from the proposal with the index {@code first} on. */
-    void done(int first, List<ProposeResult> results);
-  }
-
-  /** The callback of one proposal of the library. A single proposal is a run of its own. */
-  private record RunPart(RunCallback run, int index) implements ProposeCallback {
-    @Override
-    public void done(ProposeResult result) {
-      run.done(index, List.of(result));
-    }
-  }
 
   /**
    * The results of one value while their callbacks run. If a callback does not return when the node
@@ -91,7 +78,7 @@ public final class Proposals {
   private final Clock clock;
   private final Executor callbacks;
   private final ResultCounter results;
-  private final ConcurrentLinkedQueue<Event.Proposal> queue = new ConcurrentLinkedQueue<>();
+  private final Queue<Event.Proposal> queue = new ThreadSafeQueue<>();
   private final ProposalWakeup wakeup;
   private final ProposalCheck check;
 
@@ -418,21 +405,18 @@ public final class Proposals {
     List<ProposeResult> run = new ArrayList<>();
     long bytes = 0;
     for (Answer answer : answers) {
-      Caller caller = answer.caller();
-      if (!(caller.callback() instanceof RunPart part)
-          || part.run != first.run
-          || part.index != first.index + run.size()) {
+      if (!first.isFollowedBy(answer.caller().callback(), run.size())) {
         break;
       }
       run.add(answer.result());
-      bytes += caller.bytes();
+      bytes += answer.caller().bytes();
     }
     check.release(run.size(), bytes);
     for (int i = 0; i < run.size() - 1; i++) {
       observe(answers.get(i).caller().submittedNanos(), run.get(i), interrupts);
     }
     call(
-        last -> first.run.done(first.index, run),
+        last -> first.run().done(first.index(), run),
         answers.get(0).caller().submittedNanos(),
         run.get(run.size() - 1),
         interrupts);

@@ -4,11 +4,11 @@ import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.RunLoop;
 import io.github.skywalker.util.TaskLoop;
+import io.github.skywalker.util.ThreadSafeQueue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -59,13 +59,13 @@ public final class Lanes {
   private final List<Worker> workers = new CopyOnWriteArrayList<>();
 
   /** The lanes whose next task may run. {@link #current} has a turn in its queue for each. */
-  private final Queue<Lane> ready = new ConcurrentLinkedQueue<>();
+  private final Queue<Lane> ready = new ThreadSafeQueue<>();
 
   /** The number of lanes that have tasks. */
   private final AtomicInteger active = new AtomicInteger();
 
   private final AtomicBoolean isWatching = new AtomicBoolean();
-  private final Queue<CompletableFuture<Void>> awaitingIdle = new ConcurrentLinkedQueue<>();
+  private final Queue<CompletableFuture<Void>> awaitingIdle = new ThreadSafeQueue<>();
   private volatile Worker current;
   private volatile boolean isClosing;
 
@@ -91,7 +91,7 @@ public final class Lanes {
   /** The tasks of one group. Each task sees the effects of the earlier ones. */
   public final class Lane implements Executor {
     private final Executor toHome;
-    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+    private final Queue<Runnable> tasks = new ThreadSafeQueue<>();
 
     /** The number of tasks, including the one that runs. */
     private final AtomicInteger size = new AtomicInteger();
@@ -184,6 +184,7 @@ public final class Lanes {
       }
     }
 
+    @NotInlined
     private void returned(Call mine) {
       if (this == home && this != current) {
         switchTo(home);

@@ -23,10 +23,11 @@ import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
+import io.github.skywalker.util.ThreadSafeQueue;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +62,7 @@ final class HeartbeatLoop {
   private final VersionRaiser raiser;
 
   /** The groups whose progress the next heartbeat reports. */
-  private final ConcurrentLinkedQueue<Group> changed = new ConcurrentLinkedQueue<>();
+  private final Queue<Group> changed = new ThreadSafeQueue<>();
 
   /** The groups whose machines or callbacks may be running. Only these are watched. */
   private final Set<Group> busy = new LinkedHashSet<>();

@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.github.skywalker.util.Descriptors;
 import io.github.skywalker.util.MemoryAlarm;
+import io.github.skywalker.util.ThreadSafeQueue;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -14,7 +15,6 @@ import java.nio.file.Path;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,7 +50,7 @@ final class DirectoryLock implements Closeable {
    * Channels of lock files that were opened again under another name. They stay open, because
    * closing them would release the locks.
    */
-  private static final Queue<FileChannel> NEVER_CLOSED = new ConcurrentLinkedQueue<>();
+  private static final Queue<FileChannel> NEVER_CLOSED = new ThreadSafeQueue<>();
 
   private final Path file;
   private final Path realPath;

@@ -9,6 +9,7 @@ import io.github.skywalker.storage.disk.DurableFiles;
 import io.github.skywalker.storage.disk.IdHash;
 import io.github.skywalker.util.Checksum;
 import io.github.skywalker.util.Invariant;
+import io.github.skywalker.util.NotInlined;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -580,6 +581,7 @@ public final class NodeDirectory implements Closeable {
     }
   }
 
+  @NotInlined
   private boolean isOwned() throws IOException {
     Object found = disk == null ? null : disk.identity(file);
     return found == null || found.equals(written);
