@@ -49,6 +49,7 @@ class FailedCommandTest {
       for (int id = 1; id <= 3; id++) {
         cluster.start(id, fragile());
       }
+      cluster.awaitFinalized();
       int master = cluster.master();
       assertEquals(Status.OK, cluster.propose(master, "a").status());
       ProposeResult bad = cluster.propose(master, "bad");
@@ -92,10 +93,7 @@ class FailedCommandTest {
       cluster.start(1, fragile());
       cluster.start(2, fragile());
       Node robust = cluster.start(3, new Recorder());
-      for (int id = 1; id <= 3; id++) {
-        Node node = cluster.node(id);
-        Await.seconds(30).until(() -> node.formats().isFinalized());
-      }
+      cluster.awaitFinalized();
       cluster.node(cluster.master()).propose(0, TestCluster.bytes("bad"), result -> {});
       awaitReason(cluster.node(1), "has executed this instance");
       awaitReason(cluster.node(2), "has executed this instance");
@@ -129,6 +127,7 @@ class FailedCommandTest {
   void theStoredStateOfAMachineThatThrewIsNotUsed() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 1, 1)) {
       cluster.start(1, fragile());
+      cluster.awaitFinalized();
       cluster.master();
       cluster.propose(1, "a");
       cluster.node(1).control().local().checkpoint(0).join();

@@ -308,10 +308,7 @@ final class ReadinessTest {
         machine.failsAt = "bad";
         fixed.start(id, machine);
       }
-      for (int id = 1; id <= 3; id++) { // In an older format, a failed command halts the replica.
-        Node node = fixed.node(id);
-        Await.seconds(30).until(() -> node.formats().isFinalized());
-      }
+      fixed.awaitFinalized();
       fixed.propose(fixed.master(), "bad");
       for (int id = 1; id <= 3; id++) {
         Health health =

@@ -237,6 +237,13 @@ public final class TestCluster implements AutoCloseable {
     return node(id);
   }
 
+  /** Waits until the running nodes use the newest format. Before, a failed command halts them. */
+  void awaitFinalized() {
+    for (Node node : nodes.values()) {
+      Await.seconds(30).until(() -> node.formats().isFinalized());
+    }
+  }
+
   private NodeOptions.Builder optionsOf(int id) {
     return NodeOptions.builder()
         .self(member(id))
