@@ -60,8 +60,8 @@ record BrokenBuild(String name, String file, String text, String replacement) {
       new BrokenBuild(
           "newest proposal first",
           REQUESTS + "Session.java",
-          "unnumbered.poll()",
-          "unnumbered.pollLast()");
+          "unnumbered.add(proposal)",
+          "unnumbered.addFirst(proposal)");
 
   static final BrokenBuild NO_INVITATIONS =
       new BrokenBuild(

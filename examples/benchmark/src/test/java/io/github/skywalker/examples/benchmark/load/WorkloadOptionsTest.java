@@ -110,7 +110,7 @@ class WorkloadOptionsTest {
   void anInvalidValueIsRefusedWithTheValidOnes() {
     unreadable("such as 10s; got \"soon\"", "--warmup=soon");
     unreadable("[1jvm, processes]", "--mode=threads");
-    unreadable("[master, any]", "--propose-at=nobody");
+    unreadable("[master, any, client]", "--propose-at=nobody");
     unreadable("[journal, memory]", "--storage=tape");
     unreadable("[linearizable, lease]", "--read-consistency=eventual");
     unreadable("--window", "--window=many");
