@@ -1,4 +1,5 @@
 # A worker or a producer of Sidekiq. JobQueue describes the arguments, input and output.
+require "openssl"
 require "sidekiq"
 $stdout.sync = true
 Redis.silence_deprecations = true
@@ -35,7 +36,7 @@ else
     port, number = line.split
     clients[port].push("class" => NumberJob, "args" => [number], "queue" => number.to_i.even? ? "default" : "low")
     puts "acknowledged"
-  rescue Redis::BaseError => error
+  rescue Redis::BaseError, SystemCallError, OpenSSL::SSL::SSLError => error # redis-rb does not wrap errors of a handshake.
     puts "failed #{error}"
   end
 end

@@ -9,7 +9,9 @@ final class AllTypes {
   /** The number of fields and scored members. Their collections stop growing at this size. */
   private static final int NAMES = 300;
 
-  /** Its effects depend on random choices, the order of elements, and the version of the machine. */
+  /**
+   * Its effects depend on random choices, the order of elements, and the version of the machine.
+   */
   private static final String SCRIPT =
       """
       redis.call('SADD', KEYS[1], 'x' .. ARGV[1])

@@ -126,9 +126,7 @@ public final class ClientCommands {
     ClientState target = clients.find(call.integer(2).orElseThrow());
     return target == null
         ? CompletableFuture.completedFuture(Reply.number(0))
-        : target
-            .unblock(reason.equals("error"))
-            .thenApply(ended -> Reply.number(ended ? 1 : 0));
+        : target.unblock(reason.equals("error")).thenApply(ended -> Reply.number(ended ? 1 : 0));
   }
 
   Reply answer(Request.Call call, ClientState client) {
