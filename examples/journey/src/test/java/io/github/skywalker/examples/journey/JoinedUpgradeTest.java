@@ -153,7 +153,7 @@ class JoinedUpgradeTest {
     return client;
   }
 
-  private void connectClients() throws IOException {
+  private void connectClients() throws Exception {
     for (int server = 0; server < 2; server++) {
       // A server refuses commands until it has noticed the return of the other one.
       RawClient client = connect(server);

@@ -78,7 +78,7 @@ class SentinelClientsTest {
   }
 
   @Test
-  @Tag("extended")
+  @Tag("long")
   void clientsWithAPasswordSurviveTheDeathOfTheirServer() throws Exception {
     choosePorts();
     for (int id = 1; id <= 3; id++) {
