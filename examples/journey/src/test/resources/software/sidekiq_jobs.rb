@@ -24,8 +24,8 @@ def connection(port)
 end
 
 if Sidekiq.server?
-  Sidekiq.redis = connection(ENV["PORT"])
   Sidekiq.logger.level = Logger::WARN
+  Sidekiq.redis = connection(ENV["PORT"])
 elsif ARGV[0] == "work"
   exec({"PORT" => ARGV[1]}, "sidekiq", "-r", File.expand_path(__FILE__), "-c", "2", "-q", "default", "-q", "low")
 else

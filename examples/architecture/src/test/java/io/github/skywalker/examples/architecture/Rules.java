@@ -256,8 +256,7 @@ final class Rules {
   }
 
   /**
-   * Whether the core may use a type: one of java.base, a value of the API, the checks, or a type of
-   * the machines that uses only such types itself. It may carry the callback of a proposal, but
+   * Whether the core may use a type: one of java.base, a value of the API, the checks, a hint to the compiler, or a type of the machines or for bytes that uses only such types itself. It may carry the callback of a proposal, but
    * never call it.
    */
   private boolean isPure(JavaClass from, String type, Set<String> asked) {
@@ -272,12 +271,18 @@ final class Rules {
       case "api" ->
           (type.equals(CALLBACK) && !accesses(from, CALLBACK))
               || isValue(all.get(outermost).reflect());
-      case "util" -> outermost.equals(ROOT + "util.Invariant");
-      case "machine" ->
-          !asked.add(type)
-              || uses(all.get(type)).stream().allMatch(to -> isPure(all.get(type), to, asked));
+      case "util" ->
+          outermost.equals(ROOT + "util.Invariant")
+              || outermost.equals(ROOT + "util.NotInlined")
+              || (outermost.startsWith(ROOT + "util.Byte") && usesOnlyPureTypes(type, asked));
+      case "machine" -> usesOnlyPureTypes(type, asked);
       default -> false;
     };
+  }
+
+  private boolean usesOnlyPureTypes(String type, Set<String> asked) {
+    return !asked.add(type)
+        || uses(all.get(type)).stream().allMatch(to -> isPure(all.get(type), to, asked));
   }
 
   private static boolean accesses(JavaClass from, String type) {
