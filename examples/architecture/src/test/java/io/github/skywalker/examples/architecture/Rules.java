@@ -256,8 +256,9 @@ final class Rules {
   }
 
   /**
-   * Whether the core may use a type: one of java.base, a value of the API, the checks, a hint to the compiler, or a type of the machines or for bytes that uses only such types itself. It may carry the callback of a proposal, but
-   * never call it.
+   * Whether the core may use a type: one of java.base, a value of the API, the checks, a hint to
+   * the compiler, or a type of the machines or for bytes that uses only such types itself. It may
+   * carry the callback of a proposal, but never call it.
    */
   private boolean isPure(JavaClass from, String type, Set<String> asked) {
     if (!type.startsWith(ROOT)) {

@@ -3,6 +3,7 @@ package io.github.skywalker.examples.benchmark.system;
 import io.github.skywalker.examples.benchmark.load.Workload;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -38,6 +39,7 @@ public interface SystemUnderTest extends NodeStarter {
         endpoints.add(startNode(id, addresses, work, directory.resolve("node-" + id)));
       }
       if (work.proposeAt() == Workload.ProposeAt.CLIENT) {
+        Endpoints.awaitLeaders(endpoints, work.groups(), Duration.ofMinutes(5));
         endpoints.add(startClient(addresses, work, directory.resolve("client")));
       }
       return endpoints;
