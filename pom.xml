@@ -268,7 +268,7 @@
   <build>
     <pluginManagement>
       <plugins>
-        <!-- For the modules that use the annotation NotInlined. -->
+        <!-- The modules that use the annotation NotInlined give this execution a phase. -->
         <plugin>
           <groupId>org.codehaus.gmavenplus</groupId>
           <artifactId>gmavenplus-plugin</artifactId>
@@ -288,7 +288,7 @@
           <executions>
             <execution>
               <id>not-inlined</id>
-              <phase>process-classes</phase>
+              <phase>none</phase>
               <goals>
                 <goal>execute</goal>
               </goals>
@@ -651,10 +651,6 @@
             <artifactId>gmavenplus-plugin</artifactId>
             <inherited>false</inherited>
             <executions>
-              <execution>
-                <id>not-inlined</id>
-                <phase>none</phase>
-              </execution>
               <execution>
                 <phase>validate</phase>
                 <goals>

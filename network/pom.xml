@@ -87,6 +87,12 @@
       <plugin>
         <groupId>org.codehaus.gmavenplus</groupId>
         <artifactId>gmavenplus-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>not-inlined</id>
+            <phase>process-classes</phase>
+          </execution>
+        </executions>
       </plugin>
       <!-- Netty tracks every buffer. A test class fails if it does not release a buffer. -->
       <plugin>

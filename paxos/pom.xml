@@ -96,6 +96,12 @@
       <plugin>
         <groupId>org.codehaus.gmavenplus</groupId>
         <artifactId>gmavenplus-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>not-inlined</id>
+            <phase>process-classes</phase>
+          </execution>
+        </executions>
       </plugin>
       <!-- The tests of the admin port and of the command use ManagedCluster. -->
       <plugin>

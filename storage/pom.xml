@@ -50,6 +50,12 @@
       <plugin>
         <groupId>org.codehaus.gmavenplus</groupId>
         <artifactId>gmavenplus-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>not-inlined</id>
+            <phase>process-classes</phase>
+          </execution>
+        </executions>
       </plugin>
       <!-- The tests use the simulated disk of the test kit. A dependency on that module would be a cycle. -->
       <plugin>

@@ -49,6 +49,12 @@
       <plugin>
         <groupId>org.codehaus.gmavenplus</groupId>
         <artifactId>gmavenplus-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>not-inlined</id>
+            <phase>process-classes</phase>
+          </execution>
+        </executions>
       </plugin>
       <!-- The tests of other modules use the classes that damage valid input. -->
       <plugin>
