@@ -205,7 +205,7 @@ public final class EventLog {
   private synchronized @Nullable EventSegment takeOld(
       FeedOptions options, long millis, Iterable<EventPosition> consumers) {
     long expiry = millis - options.keptTime().toMillis();
-    if (!tail.isEmpty() && tail.get(0).getMillis() < expiry) {
+    if (expiry > 0 && firstTime(tail, StoredEvent::getMillis) < expiry) {
       cutTail(options);
     }
     if (segments.isEmpty()) {
@@ -213,7 +213,8 @@ public final class EventLog {
     }
     EventSegment first = segments.get(0);
     long rest = bytes() - first.bytes;
-    if (rest < options.keptBytes() && first.lastMillis >= expiry) {
+    boolean isExpired = expiry > 0 && firstTime(segments, each -> each.lastMillis) < expiry;
+    if (rest < options.keptBytes() && !isExpired) {
       return null;
     }
     for (EventPosition consumer : consumers) {
@@ -226,6 +227,19 @@ public final class EventLog {
     }
     segmentBytes -= first.bytes;
     return segments.remove(0);
+  }
+
+  /**
+   * Returns the first time in a list, or the highest number if there is none. So events from before
+   * the group had a time expire together with the next ones.
+   */
+  private static <T> long firstTime(List<T> items, ToLongFunction<T> millis) {
+    for (T item : items) {
+      if (millis.applyAsLong(item) != 0) {
+        return millis.applyAsLong(item);
+      }
+    }
+    return Long.MAX_VALUE;
   }
 
   /* Reading. */

@@ -26,6 +26,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class EventLogTest {
   private static final FeedOptions SMALL =
@@ -70,6 +72,26 @@ class EventLogTest {
       events.addAll(log.blockAfter(at).getEventsList());
     }
     return events;
+  }
+
+  /** The first values of a new cluster, and those before an upgrade, have no time. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 30})
+  void eventsWithoutATimeExpireWithTheNextEventThatHasOne(int count) throws IOException {
+    for (int i = 0; i < count; i++) {
+      emitAt(0);
+    }
+    emitAt(1_000_000);
+    emitAt(1_099_000);
+    assertEquals(count + 2, all(feed).size());
+
+    emitAt(1_200_000);
+    assertEquals(1, all(feed).size());
+  }
+
+  private void emitAt(long millis) throws IOException {
+    feed.begin(FullTargets.NONE).emit(new byte[0], new byte[100]);
+    feed.end(++instance, millis, SMALL);
   }
 
   @Test
