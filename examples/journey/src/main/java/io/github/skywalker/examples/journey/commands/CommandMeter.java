@@ -9,6 +9,13 @@ final class CommandMeter {
   private CommandMeter() {}
 
   static void execute(Call call, boolean resp3, CommandClient caller) {
+    if (!caller.isMetered()) {
+      attribute(call, resp3, caller);
+      if (call.command.isReadOnly()) {
+        caller.read(call.command.keys(call.words));
+      }
+      return;
+    }
     if (call.isInScript) {
       caller.calledByScript(call.keys.database(), call.words);
     }
@@ -17,15 +24,8 @@ final class CommandMeter {
     List<byte[]> sources = call.command.readKeys(keys);
     int misses = isRead ? 0 : countMissing(call, sources);
     Activity activity = call.keys.activity();
-    activity.begin(caller);
     long start = System.nanoTime();
-    try {
-      call.runner.execute(call, resp3);
-    } finally {
-      if (!call.isInScript) {
-        activity.end();
-      }
-    }
+    attribute(call, resp3, caller);
     long nanos = System.nanoTime() - start;
     if (isRead) {
       // The usual reads need no second lookup, which could go to the disk.
@@ -42,6 +42,18 @@ final class CommandMeter {
     }
     boolean hasFailed = call.out.bytes().get(call.out.start(call.out.count() - 1)) == '-';
     caller.executed(call.command.name(), call.words, nanos, hasFailed);
+  }
+
+  /** Executes a command, so that its changes count as those of the caller. */
+  private static void attribute(Call call, boolean resp3, CommandClient caller) {
+    call.keys.activity().begin(caller);
+    try {
+      call.runner.execute(call, resp3);
+    } finally {
+      if (!call.isInScript) {
+        call.keys.activity().end();
+      }
+    }
   }
 
   private static int countMissing(Call call, List<byte[]> keys) {

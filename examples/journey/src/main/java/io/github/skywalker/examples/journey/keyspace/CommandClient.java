@@ -11,6 +11,11 @@ public interface CommandClient {
   /** The number that names the client in proposals. No other server, or start of one, uses it. */
   long id();
 
+  /** If false, the database calls only {@link #id} and {@link #read}. */
+  default boolean isMetered() {
+    return true;
+  }
+
   /** A script of the client begins a command. */
   void calledByScript(int database, byte[][] words);
 

@@ -87,12 +87,7 @@ final class DataDispatcher {
     if (!spec.isReadOnly()) {
       pipeline.written().set(0, groups.count());
     }
-    return new FanOut(access, spec, call, client.usesResp3(), this::readsLocally);
-  }
-
-  private boolean readsLocally(int group) {
-    // A read of a managed group has its own barrier.
-    return groups.managed() != null || (client.isReadOnly() && !groups.node().isMaster(group));
+    return new FanOut(access, spec, call, client.usesResp3(), client.isReadOnly());
   }
 
   private boolean startIn(int group, CommandSpec spec, Request.Call sent) {
@@ -109,7 +104,8 @@ final class DataDispatcher {
       return propose(group, call, 0);
     }
     if (pipeline.writeBytes(group) == 0) {
-      pipeline.read(group, spec, call, readsLocally(group));
+      pipeline.read(
+          group, access.prepare(group, spec, call, client.usesResp3(), client.isReadOnly()));
       return true;
     }
     return !groups.usesFormat1() && proposeRead(group, spec, call);
@@ -121,8 +117,8 @@ final class DataDispatcher {
    * for a read with a long reply or with data that is not cached, which then waits.
    */
   private boolean proposeRead(int group, CommandSpec spec, Request.Call call) {
-    EncodedReply present =
-        access.readNow(group, new LocalRead(spec, call.by(null), client.usesResp3(), false));
+    LocalRead estimate = access.prepare(group, spec, call.by(null), client.usesResp3(), true);
+    EncodedReply present = estimate.source().readNow(estimate);
     if (present == null) {
       return false;
     }

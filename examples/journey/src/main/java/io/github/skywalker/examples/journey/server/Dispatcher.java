@@ -273,12 +273,12 @@ final class Dispatcher {
               ? pipeline.runAlone(() -> afterRegistration(answerOwn(name, call)))
               : pipeline.isEmpty() && answerNow(name, call);
       case "client" ->
-          (access.slots() != null && call.keyword(1).equals("tracking"))
-              ? pipeline.runAlone(() -> afterBarrier(name, call))
+          call.keyword(1).equals("tracking")
+              ? pipeline.runAlone(() -> answerAfter(access.awaitEvents(), name, call))
               : pipeline.isEmpty() && answerNow(name, call);
       case "config" ->
           call.keyword(1).equals("get")
-              ? pipeline.runAlone(() -> afterBarrier(name, call))
+              ? pipeline.runAlone(() -> answerAfter(access.barrier(0), name, call))
               : pipeline.isEmpty() && answerNow(name, call);
       case "ping", "echo", "multi", "discard", "unwatch", "asking" -> answerNow(name, call);
       // The other commands can have long replies, or depend on the effects of earlier commands.
@@ -351,11 +351,12 @@ final class Dispatcher {
   }
 
   /**
-   * Answers after the earlier writes of all clients have arrived, or without them if there is no
-   * majority. So CONFIG GET shows new settings, and earlier events follow the former tracking.
+   * Answers after earlier writes have arrived, or without them if there is no majority. So CONFIG
+   * GET shows new settings, and earlier events follow the former tracking.
    */
-  private CompletableFuture<Reply> afterBarrier(String name, Request.Call call) {
-    return access.barrier(0).thenApply(passed -> hasEnded ? Reply.NONE : answerOwn(name, call));
+  private CompletableFuture<Reply> answerAfter(
+      CompletableFuture<?> writes, String name, Request.Call call) {
+    return writes.thenApply(arrived -> hasEnded ? Reply.NONE : answerOwn(name, call));
   }
 
   /** Registers the monitor when its reply is written, so that no line comes before that reply. */

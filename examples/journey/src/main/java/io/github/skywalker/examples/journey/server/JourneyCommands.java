@@ -9,7 +9,6 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.examples.journey.protocol.Fields;
 import io.github.skywalker.examples.journey.protocol.OperationWords;
 import io.github.skywalker.examples.journey.server.groups.Groups;
-import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.store.Store;
 import io.github.skywalker.paxos.operations.Operation;
@@ -17,9 +16,9 @@ import io.github.skywalker.paxos.operations.Operations;
 import io.github.skywalker.paxos.operations.Request;
 import io.github.skywalker.paxos.operations.Row;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Executes the JOURNEY commands of one connection: the operations of the library, and the commands
@@ -30,13 +29,13 @@ final class JourneyCommands {
 
   private final Node node;
   private final Store store;
-  private final @Nullable GroupDirectory managed;
+  private final Groups groups;
   private final BackupCommands backup;
 
   JourneyCommands(Groups groups) {
     this.store = groups.store();
     this.node = groups.node();
-    this.managed = groups.managed();
+    this.groups = groups;
     this.backup = new BackupCommands(groups);
   }
 
@@ -53,10 +52,9 @@ final class JourneyCommands {
         case "NODE/0" -> now(Reply.lines(List.of(self())));
 
         case "BACKUP/0" -> backup.content();
-        case "BACKUP/1" -> backup.checkpoint(words.get(0));
-        case "BACKUP/2" -> backup.checkpoint(words.get(0), words.get(1));
+        case "BACKUP/1", "BACKUP/2" -> backup.checkpoint(words);
         case "READ/5" -> backup.read(words);
-        case "RESHARD/0" -> progress(reshardStatic());
+        case "RESHARD/0" -> progress(groups.reshard(OptionalInt.empty()));
         case "RESHARD/1" -> progress(reshard(words.get(0)));
         default ->
             what.equals(OperationWords.ON_NODE)
@@ -83,9 +81,6 @@ final class JourneyCommands {
 
   /** Runs an operation of the library on one node alone. */
   private CompletableFuture<Reply> operate(int target, String what, List<String> words) {
-    if (managed != null && what.equals("DELETE-GROUP")) {
-      return now(Reply.error("ERR that would delete keys; use \"journey reshard --groups\""));
-    }
     if (what.equals("REMOVE-GROUP")) {
       return now(Reply.error("ERR a server of journey needs all its groups"));
     }
@@ -93,12 +88,9 @@ final class JourneyCommands {
         OperationWords.find(what)
             .filter(found -> found.accepts(words.size()))
             .orElseThrow(JourneyCommands::unknown);
-    if (operation.needsCatalog() && managed == null) {
-      return now(
-          Reply.error(
-              "ERR "
-                  + operation.name()
-                  + " needs a managed cluster, and journey has static groups"));
+    String refusal = groups.refusal(operation);
+    if (refusal != null) {
+      return now(Reply.error(refusal));
     }
     return new Request(operation, words, target)
         .runThrough(node)
@@ -124,25 +116,12 @@ final class JourneyCommands {
                 .collect(Collectors.joining(", ")));
   }
 
-  /** Starts to move the keys to the groups of their slots, if needed, and returns the progress. */
-  private CompletableFuture<String> reshardStatic() {
-    if (managed != null) {
-      throw new IllegalArgumentException(
-          "the cluster uses hash slots already; give a number of groups with --groups");
-    }
-    return store.reshard();
-  }
-
-  /** Starts to change the number of groups, if needed, and returns the progress. */
   private CompletableFuture<String> reshard(String word) {
-    Integer groups = Ints.tryParse(word);
-    if (managed == null || groups == null) {
-      throw new IllegalArgumentException(
-          managed == null
-              ? "the number of groups is fixed, because the servers were not started with --join"
-              : "the number of groups must be an integer");
+    Integer wanted = Ints.tryParse(word);
+    if (wanted == null) {
+      throw new IllegalArgumentException("the number of groups must be an integer");
     }
-    return managed.resharder().reshard(groups);
+    return groups.reshard(OptionalInt.of(wanted));
   }
 
   private static CompletableFuture<Reply> progress(CompletableFuture<String> answer) {

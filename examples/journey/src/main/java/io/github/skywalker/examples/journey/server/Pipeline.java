@@ -2,7 +2,6 @@ package io.github.skywalker.examples.journey.server;
 
 import com.google.common.base.Throwables;
 import com.google.common.collect.Iterables;
-import io.github.skywalker.examples.journey.commands.CommandSpec;
 import io.github.skywalker.examples.journey.server.groups.BarrierBatcher;
 import io.github.skywalker.examples.journey.server.groups.BlockedCommand;
 import io.github.skywalker.examples.journey.server.groups.GroupAccess;
@@ -13,7 +12,6 @@ import io.github.skywalker.examples.journey.server.wire.EncodedReply;
 import io.github.skywalker.examples.journey.server.wire.Limits;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.ReplyWriter;
-import io.github.skywalker.examples.journey.server.wire.Request;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -95,7 +93,7 @@ final class Pipeline {
       super(command.call().bytes());
       this.group = group;
       this.command = command;
-      this.mayRead = !command.isLinearizable();
+      this.mayRead = !command.needsBarrier();
     }
 
     @Override
@@ -112,7 +110,7 @@ final class Pipeline {
 
     @Override
     @Nullable Reply take() {
-      Reply result = mayRead ? access.readNow(group, command) : reply;
+      Reply result = mayRead ? command.source().readNow(command) : reply;
       if (result == null) {
         readLater();
       } else {
@@ -121,21 +119,30 @@ final class Pipeline {
       return result;
     }
 
-    /** Passes this read to another thread, with the following ones of its group that may begin. */
+    /**
+     * Passes this read to another thread or server, with the following ones of its source that may
+     * begin. No read overtakes an earlier one that may have the same key.
+     */
     private void readLater() {
       List<Read> batch = new ArrayList<>();
+      long skippedScopes = 0;
       for (Pending next : Iterables.limit(pending, READ_AHEAD)) {
-        if (next instanceof Read read && read.group == group) {
-          if (!read.mayRead) {
+        if (next instanceof Read read) {
+          long scope = read.command.scope() < 0 ? -1 : 1L << read.command.scope();
+          if (!read.command.source().equals(command.source())) {
+            skippedScopes |= scope;
+          } else if (read.mayRead && (skippedScopes & scope) == 0) {
+            read.mayRead = false;
+            batch.add(read);
+          } else {
             break;
           }
-          read.mayRead = false;
-          batch.add(read);
         }
       }
       var unused =
-          access
-              .readLater(group, batch.stream().map(read -> read.command).toList())
+          command
+              .source()
+              .readLater(batch.stream().map(read -> read.command).toList())
               .thenAccept(replies -> answered(batch, replies));
     }
 
@@ -302,12 +309,12 @@ final class Pipeline {
   }
 
   /** Begins a read. The group must have no undecided commands of this connection. */
-  void read(int group, CommandSpec spec, Request.Call call, boolean isLocal) {
-    Read read = new Read(group, new LocalRead(spec, call, client.usesResp3(), !isLocal));
+  void read(int group, LocalRead command) {
+    Read read = new Read(group, command);
     reads[group % COUNTERS]++;
     add(read);
-    if (!isLocal) {
-      access.barriers(group).add(read);
+    if (command.needsBarrier()) {
+      command.source().awaitBarrier(read);
     }
   }
 

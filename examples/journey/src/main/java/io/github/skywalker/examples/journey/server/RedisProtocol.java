@@ -33,9 +33,7 @@ final class RedisProtocol implements ClientPort.Protocol {
   @Override
   public void accept(Channel client) {
     services.statistics.add(Statistics.Counter.TOTAL_CONNECTIONS_RECEIVED, 1);
-    GroupAccess access =
-        accesses.computeIfAbsent(
-            client.eventLoop(), loop -> new GroupAccess(services.groups, loop));
+    GroupAccess access = accesses.computeIfAbsent(client.eventLoop(), services.groups::access);
     client.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     client.config().setOption(ChannelOption.SO_KEEPALIVE, true);
     client.pipeline().addLast(new ClientConnection(client, services, access, tls));

@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.skywalker.examples.journey.commands.CommandSpec;
 import io.github.skywalker.examples.journey.server.groups.GroupAccess;
-import io.github.skywalker.examples.journey.server.groups.Groups;
-import io.github.skywalker.examples.journey.server.groups.SlotAccess;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.Request;
 import java.util.Optional;
@@ -33,13 +31,11 @@ final class ScriptFinder {
 
   /** Returns the command to propose in a group; null if the caller must pass it again later. */
   Request.@Nullable Call complete(int group, CommandSpec spec, Request.Call call) {
-    Groups groups = access.groups();
-    SlotAccess slots = access.slots();
-    if (!spec.name().startsWith("evalsha")
-        || !groups.isDivided()
-        || (slots == null
-            ? groups.database(group).knowsScript(call.keyword(1))
-            : slots.knowsScript(call.words(), call.keyword(1)))) {
+    if (!spec.name().startsWith("evalsha") || !access.groups().isDivided()) {
+      return call;
+    }
+    int home = access.homeOf(group, call.words());
+    if (access.knowsScript(home, call.keyword(1))) {
       return call;
     }
     if (searched != null && call.words() == searched.words()) {
@@ -47,9 +43,7 @@ final class ScriptFinder {
     }
     pipeline.runAlone(
         () ->
-            (slots == null
-                    ? search(call.keyword(1), group, 0)
-                    : slots.findScript(call.words(), call.keyword(1)))
+            search(call.keyword(1), home, 0)
                 .thenApply(
                     script -> {
                       byte[] name = spec.name().replace("sha", "").getBytes(UTF_8);
@@ -62,13 +56,12 @@ final class ScriptFinder {
 
   /** Searches the groups from {@code first} on. A group that cannot be read is skipped. */
   private CompletableFuture<Optional<byte[]>> search(String sha, int first, int done) {
-    int count = access.groups().count();
-    if (done == count) {
+    int count = access.groups().placement().groupCount();
+    if (done >= count) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     return access
-        .ask((first + done) % count, database -> Optional.ofNullable(database.script(sha)))
-        .exceptionally(unreadable -> Optional.empty())
+        .script((first + done) % count, sha)
         .thenComposeAsync(
             script ->
                 script.isPresent()

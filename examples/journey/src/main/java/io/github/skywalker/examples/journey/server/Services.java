@@ -12,13 +12,13 @@ import io.github.skywalker.examples.journey.server.cluster.ClusterCommands;
 import io.github.skywalker.examples.journey.server.cluster.KeyRouter;
 import io.github.skywalker.examples.journey.server.cluster.Sentinel;
 import io.github.skywalker.examples.journey.server.cluster.Topology;
-import io.github.skywalker.examples.journey.server.groups.Availability;
+import io.github.skywalker.examples.journey.server.fixed.StaticGroups;
 import io.github.skywalker.examples.journey.server.groups.BlockedClients;
-import io.github.skywalker.examples.journey.server.groups.DiskReaders;
 import io.github.skywalker.examples.journey.server.groups.Groups;
 import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
 import io.github.skywalker.examples.journey.server.pubsub.Subscriptions;
 import io.github.skywalker.examples.journey.server.registry.ClientRegistry;
+import io.github.skywalker.examples.journey.server.routing.ManagedGroups;
 import io.github.skywalker.examples.journey.server.session.ClientCommands;
 import io.github.skywalker.examples.journey.server.session.ClientOptions;
 import io.github.skywalker.examples.journey.server.session.ClientPause;
@@ -31,7 +31,6 @@ import io.github.skywalker.examples.journey.server.statistics.SlowLog;
 import io.github.skywalker.examples.journey.server.statistics.Statistics;
 import io.github.skywalker.examples.journey.store.Database;
 import io.github.skywalker.examples.journey.store.DatabaseDirectory;
-import io.github.skywalker.examples.journey.store.Store;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.List;
 import java.util.Map;
@@ -127,16 +126,7 @@ final class Services implements KeyspaceListener, AutoCloseable {
       List<Database> databases,
       ClientOptions options,
       int port) {
-    Groups groups =
-        new Groups(
-            node,
-            List.copyOf(databases),
-            Store.start(node, files, databases),
-            new Availability(node),
-            new DiskReaders(databases),
-            options.redirect(),
-            files.wasConverted(),
-            null);
+    Groups groups = new StaticGroups(node, files, databases, options.redirect());
     Services services = new Services(groups, options, port);
     databases.forEach(database -> database.listen(services));
     return services.beginObserving();
@@ -145,19 +135,7 @@ final class Services implements KeyspaceListener, AutoCloseable {
   /** Like the other {@code start}, for a managed cluster. */
   static Services start(
       GroupDirectory cluster, DatabaseDirectory files, ClientOptions options, int port) {
-    Node node = cluster.node();
-    Store store =
-        Store.start(node, files, cluster.replicas().databases(), cluster::leads, cluster.started());
-    Groups groups =
-        new Groups(
-            node,
-            List.of(),
-            store,
-            new Availability(node),
-            new DiskReaders(List.of()),
-            options.redirect(),
-            files.wasConverted(),
-            cluster);
+    Groups groups = new ManagedGroups(cluster, files, options.redirect());
     Services services = new Services(groups, options, port);
     cluster.start(new EventClients(services));
     return services.beginObserving();
@@ -189,7 +167,7 @@ final class Services implements KeyspaceListener, AutoCloseable {
   }
 
   private void observe() {
-    if (mayMissWrites()) {
+    if (groups.mayMissWrites()) {
       clients.tracking().invalidateAll();
     }
     statistics.sample();
@@ -207,21 +185,9 @@ final class Services implements KeyspaceListener, AutoCloseable {
     wasDown = isDown;
   }
 
-  /** Whether the other servers may have executed writes without this one for some seconds. */
-  private boolean mayMissWrites() {
-    GroupDirectory managed = groups.managed();
-    if (managed != null) {
-      return managed.isBehind();
-    }
-    groups.availability().refresh();
-    return groups.all().stream().anyMatch(group -> groups.availability().refusal(group) != null);
-  }
-
   /** Called when the connection of a client is closed. */
   void remove(ClientActivity client) {
-    if (groups.managed() != null) {
-      departed.put(client.id(), client.name());
-    }
+    departed.put(client.id(), client.name());
     callers.remove(client.id());
   }
 
@@ -267,10 +233,6 @@ final class Services implements KeyspaceListener, AutoCloseable {
   public void close() {
     monitor.shutdownNow();
     registry.close();
-    groups.store().close();
-    GroupDirectory managed = groups.managed();
-    if (managed != null) {
-      managed.close();
-    }
+    groups.close();
   }
 }

@@ -5,7 +5,6 @@ import io.github.skywalker.examples.journey.legacy.Format1Commands;
 import io.github.skywalker.examples.journey.server.groups.FanOut;
 import io.github.skywalker.examples.journey.server.groups.GroupAccess;
 import io.github.skywalker.examples.journey.server.groups.Outcome;
-import io.github.skywalker.examples.journey.server.groups.SlotAccess;
 import io.github.skywalker.examples.journey.server.session.ClientCommands;
 import io.github.skywalker.examples.journey.server.session.ClientState;
 import io.github.skywalker.examples.journey.server.session.CommandTable;
@@ -199,20 +198,7 @@ final class Transaction {
           hasFailedWatch = hadFailed;
           return Reply.OK;
         };
-    SlotAccess slots = access.slots();
-    if (slots != null) {
-      return slots.watch(selected, call.from(1), onWatched);
-    }
-    return access.query(
-        groupOf(call.from(1)),
-        stored -> {
-          Proposal watches = new Proposal().in(selected);
-          for (byte[] key : call.from(1)) {
-            watches.watch(key, stored.watch(selected, key));
-          }
-          return watches;
-        },
-        onWatched);
+    return access.watch(selected, call.from(1), onWatched);
   }
 
   private void added(Request.Call call, List<byte[]> ownKeys) {

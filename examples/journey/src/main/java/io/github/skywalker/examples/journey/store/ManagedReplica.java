@@ -10,6 +10,7 @@ import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.StateDigest;
+import io.github.skywalker.examples.journey.importer.Snapshot;
 import io.github.skywalker.examples.journey.keyspace.SlotChanges;
 import io.github.skywalker.examples.journey.keyspace.SlotExport;
 import io.github.skywalker.examples.journey.keyspace.SlotState;
@@ -129,7 +130,8 @@ public final class ManagedReplica implements QueryMachine {
     return database.summary().slots();
   }
 
-  private long position() throws IOException {
+  /** The place of the present state among the {@link GroupEvents}. */
+  public long position() throws IOException {
     return database.withKeys(keys -> new SlotChanges(keys).proposals());
   }
 

@@ -32,7 +32,10 @@ public final class SlotScope {
 
   /** Returns the scope of a data command. */
   public static int of(byte[][] words) {
-    CommandSpec spec = requireNonNull(DataCommands.find(words[0]));
+    return of(requireNonNull(DataCommands.find(words[0])), words);
+  }
+
+  public static int of(CommandSpec spec, byte[][] words) {
     List<byte[]> keys = spec.keys(words);
     if (keys.isEmpty()) {
       return switch (spec.name()) {
@@ -73,7 +76,7 @@ public final class SlotScope {
     return one == other ? one : ALL;
   }
 
-  static boolean isServed(int scope, SlotState state) {
+  public static boolean isServed(int scope, SlotState state) {
     return switch (scope) {
       case NONE, EACH_READ -> true;
       // FLUSHALL must neither delete nor spare keys whose owner is undecided.

@@ -6,7 +6,7 @@ import io.github.skywalker.examples.journey.keyspace.SlotPlan;
 import io.github.skywalker.examples.journey.keyspace.Slots;
 import io.github.skywalker.examples.journey.server.groups.GroupAccess;
 import io.github.skywalker.examples.journey.server.groups.Groups;
-import io.github.skywalker.examples.journey.server.groups.SlotAccess;
+import io.github.skywalker.examples.journey.server.groups.SlotPlacement;
 import io.github.skywalker.examples.journey.server.wire.ErrorMessages;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.ReplyWriter;
@@ -102,23 +102,8 @@ public final class ClusterCommands {
     if (slot < 0 || slot >= Slots.COUNT || most < 0) {
       return error(isCount ? "ERR Invalid slot" : "ERR Invalid slot or number of keys");
     }
-    SlotAccess slots = access.slots();
-    if (slots != null) {
-      return slots.keysInSlot(
-          (int) slot, isCount ? OptionalInt.empty() : OptionalInt.of(Ints.saturatedCast(most)));
-    }
-    return access.query(
-        Slots.groupOf((int) slot, groups.count()),
-        database ->
-            isCount
-                ? Reply.number(database.countKeysInSlot((int) slot))
-                : Reply.array(
-                    database
-                        .keysInSlot((int) slot, (int) Math.min(most, Integer.MAX_VALUE))
-                        .stream()
-                        .map(Reply::bulk)
-                        .toList()),
-        reply -> reply);
+    return access.keysInSlot(
+        (int) slot, isCount ? OptionalInt.empty() : OptionalInt.of(Ints.saturatedCast(most)));
   }
 
   private String info() {

@@ -7,7 +7,7 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.examples.journey.keyspace.SlotPlan;
 import io.github.skywalker.examples.journey.server.groups.Groups;
-import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
+import io.github.skywalker.examples.journey.server.groups.SlotPlacement;
 import io.github.skywalker.examples.journey.store.Maintenance;
 import io.github.skywalker.examples.service.net.Addresses;
 import java.util.HashMap;
@@ -46,8 +46,7 @@ public final class Topology {
    */
   public Topology(Groups groups, Discovery options, int clientPort) {
     this.groups = groups;
-    GroupDirectory managed = groups.managed();
-    this.placement = managed == null ? new StaticPlacement(groups) : new ManagedPlacement(managed);
+    this.placement = groups.placement();
     this.node = groups.node();
     this.ownPort = options.port() == 0 ? clientPort : options.port();
     this.ownHost = options.host();
@@ -97,9 +96,9 @@ public final class Topology {
     return placement.offset();
   }
 
-  /** In a static cluster, a server with the default port announces nothing, as in version 0.2.0. */
   private boolean hasAnnounced(Member server) {
-    return groups.managed() == null || placement.notes(0).containsKey(PORT_NOTE + server.nodeId());
+    return placement.assumesDefaultPort()
+        || placement.notes(0).containsKey(PORT_NOTE + server.nodeId());
   }
 
   private boolean hasKnownPort(Member server) {

@@ -1,9 +1,10 @@
 package io.github.skywalker.examples.journey.server.groups;
 
-import io.github.skywalker.api.ReadConsistency;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -25,15 +26,22 @@ public final class BarrierBatcher {
     void passed(@Nullable String error);
   }
 
-  private final Groups groups;
-  private final int group;
+  /** The group whose barriers a batcher requests. */
+  public interface Group {
+    /** Returns the error for reads while the group has no majority; otherwise null. */
+    @Nullable String refusal();
+
+    /** Requests a barrier. The result has the error for its reads, if any, and never fails. */
+    CompletableFuture<Optional<String>> barrier();
+  }
+
+  private final Group group;
   private final Executor loop;
   private final BatchTrigger trigger;
   private List<Reader> waiting = new ArrayList<>();
   private boolean isRunning;
 
-  BarrierBatcher(Groups groups, int group, EventExecutor loop) {
-    this.groups = groups;
+  public BarrierBatcher(Group group, EventExecutor loop) {
     this.group = group;
     this.loop = loop;
     this.trigger = new BatchTrigger(loop, this::flush);
@@ -45,9 +53,9 @@ public final class BarrierBatcher {
   }
 
   /** Begins the next barrier if it is due, or refuses its reads if the group has no majority. */
-  void flush() {
+  public void flush() {
 
-    String refusal = groups.availability().refusal(group);
+    String refusal = group.refusal();
     if (waiting.isEmpty() || (isRunning && refusal == null)) {
       return;
     }
@@ -58,16 +66,11 @@ public final class BarrierBatcher {
       return;
     }
     isRunning = true;
-    var unused =
-        groups
-            .node()
-            .readBarrier(group, ReadConsistency.LINEARIZABLE)
-            .whenCompleteAsync((instance, failure) -> ended(readers, failure), loop);
+    var unused = group.barrier().thenAcceptAsync(error -> ended(readers, error.orElse(null)), loop);
   }
 
-  private void ended(List<Reader> readers, @Nullable Throwable failure) {
+  private void ended(List<Reader> readers, @Nullable String error) {
     isRunning = false;
-    String error = failure == null ? null : GroupErrors.ofRead(group, failure);
     readers.forEach(reader -> reader.passed(error));
     trigger.answered(readers.size());
   }

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  * adds a command. There is no timer, and the command of a single client is sent at once. Thread:
  * the event loop.
  */
-final class BatchTrigger {
+public final class BatchTrigger {
 
   private static final int MAX_PASSES = 4;
 
@@ -20,13 +20,13 @@ final class BatchTrigger {
   private boolean isBusy;
   private int passes;
 
-  BatchTrigger(EventExecutor loop, Runnable send) {
+  public BatchTrigger(EventExecutor loop, Runnable send) {
     this.loop = loop;
     this.send = send;
   }
 
   /** Called when a command has been added. */
-  void added() {
+  public void added() {
     expectsMore = isBusy;
     if (!isDue) {
       isDue = true;
@@ -35,7 +35,7 @@ final class BatchTrigger {
   }
 
   /** Called when a batch has been answered. Its clients are likely to send further commands. */
-  void answered(int commands) {
+  public void answered(int commands) {
     isBusy = commands > 1;
     added();
   }

@@ -1,11 +1,7 @@
 package io.github.skywalker.examples.journey.server.groups;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.github.skywalker.examples.journey.commands.CommandSpec;
 import io.github.skywalker.examples.journey.keyspace.DataLimits;
-import io.github.skywalker.examples.journey.keyspace.ScanCursor;
-import io.github.skywalker.examples.journey.keyspace.Slots;
 import io.github.skywalker.examples.journey.server.wire.EncodedReply;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.ReplyWriter;
@@ -19,7 +15,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
-import java.util.function.IntPredicate;
 
 /**
  * A command that is executed in several groups, and whose replies are merged. The groups execute
@@ -32,25 +27,21 @@ public final class FanOut {
   private final CommandSpec spec;
   private final Request.Call call;
   private final boolean resp3;
-  private final IntPredicate readsLocally;
+  private final boolean mayBeOld;
   private long replyBytes;
 
   /**
    * Prepares a command.
    *
-   * @param readsLocally whether a read in a group needs no barrier
+   * @param mayBeOld see {@link GroupAccess#prepare}
    */
   public FanOut(
-      GroupAccess access,
-      CommandSpec spec,
-      Request.Call call,
-      boolean resp3,
-      IntPredicate readsLocally) {
+      GroupAccess access, CommandSpec spec, Request.Call call, boolean resp3, boolean mayBeOld) {
     this.access = access;
     this.spec = spec;
     this.call = call;
     this.resp3 = resp3;
-    this.readsLocally = readsLocally;
+    this.mayBeOld = mayBeOld;
   }
 
   /** Whether a command has no keys, and concerns all groups. */
@@ -74,8 +65,7 @@ public final class FanOut {
     SortedMap<Integer, List<byte[]>> words = new TreeMap<>();
     List<Integer> order = new ArrayList<>();
     for (byte[] key : call.from(1)) {
-      // The slots of a managed group can change, so each slot gets a part of its own.
-      int group = access.slots() == null ? access.groups().store().groupOf(key) : Slots.of(key);
+      int group = access.partOf(key);
       order.add(group);
       words.computeIfAbsent(group, each -> new ArrayList<>(List.of(call.words()[0]))).add(key);
     }
@@ -85,9 +75,14 @@ public final class FanOut {
             parts.add(
                 execute(group, new Request.Call(own.toArray(byte[][]::new)).by(call.caller()))));
     List<Integer> groups = List.copyOf(words.keySet());
-    return merge(
-        parts,
-        spec.name().equals("mget") ? replies -> interleave(replies, groups, order) : FanOut::sum);
+    return GroupAccess.all(parts)
+        .thenApply(
+            replies ->
+                merge(
+                    replies,
+                    spec.name().equals("mget")
+                        ? all -> interleave(all, groups, order)
+                        : FanOut::sum));
   }
 
   /**
@@ -96,23 +91,12 @@ public final class FanOut {
    * @param listed the groups whose keys this server counts and lists, in ascending order
    */
   public CompletableFuture<Reply> broadcast(List<Integer> listed) {
-    SlotAccess slots = access.slots();
     if (spec.name().equals("scan")) {
-      return slots == null ? scan(listed) : scanSlots(slots, listed);
+      return scan(listed);
     }
-    if (slots != null) {
-      return slots
-          .broadcast(spec, call, resp3, access.groups().wantsRedirect() ? listed : null)
-          .thenCompose(
-              replies ->
-                  merge(
-                      replies.stream()
-                          .map(this::limit)
-                          .map(CompletableFuture::completedFuture)
-                          .toList(),
-                      this::combine));
-    }
-    return merge(executeIn(spec.isReadOnly() ? listed : access.groups().all()), this::combine);
+    return access
+        .broadcast(spec, call, resp3, mayBeOld, listed, this::limit)
+        .thenApply(replies -> merge(replies, this::combine));
   }
 
   private Reply combine(List<EncodedReply> replies) {
@@ -125,23 +109,10 @@ public final class FanOut {
     };
   }
 
-  private CompletableFuture<Reply> scanSlots(SlotAccess slots, List<Integer> listed) {
-    Request.Call own = access.groups().wantsRedirect() ? slots.skipOtherGroups(call, listed) : call;
-    return own == null ? scan(List.of()) : execute(0, own).thenApply(reply -> reply);
-  }
-
-  /**
-   * Executes SCAN in one group. The cursor names the group, and after the last key of a group it
-   * points to the next group.
-   */
   private CompletableFuture<Reply> scan(List<Integer> listed) {
-    int reached = ScanCursor.groupOf(call.words()[1], access.groups().count());
-    for (int group : listed) {
-      if (group >= reached) {
-        byte[] start = Long.toString(ScanCursor.startOf(group)).getBytes(UTF_8);
-        return execute(group, group == reached ? call : call.with(1, start))
-            .thenApply(reply -> reply);
-      }
+    GroupAccess.Part next = access.nextScan(call, listed);
+    if (next != null) {
+      return execute(next.group(), next.call()).thenApply(reply -> reply);
     }
     return CompletableFuture.completedFuture(
         to -> {
@@ -151,14 +122,8 @@ public final class FanOut {
         });
   }
 
-  private List<CompletableFuture<EncodedReply>> executeIn(List<Integer> groups) {
-    return groups.stream().map(group -> execute(group, call)).toList();
-  }
-
   private CompletableFuture<EncodedReply> execute(int group, Request.Call part) {
-    return access
-        .execute(group, spec, part, resp3, readsLocally.test(group))
-        .thenApply(this::limit);
+    return access.execute(group, spec, part, resp3, mayBeOld).thenApply(this::limit);
   }
 
   private EncodedReply limit(EncodedReply part) {
@@ -172,15 +137,9 @@ public final class FanOut {
                     + " bytes; ask for fewer keys"));
   }
 
-  private CompletableFuture<Reply> merge(
-      List<CompletableFuture<EncodedReply>> parts, Function<List<EncodedReply>, Reply> merger) {
-    return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            all -> {
-              List<EncodedReply> replies = parts.stream().map(CompletableFuture::join).toList();
-              List<EncodedReply> errors = replies.stream().filter(EncodedReply::isError).toList();
-              return errors.isEmpty() ? merger.apply(replies) : failure(errors, replies.size());
-            });
+  private Reply merge(List<EncodedReply> replies, Function<List<EncodedReply>, Reply> merger) {
+    List<EncodedReply> errors = replies.stream().filter(EncodedReply::isError).toList();
+    return errors.isEmpty() ? merger.apply(replies) : failure(errors, replies.size());
   }
 
   /**

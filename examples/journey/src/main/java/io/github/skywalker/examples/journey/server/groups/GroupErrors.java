@@ -10,19 +10,19 @@ import java.util.concurrent.CompletionException;
  * may do next. {@code ERR}: the command is wrong. {@code TRYAGAIN}: the command had no effect, and
  * may be repeated. {@code UNKNOWN}: the command may have taken effect, or may still take effect.
  */
-final class GroupErrors {
+public final class GroupErrors {
 
   private GroupErrors() {}
 
   /** Returns the cause of a {@link CompletionException}, and any other exception unchanged. */
-  static Throwable cause(Throwable thrown) {
+  public static Throwable cause(Throwable thrown) {
     return thrown instanceof CompletionException && thrown.getCause() != null
         ? thrown.getCause()
         : thrown;
   }
 
   /** Describes a proposal whose status is not {@link Status#OK}. */
-  static String ofProposal(int group, ProposeResult result) {
+  public static String ofProposal(int group, ProposeResult result) {
     String what = describe(group, result.status(), result.detail());
     return switch (result.status()) {
       case TOO_LARGE -> "ERR " + what;
@@ -34,7 +34,7 @@ final class GroupErrors {
   }
 
   /** Describes a read that has failed. A read never has an effect. */
-  static String ofRead(int group, Throwable thrown) {
+  public static String ofRead(int group, Throwable thrown) {
     Throwable cause = cause(thrown);
     if (cause instanceof NodeException known) {
       return "TRYAGAIN " + describe(group, known.status(), String.valueOf(known.getMessage()));

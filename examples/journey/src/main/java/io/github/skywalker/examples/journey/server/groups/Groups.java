@@ -6,58 +6,111 @@ import io.github.skywalker.examples.journey.commands.CommandSpec;
 import io.github.skywalker.examples.journey.keyspace.Distribution;
 import io.github.skywalker.examples.journey.keyspace.Settings;
 import io.github.skywalker.examples.journey.keyspace.Usage;
-import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
-import io.github.skywalker.examples.journey.store.Database;
 import io.github.skywalker.examples.journey.store.Store;
+import io.github.skywalker.paxos.operations.Operation;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.BitSet;
+import java.util.Collection;
 import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The groups of this server. Thread: any.
+ * The groups of a cluster, as the connections of one server use them. The server chooses the
+ * implementation at its start.
  *
- * @param node hosts the groups 0, 1, 2, …
- * @param databases the state machines of these groups, in the same order
- * @param store assigns keys to the groups
- * @param availability tracks which nodes answer and which groups have a majority
- * @param readers run the reads that have to wait
- * @param wantsRedirect whether the server was started with {@code --redirect}
- * @param wasConverted whether the data directory is from a version that always reported cluster
- *     mode
- * @param managed null in a static cluster. A managed one counts as one group without a database;
- *     see {@link SlotAccess}.
+ * <p>A connection keeps its commands for one group in order, and numbers the groups from 0. A
+ * managed cluster counts as one such group, because the real group of a key can change while a
+ * connection has commands in progress. Thread: any.
  */
-public record Groups(
-    Node node,
-    List<Database> databases,
-    Store store,
-    Availability availability,
-    DiskReaders readers,
-    boolean wantsRedirect,
-    boolean wasConverted,
-    @Nullable GroupDirectory managed) {
+public abstract class Groups implements AutoCloseable {
+  private final Node node;
+  private final Store store;
+  private final boolean wantsRedirect;
+  private final boolean wasConverted;
 
-  public int count() {
-    return managed == null ? databases.size() : 1;
+  /**
+   * Sets the parts that all kinds have.
+   *
+   * @param wasConverted whether the data directory is from a version that always reported cluster
+   *     mode
+   */
+  protected Groups(Node node, Store store, boolean wantsRedirect, boolean wasConverted) {
+    this.node = node;
+    this.store = store;
+    this.wantsRedirect = wantsRedirect;
+    this.wasConverted = wasConverted;
   }
+
+  /** The number of groups that a connection distinguishes. */
+  public abstract int count();
 
   /** Whether several groups share the keys. */
-  public boolean isDivided() {
-    return managed == null ? count() > 1 : managed.map().isSharded();
-  }
+  public abstract boolean isDivided();
 
   /** Returns the replicated settings. */
-  public Settings settings() {
-    return managed == null ? database(0).settings() : managed.facts(0).settings();
-  }
+  public abstract Settings settings();
 
   /** Returns the amount of data in each group. */
-  public List<Usage> usages() {
-    return managed == null ? databases.stream().map(Database::usage).toList() : managed.usages();
+  public abstract List<Usage> usages();
+
+  public abstract SlotPlacement placement();
+
+  /** Creates the access for the connections of an event loop. */
+  public abstract GroupAccess access(EventExecutor loop);
+
+  /**
+   * Whether the other servers may have executed writes without this one for some seconds. Call it
+   * periodically, from one thread.
+   */
+  public abstract boolean mayMissWrites();
+
+  /** Creates the state for the backups of one connection. */
+  public abstract BackupSource backups();
+
+  /**
+   * Begins a move of keys if it is necessary, and returns a sentence on its progress.
+   *
+   * @param groups the wanted number of groups; empty for the move to hash slots
+   * @throws IllegalArgumentException if this kind of cluster has no such move
+   */
+  public abstract CompletableFuture<String> reshard(OptionalInt groups);
+
+  /** Returns the error for an operation of the library that does not suit the cluster, or null. */
+  public abstract @Nullable String refusal(Operation operation);
+
+  /** Returns the ids in the library of the groups that a connection distinguishes as these. */
+  public abstract Collection<Integer> idsOf(BitSet groups);
+
+  /** Returns the number of members of a group, by its id in the library. */
+  public abstract int memberCount(int id);
+
+  /** Returns the nodes that keep the log of a group, by their ids. */
+  public abstract Collection<Integer> holders(int id);
+
+  /** Returns an instance of a group at or after each write that this server has acknowledged. */
+  public abstract CompletableFuture<Long> acknowledgedUpTo(int id);
+
+  /** Ends the background work. Call it before the node is closed. */
+  @Override
+  public void close() {
+    store.close();
   }
 
-  public Database database(int group) {
-    return databases.get(group);
+  public Node node() {
+    return node;
+  }
+
+  /** Assigns keys to the groups, and knows the formats. */
+  public Store store() {
+    return store;
+  }
+
+  /** Whether the server was started with {@code --redirect}. */
+  public boolean wantsRedirect() {
+    return wantsRedirect;
   }
 
   /** Returns the ids of all groups. */

@@ -1,10 +1,8 @@
 package io.github.skywalker.examples.journey.server.groups;
 
+import static java.util.Objects.requireNonNull;
+
 import io.github.skywalker.api.ClusterControl;
-import io.github.skywalker.api.Member;
-import io.github.skywalker.api.Node;
-import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
-import io.github.skywalker.examples.journey.server.managed.ReplicaCount;
 import io.github.skywalker.examples.journey.server.wire.ErrorMessages;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.Request;
@@ -16,28 +14,24 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.function.LongConsumer;
 
 /**
  * The command WAIT. A majority has each acknowledged write on disk, so a number of replicas up to
- * the majority is confirmed at once. For a higher number, the other nodes are asked how far their
- * logs reach. Thread: the event loop of the connection.
+ * the majority is confirmed at once. For a higher number, the nodes are asked how far their logs
+ * reach. Thread: the event loop of the connection.
  */
 public final class ReplicaWait {
-
   private static final long MAX_PAUSE_MILLIS = 500;
-  private static final long HEARTBEAT_CHECK_MILLIS = 50;
 
   private final GroupAccess access;
-  private final Node node;
-  private final @Nullable ReplicaCount managed;
+  private final Groups groups;
 
-  /** An instance for each group, at or after the last write of the client. */
-  private final Map<Integer, Long> instances = new HashMap<>();
+  /** For the id of each group, the nodes that are known to have the writes. */
+  private final Map<Integer, Set<Integer>> confirmed = new HashMap<>();
 
-  private final Set<Integer> confirmed = new HashSet<>();
   private final CompletableFuture<Reply> reply = new CompletableFuture<>();
-  private int guaranteed = Integer.MAX_VALUE;
+  private final int guaranteed;
   private long wanted;
 
   /**
@@ -47,17 +41,10 @@ public final class ReplicaWait {
    */
   public ReplicaWait(GroupAccess access, BitSet written) {
     this.access = access;
-    this.node = access.groups().node();
-    GroupDirectory cluster = access.groups().managed();
-    this.managed = cluster == null ? null : new ReplicaCount(cluster);
-    if (managed != null) {
-      guaranteed = managed.guaranteed();
-      return;
-    }
-    for (int group : written.isEmpty() ? new int[] {0} : written.stream().toArray()) {
-      instances.put(group, access.groups().database(group).executedUpTo());
-      guaranteed = Math.min(guaranteed, node.membership(group).majority() - 1);
-    }
+    this.groups = access.groups();
+    groups.idsOf(written).forEach(id -> confirmed.put(id, new HashSet<>()));
+    this.guaranteed =
+        confirmed.keySet().stream().mapToInt(id -> groups.memberCount(id) / 2).min().orElse(0);
   }
 
   /** Starts to wait. The reply is the number of nodes that have the writes, minus one. */
@@ -74,7 +61,7 @@ public final class ReplicaWait {
       expire();
     } else {
       wanted = replicas.getAsLong();
-      askAll();
+      confirmed.keySet().forEach(id -> askGroup(id, 1));
       if (millis.getAsLong() > 0) {
         var timer = access.loop().schedule(this::expire, millis.getAsLong(), TimeUnit.MILLISECONDS);
         return reply.whenComplete((sent, failure) -> timer.cancel(false));
@@ -85,72 +72,63 @@ public final class ReplicaWait {
 
   /** Ends the wait, and replies with the number of replicas that are confirmed so far. */
   public void expire() {
-    reply.complete(
-        Reply.number(
-            Math.max(guaranteed, managed == null ? confirmed.size() : managed.confirmed())));
+    reply.complete(Reply.number(Math.max(guaranteed, confirmedReplicas())));
   }
 
-  private void askAll() {
-    if (managed == null) {
-      node.control().nodes().stream()
-          .map(Member::nodeId)
-          .filter(id -> id != node.self().nodeId())
-          .forEach(id -> ask(id, 1));
-      return;
-    }
-    managed.begin();
-    var check =
-        access
-            .loop()
-            .scheduleWithFixedDelay(
-                () -> {
-                  if (managed.confirmed() >= wanted) {
+  private int confirmedReplicas() {
+    return confirmed.values().stream().mapToInt(nodes -> nodes.size() - 1).min().orElse(0);
+  }
+
+  private void askGroup(int id, long pauseMillis) {
+    var unused =
+        groups
+            .acknowledgedUpTo(id)
+            .whenCompleteAsync(
+                (instance, failure) -> {
+                  if (failure == null) {
+                    groups.holders(id).forEach(node -> askNode(id, instance, node, 1));
+                  } else {
+                    repeat(pauseMillis, next -> askGroup(id, next));
+                  }
+                },
+                access.loop());
+  }
+
+  private void askNode(int id, long instance, int node, long pauseMillis) {
+    var unused =
+        has(node, id, instance)
+            .thenAcceptAsync(
+                isCaughtUp -> {
+                  if (!isCaughtUp) {
+                    repeat(pauseMillis, next -> askNode(id, instance, node, next));
+                  } else if (requireNonNull(confirmed.get(id)).add(node)
+                      && confirmedReplicas() >= wanted) {
                     expire();
                   }
                 },
-                0,
-                HEARTBEAT_CHECK_MILLIS,
-                TimeUnit.MILLISECONDS);
-    var unused = reply.whenComplete((sent, failure) -> check.cancel(false));
+                access.loop());
   }
 
-  private void ask(int id, long pauseMillis) {
-    if (reply.isDone()) {
-      return;
-    }
-    CompletableFuture<Boolean> hasAll = CompletableFuture.completedFuture(true);
-    for (var entry : instances.entrySet()) {
-      hasAll = hasAll.thenCombine(has(id, entry.getKey(), entry.getValue()), Boolean::logicalAnd);
-    }
-    var unused =
-        hasAll.thenAcceptAsync(isCaughtUp -> answered(id, isCaughtUp, pauseMillis), access.loop());
-  }
-
-  private void answered(int id, boolean isCaughtUp, long pauseMillis) {
-    if (!isCaughtUp) {
+  /** Asks again after a pause, and passes the next pause. */
+  private void repeat(long pauseMillis, LongConsumer question) {
+    if (!reply.isDone()) {
+      long next = Math.min(2 * pauseMillis, MAX_PAUSE_MILLIS);
       var unused =
-          access
-              .loop()
-              .schedule(
-                  () -> ask(id, Math.min(2 * pauseMillis, MAX_PAUSE_MILLIS)),
-                  pauseMillis,
-                  TimeUnit.MILLISECONDS);
-    } else if (confirmed.add(id) && confirmed.size() >= wanted) {
-      expire();
+          access.loop().schedule(() -> question.accept(next), pauseMillis, TimeUnit.MILLISECONDS);
     }
   }
 
-  private CompletableFuture<Boolean> has(int id, int group, long instance) {
+  private CompletableFuture<Boolean> has(int node, int id, long instance) {
     var selection =
-        new ClusterControl.GroupSelection(
-            Integer.toString(group), 0, ClusterControl.MAX_SHOWN_GROUPS);
-    return node.control()
-        .report(id, selection)
+        new ClusterControl.GroupSelection(Integer.toString(id), 0, ClusterControl.MAX_SHOWN_GROUPS);
+    return groups
+        .node()
+        .control()
+        .report(node, selection)
         .handle(
             (report, unreachable) ->
                 unreachable == null
                     && report.shownGroups().stream()
-                        .anyMatch(
-                            state -> state.group() == group && state.chosenUpTo() >= instance));
+                        .anyMatch(state -> state.group() == id && state.chosenUpTo() >= instance));
   }
 }

@@ -12,6 +12,8 @@ import io.github.skywalker.examples.journey.keyspace.SlotPlan;
 import io.github.skywalker.examples.journey.keyspace.SlotState;
 import io.github.skywalker.examples.journey.keyspace.Usage;
 import io.github.skywalker.examples.journey.store.EventTopic;
+import io.github.skywalker.examples.journey.store.ManagedReplica;
+import io.github.skywalker.examples.journey.store.ReplicaStatus;
 import io.github.skywalker.examples.journey.store.Store;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.ArrayList;
@@ -290,19 +292,37 @@ public final class GroupDirectory implements AutoCloseable {
   /**
    * Asks each group that has a majority for its present status, and delivers its events up to it.
    *
-   * @return the last instance of each group that has answered, by its id; never fails
+   * @return whether all of them have answered; never fails
    */
-  public CompletableFuture<Map<Integer, Long>> catchUp() {
-    Map<Integer, Long> instances = new ConcurrentHashMap<>();
+  public CompletableFuture<Boolean> catchUp() {
     List<CompletableFuture<?>> answers = new ArrayList<>();
     watches.forEach(
         (id, watch) -> {
           if (refusal(id) == null) {
-            answers.add(watch.catchUp().thenAccept(status -> instances.put(id, status.instance())));
+            answers.add(watch.catchUp());
           }
         });
     return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-        .handle((all, failure) -> instances);
+        .handle((all, failure) -> failure == null);
+  }
+
+  /** Asks a majority of a group for an instance at or after each acknowledged command. */
+  public CompletableFuture<Long> lastInstance(int id) {
+    GroupWatch watch = watches.get(id);
+    return watch == null
+        ? CompletableFuture.failedFuture(new IllegalStateException("group " + id + " has ended"))
+        : watch.ask(ReadConsistency.LINEARIZABLE).thenApply(ReplicaStatus::instance);
+  }
+
+  /** Returns the replica of a group if this server is a member that stays; otherwise null. */
+  public @Nullable ManagedReplica memberReplica(int id) {
+    Layout.Group group = placed.get(id);
+    int self = node.self().nodeId();
+    boolean stays =
+        group != null
+            && group.replicas().stream().anyMatch(replica -> replica.nodeId() == self)
+            && group.move().filter(move -> move.from() == self).isEmpty();
+    return stays ? replicas.get(id) : null;
   }
 
   /** Asks a majority of group 0 for the plan. */

@@ -77,6 +77,11 @@ public final class SlotMap {
     return isSharded;
   }
 
+  /** Whether one group serves all slots, and no plan changes that. */
+  public boolean isUndivided() {
+    return !isSharded && serverOfAll != NO_GROUP;
+  }
+
   /** The number of groups, including those that the plan creates or ends. */
   public int groups() {
     return ids.size();

@@ -4,7 +4,7 @@ import com.google.common.base.Suppliers;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.examples.journey.keyspace.ServerSession;
-import io.github.skywalker.examples.journey.server.cluster.SlotPlacement;
+import io.github.skywalker.examples.journey.server.groups.SlotPlacement;
 import io.github.skywalker.examples.journey.store.SessionUpdate;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package io.github.skywalker.examples.journey.server.groups;
+package io.github.skywalker.examples.journey.server.routing;
 
 import static java.util.Objects.requireNonNull;
 
@@ -12,6 +12,11 @@ import io.github.skywalker.examples.journey.commands.DataCommands;
 import io.github.skywalker.examples.journey.commands.Replies;
 import io.github.skywalker.examples.journey.keyspace.CommandClient;
 import io.github.skywalker.examples.journey.keyspace.Views;
+import io.github.skywalker.examples.journey.server.groups.BarrierBatcher;
+import io.github.skywalker.examples.journey.server.groups.BatchTrigger;
+import io.github.skywalker.examples.journey.server.groups.GroupErrors;
+import io.github.skywalker.examples.journey.server.groups.LocalRead;
+import io.github.skywalker.examples.journey.server.groups.ReadSource;
 import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
 import io.github.skywalker.examples.journey.server.managed.SlotMap;
 import io.github.skywalker.examples.journey.server.wire.EncodedReply;
@@ -37,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * connections share one linearizable question. Thread: the event loop, which also completes the
  * futures.
  */
-final class SlotReader {
+final class SlotReader implements ReadSource {
 
   private static final int QUESTION_BYTES = 128 << 10;
 
@@ -146,16 +151,25 @@ final class SlotReader {
         call.words());
   }
 
-  /**
-   * Implements {@link GroupAccess#readLater}. A read of a moving slot gets no reply, so it is
-   * proposed, and waits in the {@link SlotRouter}.
-   */
-  CompletableFuture<List<EncodedReply>> read(List<LocalRead> reads) {
+  /** Each question has its own barrier. */
+  @Override
+  public void awaitBarrier(BarrierBatcher.Reader reader) {
+    loop.execute(() -> reader.passed(null));
+  }
+
+  @Override
+  public @Nullable EncodedReply readNow(LocalRead read) {
+    return null;
+  }
+
+  /** A read of a moving slot gets no reply, so it is proposed, and waits in the router. */
+  @Override
+  public CompletableFuture<List<EncodedReply>> readLater(List<LocalRead> reads) {
     SlotMap map = cluster.map();
     List<Integer> order = new ArrayList<>();
     Map<Integer, List<RoutedReads.Read>> byGroup = new HashMap<>();
     for (LocalRead read : reads) {
-      int scope = SlotScope.of(read.call().words());
+      int scope = SlotScope.of(read.spec(), read.call().words());
       int group = map.serverOf(scope);
       if (group == SlotMap.NO_GROUP) {
         break;

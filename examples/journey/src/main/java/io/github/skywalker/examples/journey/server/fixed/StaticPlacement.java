@@ -1,11 +1,11 @@
-package io.github.skywalker.examples.journey.server.cluster;
+package io.github.skywalker.examples.journey.server.fixed;
 
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.Master;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.examples.journey.keyspace.SlotPlan;
 import io.github.skywalker.examples.journey.keyspace.Slots;
-import io.github.skywalker.examples.journey.server.groups.Groups;
+import io.github.skywalker.examples.journey.server.groups.SlotPlacement;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /** A cluster in which every server holds all groups, and each group has one range of slots. */
-record StaticPlacement(Groups groups) implements SlotPlacement {
+record StaticPlacement(StaticGroups groups) implements SlotPlacement {
 
   @Override
   public List<SlotPlan.Range> ranges() {
@@ -101,5 +101,10 @@ record StaticPlacement(Groups groups) implements SlotPlacement {
   @Override
   public int groupCount() {
     return groups.count();
+  }
+
+  @Override
+  public boolean assumesDefaultPort() {
+    return true;
   }
 }

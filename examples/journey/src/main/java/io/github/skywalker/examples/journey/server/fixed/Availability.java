@@ -1,4 +1,4 @@
-package io.github.skywalker.examples.journey.server.groups;
+package io.github.skywalker.examples.journey.server.fixed;
 
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.Health;
@@ -7,6 +7,7 @@ import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.examples.journey.server.groups.GroupErrors;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -16,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks which nodes answer, and which groups this server cannot serve. Thread: any. */
-public final class Availability {
+final class Availability {
 
   /** How long a group can be without a majority before its commands are refused. */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -28,12 +29,12 @@ public final class Availability {
   private volatile Set<Integer> troubled = Set.of();
   private volatile Map<Integer, Outage> outages = Map.of();
 
-  public Availability(Node node) {
+  Availability(Node node) {
     this.node = node;
   }
 
   /** Updates the state. Call it periodically, from one thread. */
-  public void refresh() {
+  void refresh() {
     for (Member other : node.control().nodes()) {
       if (other.nodeId() != node.self().nodeId()) {
         probe(other.nodeId());
@@ -83,17 +84,17 @@ public final class Availability {
         && membership.members().stream().filter(this::answers).count() < membership.majority();
   }
 
-  public boolean answers(Member member) {
+  boolean answers(Member member) {
     return !unreachable.contains(member.nodeId());
   }
 
   /** Whether a group has a master, and this node is connected to it and up to date. */
-  public boolean isHealthy(int group) {
+  boolean isHealthy(int group) {
     return !troubled.contains(group);
   }
 
   /** Returns the error for commands of a group that has lost its majority; otherwise null. */
-  public @Nullable String refusal(int group) {
+  @Nullable String refusal(int group) {
     Outage outage = outages.get(group);
     return outage == null || System.nanoTime() - outage.sinceNanos() < PATIENCE_NANOS
         ? null

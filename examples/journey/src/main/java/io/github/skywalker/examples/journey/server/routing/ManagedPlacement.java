@@ -1,8 +1,9 @@
-package io.github.skywalker.examples.journey.server.cluster;
+package io.github.skywalker.examples.journey.server.routing;
 
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.examples.journey.keyspace.SlotPlan;
+import io.github.skywalker.examples.journey.server.groups.SlotPlacement;
 import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
 import io.github.skywalker.examples.journey.server.managed.SlotMap;
 import java.util.Collection;
@@ -120,5 +121,10 @@ record ManagedPlacement(GroupDirectory cluster) implements SlotPlacement {
   @Override
   public int groupCount() {
     return cluster.map().groups();
+  }
+
+  @Override
+  public boolean assumesDefaultPort() {
+    return false;
   }
 }

@@ -1,4 +1,4 @@
-package io.github.skywalker.examples.journey.server.groups;
+package io.github.skywalker.examples.journey.server.routing;
 
 import static java.util.Objects.requireNonNullElseGet;
 

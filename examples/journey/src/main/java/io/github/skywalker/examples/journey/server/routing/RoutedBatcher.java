@@ -1,9 +1,11 @@
-package io.github.skywalker.examples.journey.server.groups;
+package io.github.skywalker.examples.journey.server.routing;
 
 import com.google.common.collect.Lists;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.examples.journey.commands.Replies;
+import io.github.skywalker.examples.journey.server.groups.BatchTrigger;
+import io.github.skywalker.examples.journey.server.groups.Outcome;
 import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
 import io.github.skywalker.examples.journey.store.RoutedProposal;
 import io.netty.util.concurrent.EventExecutor;
@@ -15,8 +17,8 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Combines the commands of an event loop into few proposals for one managed group, as {@link
- * ProposalBatcher} does for a static one. Thread: the event loop.
+ * Combines the commands of an event loop into few proposals for one managed group. Thread: the
+ * event loop.
  */
 final class RoutedBatcher {
 

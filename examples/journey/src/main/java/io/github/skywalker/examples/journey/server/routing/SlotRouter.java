@@ -1,5 +1,7 @@
-package io.github.skywalker.examples.journey.server.groups;
+package io.github.skywalker.examples.journey.server.routing;
 
+import io.github.skywalker.examples.journey.server.groups.CommandSink;
+import io.github.skywalker.examples.journey.server.groups.Outcome;
 import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
 import io.github.skywalker.examples.journey.server.managed.SlotMap;
 import io.github.skywalker.examples.journey.server.wire.EncodedReply;
@@ -146,6 +148,11 @@ final class SlotRouter implements CommandSink {
         publishes
             ? outcome -> receiver.accept(counted(call, name.equals("spublish"), outcome))
             : receiver);
+  }
+
+  /** Whether a command was refused because it needs all slots in one group. */
+  static boolean isJustSharded(EncodedReply reply) {
+    return reply.isError() && reply.header().equals(JUST_SHARDED);
   }
 
   /** Returns the id of a connection for a proposal. */

@@ -1,4 +1,4 @@
-package io.github.skywalker.examples.journey.server.cluster;
+package io.github.skywalker.examples.journey.server.groups;
 
 import io.github.skywalker.api.Member;
 import io.github.skywalker.examples.journey.keyspace.SlotPlan;
@@ -50,4 +50,9 @@ public interface SlotPlacement {
 
   /** Whether a group with an id exists. A resharding deletes it some time after it has ended. */
   boolean exists(int id);
+
+  /**
+   * Whether a server that has announced no client port uses the default one, as in version 0.2.0.
+   */
+  boolean assumesDefaultPort();
 }

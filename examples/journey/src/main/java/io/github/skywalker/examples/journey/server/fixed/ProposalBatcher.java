@@ -1,8 +1,12 @@
-package io.github.skywalker.examples.journey.server.groups;
+package io.github.skywalker.examples.journey.server.fixed;
 
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.examples.journey.legacy.Format1Commands;
+import io.github.skywalker.examples.journey.server.groups.BatchTrigger;
+import io.github.skywalker.examples.journey.server.groups.CommandSink;
+import io.github.skywalker.examples.journey.server.groups.GroupErrors;
+import io.github.skywalker.examples.journey.server.groups.Outcome;
 import io.github.skywalker.examples.journey.server.wire.Request;
 import io.github.skywalker.examples.journey.store.Proposal;
 import io.netty.util.concurrent.EventExecutor;
@@ -19,7 +23,7 @@ import java.util.function.Consumer;
  * the next one collects commands, so batches grow with the load, and a single client never waits
  * for a timer. Receivers are always called in a later task. Thread: the event loop.
  */
-public final class ProposalBatcher implements CommandSink {
+final class ProposalBatcher implements CommandSink {
 
   /** A batch of this size is proposed without waiting for earlier ones. */
   private static final int BATCH_BYTES = 128 << 10;
@@ -33,7 +37,7 @@ public final class ProposalBatcher implements CommandSink {
 
   private record Batch(byte[] value, List<Receiver> receivers) {}
 
-  private final Groups groups;
+  private final StaticGroups groups;
   private final int group;
   private final Executor loop;
   private final BatchTrigger trigger;
@@ -43,7 +47,7 @@ public final class ProposalBatcher implements CommandSink {
   private int undecided;
   private int undecidedBytes;
 
-  ProposalBatcher(Groups groups, int group, EventExecutor loop) {
+  ProposalBatcher(StaticGroups groups, int group, EventExecutor loop) {
     this.groups = groups;
     this.group = group;
     this.loop = loop;

@@ -1,0 +1,135 @@
+package io.github.skywalker.examples.journey.server.routing;
+
+import io.github.skywalker.api.Layout;
+import io.github.skywalker.examples.journey.keyspace.Settings;
+import io.github.skywalker.examples.journey.keyspace.Usage;
+import io.github.skywalker.examples.journey.protocol.OperationWords;
+import io.github.skywalker.examples.journey.server.groups.BackupSource;
+import io.github.skywalker.examples.journey.server.groups.DiskReaders;
+import io.github.skywalker.examples.journey.server.groups.GroupAccess;
+import io.github.skywalker.examples.journey.server.groups.Groups;
+import io.github.skywalker.examples.journey.server.groups.SlotPlacement;
+import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
+import io.github.skywalker.examples.journey.server.managed.SlotMap;
+import io.github.skywalker.examples.journey.store.DatabaseDirectory;
+import io.github.skywalker.examples.journey.store.Store;
+import io.github.skywalker.paxos.operations.Operation;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** The groups of a managed cluster, of which this server may hold any. Thread: any. */
+public final class ManagedGroups extends Groups {
+  private final GroupDirectory cluster;
+  private final DiskReaders readers = new DiskReaders();
+
+  /** Starts the background work for the replicas on this server. */
+  public ManagedGroups(GroupDirectory cluster, DatabaseDirectory files, boolean wantsRedirect) {
+    super(
+        cluster.node(),
+        Store.start(
+            cluster.node(),
+            files,
+            cluster.replicas().databases(),
+            cluster::leads,
+            cluster.started()),
+        wantsRedirect,
+        files.wasConverted());
+    this.cluster = cluster;
+  }
+
+  @Override
+  public int count() {
+    return 1;
+  }
+
+  @Override
+  public boolean isDivided() {
+    return cluster.map().isSharded();
+  }
+
+  @Override
+  public Settings settings() {
+    return cluster.facts(0).settings();
+  }
+
+  @Override
+  public List<Usage> usages() {
+    return cluster.usages();
+  }
+
+  @Override
+  public SlotPlacement placement() {
+    return new ManagedPlacement(cluster);
+  }
+
+  @Override
+  public GroupAccess access(EventExecutor loop) {
+    return new SlotAccess(this, cluster, readers, loop);
+  }
+
+  @Override
+  public boolean mayMissWrites() {
+    return cluster.isBehind();
+  }
+
+  @Override
+  public BackupSource backups() {
+    return new ManagedBackups(cluster);
+  }
+
+  @Override
+  public CompletableFuture<String> reshard(OptionalInt groups) {
+    if (groups.isEmpty()) {
+      throw new IllegalArgumentException(
+          "the cluster uses hash slots already; give a number of groups with --groups");
+    }
+    return cluster.resharder().reshard(groups.getAsInt());
+  }
+
+  @Override
+  public @Nullable String refusal(Operation operation) {
+    return OperationWords.of(operation).equals("DELETE-GROUP")
+        ? "ERR that would delete keys; use \"journey reshard --groups\""
+        : null;
+  }
+
+  @Override
+  public Collection<Integer> idsOf(BitSet groups) {
+    SlotMap map = cluster.map();
+    return IntStream.range(0, map.groups())
+        .map(map::id)
+        .filter(id -> id != SlotMap.NO_GROUP)
+        .boxed()
+        .toList();
+  }
+
+  @Override
+  public int memberCount(int id) {
+    return holders(id).size();
+  }
+
+  @Override
+  public Collection<Integer> holders(int id) {
+    Layout.Group group = cluster.placement(id);
+    return group == null
+        ? List.of()
+        : group.replicas().stream().map(Layout.Replica::nodeId).toList();
+  }
+
+  @Override
+  public CompletableFuture<Long> acknowledgedUpTo(int id) {
+    return cluster.lastInstance(id);
+  }
+
+  @Override
+  public void close() {
+    super.close();
+    cluster.close();
+  }
+}
