@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param sequence the sequence number. The entries of one origin and boot count have the numbers 1,
  *     2, 3, … without a gap.
  * @param machine the id of the state machine, {@link #TOMBSTONE}, {@link #TIME_RESET}, {@link
- *     #SESSION}, {@link #RAISE_VERSIONS}, {@link #FEED} or {@link #SKIP}
+ *     #SESSION}, {@link #RUN}, {@link #RAISE_VERSIONS}, {@link #FEED} or {@link #SKIP}
  * @param fence the version of the mastership that must still hold when the entry is executed; 0 for
  *     none
  * @param bytes the array with the payload; may be shared, and is never changed
@@ -66,6 +66,9 @@ public record Entry(
   /** The id of an entry that concerns messages or consumers: {@link FeedEntries}. Format 4. */
   public static final int FEED = 4;
 
+  /** The id of an entry with consecutive proposals of a session: {@link RunEntry}. Format 4. */
+  public static final int RUN = 5;
+
   /** The id of an entry whose payload is a {@link Skip}. Rule K3. */
   public static final int SKIP = 8;
 
@@ -81,7 +84,12 @@ public record Entry(
     if (machine == FEED) {
       return length < Integer.BYTES ? TOMBSTONE : payload().getInt();
     }
-    return machine == SESSION ? SessionStep.machineOf(this) : machine;
+    return isOfSession() ? SessionStep.machineOf(this) : machine;
+  }
+
+  /** Returns whether the payload begins with a {@link SessionStep}. */
+  boolean isOfSession() {
+    return machine == SESSION || machine == RUN;
   }
 
   /** Returns whether this entry is a tombstone. */

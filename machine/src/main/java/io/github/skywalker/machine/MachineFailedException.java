@@ -21,7 +21,7 @@ final class MachineFailedException extends StateMachines.ExecutionFailedExceptio
     this.suspects = IntStream.range(from, to).boxed().toList();
   }
 
-  /** Converts the positions in a call to the indexes of the entries in the value. */
+  /** Converts the positions in a call to the indexes of the {@link Commands} of the value. */
   MachineFailedException inValue(IntUnaryOperator indexOf) {
     suspects = suspects.stream().map(indexOf::applyAsInt).toList();
     return this;
@@ -29,6 +29,6 @@ final class MachineFailedException extends StateMachines.ExecutionFailedExceptio
 
   /** Returns the failure, with its commands from the value. */
   MachineFailure failure(List<Entry> entries, List<Verdict> verdicts) {
-    return failure.at(suspects, entries, verdicts);
+    return failure.at(suspects, Commands.of(entries, verdicts));
   }
 }

@@ -67,19 +67,16 @@ public record MachineFailure(
     return escaped.toString();
   }
 
-  /** Returns this failure with the commands at some indexes of a value, in ascending order. */
-  MachineFailure at(List<Integer> indexes, List<Entry> entries, List<Verdict> verdicts) {
+  /** Returns this failure with the commands at some indexes, in ascending order. */
+  MachineFailure at(List<Integer> indexes, Commands all) {
     List<Command> found = new ArrayList<>();
     int number = 0;
     int counted = 0;
     for (int index : indexes) {
-      number += Collections.frequency(verdicts.subList(counted, index + 1), Verdict.EXECUTE);
+      number += Collections.frequency(all.verdicts().subList(counted, index + 1), Verdict.EXECUTE);
       counted = index + 1;
-      Entry entry = entries.get(index);
-      Entry plain = entry.machine() == Entry.SESSION ? SessionStep.of(entry).unwrap(entry) : entry;
-      if (entry.machine() == Entry.FEED) {
-        plain = FeedEntries.describe(entry);
-      }
+      Entry entry = all.entries().get(index);
+      Entry plain = entry.machine() == Entry.FEED ? FeedEntries.describe(entry) : entry;
       found.add(new Command(number, entry.node(), plain.payload()));
     }
     return new MachineFailure(group, instance, machine, problem, thrown, List.copyOf(found));

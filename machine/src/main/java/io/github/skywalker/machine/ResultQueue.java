@@ -5,12 +5,16 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Results of one session, in the order of their sequence numbers. Not thread-safe. */
+/**
+ * Results of one session, in the order of their sequence numbers. Each element is the result of one
+ * or more consecutive numbers. Not thread-safe.
+ */
 final class ResultQueue {
 
   private static final int MIN_LENGTH = 4;
 
   private long[] sequences = new long[0];
+  private int[] counts = new int[0];
   private @Nullable SessionResult[] results = new SessionResult[0];
 
   /** The part of the arrays that is used. */
@@ -22,12 +26,13 @@ final class ResultQueue {
     return start == end;
   }
 
-  /** Adds a result with a higher sequence number than all others. */
-  void add(long sequence, SessionResult result) {
+  /** Adds the result of sequence numbers that are higher than all others. */
+  void add(long first, int count, SessionResult result) {
     if (end == results.length) {
       resize();
     }
-    sequences[end] = sequence;
+    sequences[end] = first;
+    counts[end] = count;
     results[end++] = result;
   }
 
@@ -35,10 +40,19 @@ final class ResultQueue {
     return sequences[start];
   }
 
-  SessionResult removeFirst() {
-    SessionResult first = Objects.requireNonNull(results[start]);
-    results[start++] = null;
-    return first;
+  SessionResult first() {
+    return Objects.requireNonNull(results[start]);
+  }
+
+  /** Removes the sequence numbers of the first element up to a limit, and returns how many. */
+  int removeFirst(long upTo) {
+    int removed = (int) Math.min(counts[start] - 1, upTo - sequences[start]) + 1;
+    sequences[start] += removed;
+    counts[start] -= removed;
+    if (counts[start] == 0) {
+      results[start++] = null;
+    }
+    return removed;
   }
 
   /** Frees most of the unused memory, so that an idle session does not keep that of a burst. */
@@ -49,13 +63,16 @@ final class ResultQueue {
   }
 
   @Nullable SessionResult get(long sequence) {
-    int index = Arrays.binarySearch(sequences, start, end, sequence);
-    return index < 0 ? null : results[index];
+    int found = Arrays.binarySearch(sequences, start, end, sequence);
+    int index = found >= 0 ? found : -found - 2;
+    return index >= start && sequence - sequences[index] < counts[index] ? results[index] : null;
   }
 
   void copyTo(Map<Long, SessionResult> all) {
     for (int i = start; i < end; i++) {
-      all.put(sequences[i], Objects.requireNonNull(results[i]));
+      for (int k = 0; k < counts[i]; k++) {
+        all.put(sequences[i] + k, Objects.requireNonNull(results[i]));
+      }
     }
   }
 
@@ -63,6 +80,7 @@ final class ResultQueue {
   private void resize() {
     int length = Math.max(MIN_LENGTH, 2 * (end - start));
     sequences = Arrays.copyOfRange(sequences, start, start + length);
+    counts = Arrays.copyOfRange(counts, start, start + length);
     results = Arrays.copyOfRange(results, start, start + length);
     end -= start;
     start = 0;

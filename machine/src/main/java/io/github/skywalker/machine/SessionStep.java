@@ -13,7 +13,7 @@ import io.github.skywalker.util.ByteWriter;
  * @param machine the machine that executes the value; {@link Entry#TOMBSTONE} if there is no value
  */
 public record SessionStep(long session, long sequence, long answeredUpTo, int machine) {
-  private static final int BYTES = 3 * Long.BYTES + Integer.BYTES;
+  static final int BYTES = 3 * Long.BYTES + Integer.BYTES;
 
   /** The header of an entry that is too short for one. No session has its sequence number. */
   private static final SessionStep INVALID = new SessionStep(0, -1, 0, Entry.TOMBSTONE);
@@ -49,8 +49,8 @@ public record SessionStep(long session, long sequence, long answeredUpTo, int ma
     return answeredUpTo;
   }
 
-  /** Returns the entry that the machine executes. */
-  Entry unwrap(Entry entry) {
+  /** Returns the entry that the machine executes for some bytes in the array of an entry. */
+  Entry unwrap(Entry entry, int offset, int length) {
     return new Entry(
         entry.node(),
         entry.boot(),
@@ -58,8 +58,8 @@ public record SessionStep(long session, long sequence, long answeredUpTo, int ma
         machine,
         entry.fence(),
         entry.bytes(),
-        entry.offset() + BYTES,
-        entry.length() - BYTES,
+        offset,
+        length,
         entry.request());
   }
 }

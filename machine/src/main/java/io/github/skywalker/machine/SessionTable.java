@@ -1,6 +1,7 @@
 package io.github.skywalker.machine;
 
 import io.github.skywalker.machine.BuiltInState.Verdict;
+import io.github.skywalker.machine.Commands.Span;
 import io.github.skywalker.machine.SessionResult.Kind;
 import io.github.skywalker.util.NotInlined;
 import java.io.ByteArrayInputStream;
@@ -9,11 +10,11 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -68,120 +69,120 @@ final class SessionTable {
     this.store = store;
   }
 
-  /** The entries of one value, while the machines execute them. */
+  /**
+   * The decision about the commands of one entry.
+   *
+   * @param session null if the entry has opened a session, or has none
+   * @param repeated the number of first commands whose sequence numbers were used before
+   * @param ofAll the result of all commands; null if the others use up their sequence numbers
+   */
+  private record Decision(
+      Span span, @Nullable Session session, int repeated, @Nullable SessionResult ofAll) {}
+
+  /** The entries of sessions in one value, while the machines execute them. */
   final class Pass {
-    /** The entries without their headers. */
-    final List<Entry> entries;
-
-    /** The verdicts, in which entries that their session does not admit are skipped. */
-    final List<Verdict> verdicts;
-
     private final long instance;
-    private final @Nullable SessionStep[] steps;
-    private final @Nullable Session[] used;
-    private final @Nullable SessionResult[] results;
+    private final List<Decision> decisions;
 
-    /** Decides which entries are executed. */
-    Pass(long instance, long time, List<Entry> chosen, List<Verdict> judged) {
+    /**
+     * Decides which commands are executed.
+     *
+     * @param verdicts those of the {@link Commands}; it gets a skip for each one that is not
+     */
+    Pass(long instance, long time, List<Span> spans, List<Verdict> verdicts) {
       this.instance = instance;
-      this.entries = new ArrayList<>(chosen);
-      this.verdicts = new ArrayList<>(judged);
-      this.steps = new @Nullable SessionStep[chosen.size()];
-      this.used = new @Nullable Session[chosen.size()];
-      this.results = new @Nullable SessionResult[chosen.size()];
-      for (int i = 0; i < chosen.size(); i++) {
-        if (chosen.get(i).machine() == Entry.SESSION && judged.get(i) == Verdict.EXECUTE) {
-          if (!admit(i, time)) {
-            verdicts.set(i, Verdict.SKIP);
-          }
+      this.decisions = new ArrayList<>(spans.size());
+      for (Span span : spans) {
+        Decision decision = decide(span, time);
+        decisions.add(decision);
+        boolean executes = decision.ofAll == null && span.step().machine() != Entry.TOMBSTONE;
+        int end = executes ? span.first() + decision.repeated : span.end();
+        for (int i = span.first(); i < end; i++) {
+          verdicts.set(i, Verdict.SKIP);
         }
       }
     }
 
-    /** Returns whether a machine must execute an entry. */
-    private boolean admit(int i, long time) {
-      SessionStep step = SessionStep.of(entries.get(i));
-      steps[i] = step;
+    private Decision decide(Span span, long time) {
+      SessionStep step = span.step();
       if (step.sequence() == 0) {
-        results[i] = new SessionResult(Kind.OPENED, open(step, time), null);
-        return false;
+        return new Decision(span, null, 0, new SessionResult(Kind.OPENED, open(step, time), null));
       }
-      Session session = continued(i, step);
+      Session session = sessions.get(step.session());
       if (session == null) {
-        session = sessions.get(step.session());
-      }
-      if (session == null) {
-        results[i] = SessionResult.of(Kind.EXPIRED);
-        return false;
+        return new Decision(span, null, 0, SessionResult.of(Kind.EXPIRED));
       }
       if (step.answeredUpTo() > session.lastSequence) {
         // A restore or a recovery has lost proposals, which the sender will never repeat.
         release(session);
         sessions.remove(step.session());
-        results[i] = SessionResult.of(Kind.EXPIRED);
-        return false;
+        return new Decision(span, null, 0, SessionResult.of(Kind.EXPIRED));
       }
-      used[i] = session;
       session.usedAt = time;
       if (step.sequence() > session.lastSequence + 1) {
-        results[i] = SessionResult.of(Kind.EARLY);
-      } else if (step.sequence() == session.lastSequence + 1) {
-        session.lastSequence++;
-        if (step.machine() == Entry.TOMBSTONE) {
-          results[i] = SessionResult.of(Kind.CANCELLED);
-        } else {
-          entries.set(i, step.unwrap(entries.get(i)));
-          return true;
-        }
+        return new Decision(span, session, 0, SessionResult.of(Kind.EARLY));
       }
-      return false;
-    }
-
-    /** Returns the session of the previous entry, if a step belongs to it, too. */
-    private @Nullable Session continued(int i, SessionStep step) {
-      SessionStep previous = i == 0 ? null : steps[i - 1];
-      return previous != null && previous.session() == step.session() ? used[i - 1] : null;
+      int count = span.end() - span.first();
+      int repeated = (int) Math.min(count, session.lastSequence + 1 - step.sequence());
+      session.lastSequence += count - repeated;
+      return new Decision(span, session, repeated, null);
     }
 
     /**
      * Stores the results, and puts a {@link SessionResult} in place of each output of a session.
      *
+     * @param outputs the output of each of the {@link Commands}
      * @param hasExecuted whether a machine has executed this value in this process
      */
     @NotInlined
     void finish(@Nullable Object[] outputs, IntPredicate hasExecuted) {
       synchronized (store) { // Once for all entries.
-        storeResults(outputs, hasExecuted);
+        for (Decision decision : decisions) {
+          finish(decision, outputs, hasExecuted);
+        }
       }
       limit();
     }
 
-    private void storeResults(@Nullable Object[] outputs, IntPredicate hasExecuted) {
-      for (int i = 0; i < outputs.length; i++) {
-        SessionStep step = steps[i];
-        Session session = used[i];
-        SessionResult result = results[i];
-        if (step != null && session != null) {
-          if (verdicts.get(i) == Verdict.EXECUTE) {
-            result = resultOf(outputs[i], hasExecuted.test(step.machine()));
-          }
-          SessionStep previous = continued(i, step) == null ? null : steps[i - 1];
-          if (previous == null || previous.answeredUpTo() != step.answeredUpTo()) {
-            session.results.forgetUpTo(step.answeredUpTo());
-          }
-          if (result == null) { // The sequence number was used before.
-            result =
-                copyOf(
-                    Objects.requireNonNullElse(
-                        session.results.get(step.sequence()), SessionResult.of(Kind.FORGOTTEN)));
-          } else if (result.kind() != Kind.EARLY && !session.hasEnded) {
-            session.results.put(step.sequence(), copyOf(result));
-          }
-        }
-        if (step != null) {
-          outputs[i] = result;
-        }
+    private void finish(Decision decision, @Nullable Object[] outputs, IntPredicate hasExecuted) {
+      Span span = decision.span;
+      Session session = decision.session;
+      SessionStep step = span.step();
+      if (session != null) {
+        session.results.forgetUpTo(step.answeredUpTo());
       }
+      if (session == null || decision.ofAll != null) {
+        Arrays.fill(outputs, span.first(), span.end(), decision.ofAll);
+        return;
+      }
+      for (int i = 0; i < decision.repeated; i++) {
+        SessionResult stored = session.results.get(step.sequence() + i);
+        outputs[span.first() + i] =
+            stored == null ? SessionResult.of(Kind.FORGOTTEN) : copyOf(stored);
+      }
+      boolean isKnown = hasExecuted.test(step.machine());
+      int next = span.first() + decision.repeated;
+      while (next < span.end()) {
+        SessionResult result =
+            step.machine() == Entry.TOMBSTONE
+                ? SessionResult.of(Kind.CANCELLED)
+                : resultOf(outputs[next], isKnown);
+        int count = sharingResult(outputs, next, span.end());
+        if (!session.hasEnded) {
+          session.results.put(step.sequence() + next - span.first(), count, copyOf(result));
+        }
+        Arrays.fill(outputs, next, next + count, result);
+        next += count;
+      }
+    }
+
+    /** Returns how many commands from an index on have one result, because they have no output. */
+    private static int sharingResult(@Nullable Object[] outputs, int from, int end) {
+      int next = from + 1;
+      while (next < end && outputs[from] == null && outputs[next] == null) {
+        next++;
+      }
+      return next - from;
     }
 
     private SessionResult resultOf(@Nullable Object output, boolean isKnown) {
@@ -314,7 +315,9 @@ final class SessionTable {
         long instance = in.readLong();
         int length = in.readInt();
         session.results.put(
-            sequence, new SessionResult(kind, instance, length < 0 ? null : in.readNBytes(length)));
+            sequence,
+            1,
+            new SessionResult(kind, instance, length < 0 ? null : in.readNBytes(length)));
       }
     }
     boolean hasOwners = in.available() > 0;

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param instance the instance of the command
  * @param command the number of the command, from 1 up, among the entries of its instance that have
- *     the verdict {@link BuiltInState.Verdict#EXECUTE}. A restore keeps exactly these entries.
+ *     the verdict {@link BuiltInState.Verdict#EXECUTE}. Each value of a {@link RunEntry} counts. A
+ *     restore keeps exactly these entries.
  * @param decidedAt the instance in which the decision counts; in any other, it has no effect
  */
 public record Skip(long instance, int command, long decidedAt) {

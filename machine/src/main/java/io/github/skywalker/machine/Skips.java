@@ -72,7 +72,7 @@ public record Skips(List<Skip> all) {
     return !all.isEmpty() && all.stream().anyMatch(skip -> skip.spans(instance));
   }
 
-  /** Sets the indexes of the skipped entries of a value. */
+  /** Sets the indexes of the skipped {@link Commands} of a value, which have these verdicts. */
   void mark(long instance, List<Verdict> verdicts, BitSet skipped) {
     for (int k = 0; k < all.size(); k++) {
       Skip skip = all.get(k);

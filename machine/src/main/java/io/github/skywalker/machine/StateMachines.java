@@ -86,7 +86,9 @@ final class StateMachines {
 
   private volatile long heldUpTo;
 
-  /** The indexes of the entries of the present value that an operator has skipped. Rule K3. */
+  /**
+   * The indexes of the {@link Commands} of the present value that an operator has skipped. Rule K3.
+   */
   private final BitSet skipped = new BitSet(0);
 
   /**
@@ -181,12 +183,11 @@ final class StateMachines {
     }
     sessions.expire(time);
     skipped.clear();
-    skips.mark(instance, verdicts, skipped);
-    StateMachine only = onlyMachine(instance, entries, verdicts);
+    StateMachine only = skips.isEmpty() ? onlyMachine(instance, entries, verdicts) : null;
     @Nullable Object[] outputs =
         only != null
             ? executeAll(only, instance, now, entries)
-            : executeAndRaise(instance, now, entries, verdicts);
+            : executeAndRaise(instance, now, entries, verdicts, skips);
     if (!stopped.getAsBoolean()) {
       findWakeUp(instance, time);
       feed.end(instance, time, versions, used);
@@ -242,24 +243,27 @@ final class StateMachines {
 
   /** A higher version applies from the next instance on. Rule U1. */
   private @Nullable Object[] executeAndRaise(
-      long instance, Instant now, List<Entry> entries, List<Verdict> verdicts)
+      long instance, Instant now, List<Entry> entries, List<Verdict> verdicts, Skips skips)
       throws ExecutionFailedException {
     MachineVersions next = versions.after(entries, verdicts);
     versions.requireSupported(next);
-    @Nullable Object[] outputs = executeWithMessages(instance, now, entries, verdicts);
+    Commands commands = Commands.of(entries, verdicts);
+    skips.mark(instance, commands.verdicts(), skipped);
+    @Nullable Object[] outputs =
+        noteWrapped(entries, verdicts)
+            ? executeWithMessages(instance, now, commands)
+            : executeInSessions(instance, now, commands);
     versions.set(next);
-    return outputs;
+    return commands.byEntry(outputs, entries.size());
   }
 
-  private @Nullable Object[] executeWithMessages(
-      long instance, Instant now, List<Entry> entries, List<Verdict> verdicts)
+  private @Nullable Object[] executeWithMessages(long instance, Instant now, Commands commands)
       throws ExecutionFailedException {
-    if (!noteWrapped(Entry.FEED, entries, verdicts)) {
-      return executeInSessions(instance, now, entries, verdicts);
-    }
-    FeedPass pass = new FeedPass(feed.state, entries, verdicts);
+    FeedPass pass = new FeedPass(feed.state, commands.entries(), commands.verdicts());
     messages = pass;
-    @Nullable Object[] outputs = executeInSessions(instance, now, pass.entries, pass.verdicts);
+    @Nullable Object[] outputs =
+        executeInSessions(
+            instance, now, new Commands(pass.entries, pass.verdicts, commands.spans()));
     messages = null;
     if (!stopped.getAsBoolean()) {
       pass.finish(outputs);
@@ -267,39 +271,46 @@ final class StateMachines {
     return outputs;
   }
 
-  /** Returns whether a value has entries of a built-in machine, and notes their targets as used. */
-  private boolean noteWrapped(int builtIn, List<Entry> entries, List<Verdict> verdicts) {
-    boolean isFound = false;
-    int noted = 0;
+  /**
+   * Notes the machines in the entries of sessions and of the feed as used. Returns whether a value
+   * has steps of the feed.
+   */
+  private boolean noteWrapped(List<Entry> entries, List<Verdict> verdicts) {
+    boolean hasSteps = false;
+    int noted = -1;
     for (int i = 0; i < entries.size(); i++) {
-      if (entries.get(i).machine() == builtIn && verdicts.get(i) == Verdict.EXECUTE) {
-        int target = entries.get(i).targetMachine();
-        if (!isFound || target != noted) {
+      Entry entry = entries.get(i);
+      boolean isStep = entry.machine() == Entry.FEED;
+      if ((isStep || entry.isOfSession()) && verdicts.get(i) == Verdict.EXECUTE) {
+        int target = entry.targetMachine();
+        if (target != noted) {
           used.add(target); // Also for a repetition, as checkpoints record it.
         }
         noted = target;
-        isFound = true;
+        hasSteps |= isStep;
       }
     }
-    return isFound;
+    return hasSteps;
   }
 
   @NotInlined
-  private @Nullable Object[] executeInSessions(
-      long instance, Instant now, List<Entry> entries, List<Verdict> verdicts)
+  private @Nullable Object[] executeInSessions(long instance, Instant now, Commands commands)
       throws ExecutionFailedException {
-    if (!noteWrapped(Entry.SESSION, entries, verdicts)) {
-      return executeByMachine(instance, now, entries, verdicts);
-    }
-    SessionTable.Pass pass = sessions.new Pass(instance, now.toEpochMilli(), entries, verdicts);
-    StateMachine only =
-        messages == null ? onlyMachine(instance, pass.entries, pass.verdicts) : null;
+    List<Entry> entries = commands.entries();
+    List<Verdict> verdicts = commands.verdicts();
+    SessionTable.Pass pass =
+        commands.spans().isEmpty()
+            ? null
+            : sessions.new Pass(instance, now.toEpochMilli(), commands.spans(), verdicts);
+    StateMachine only = messages == null ? onlyMachine(instance, entries, verdicts) : null;
     @Nullable Object[] outputs =
         only != null
-            ? executeAll(only, instance, now, pass.entries)
-            : executeByMachine(instance, now, pass.entries, pass.verdicts);
-    pass.finish(
-        outputs, machine -> only != null || instance > executedUpTo.getOrDefault(machine, 0L));
+            ? executeAll(only, instance, now, entries)
+            : executeByMachine(instance, now, entries, verdicts);
+    if (pass != null) {
+      pass.finish(
+          outputs, machine -> only != null || instance > executedUpTo.getOrDefault(machine, 0L));
+    }
     return outputs;
   }
 

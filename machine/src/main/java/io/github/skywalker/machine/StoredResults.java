@@ -42,13 +42,13 @@ public final class StoredResults {
     private final ResultQueue ofLarge = new ResultQueue();
     private final ResultQueue ofSmall = new ResultQueue();
 
-    /** Adds a result with a higher sequence number than all before. */
-    void put(long sequence, SessionResult result) {
+    /** Adds one result for consecutive sequence numbers, which are higher than all before. */
+    void put(long first, int count, SessionResult result) {
       synchronized (StoredResults.this) {
         if (outputBytes(result) > SMALL_OUTPUT_BYTES) {
-          large.put(ofLarge, sequence, result);
+          large.put(ofLarge, first, count, result);
         } else {
-          small.put(ofSmall, sequence, result);
+          small.put(ofSmall, first, count, result);
         }
       }
     }
@@ -91,14 +91,14 @@ public final class StoredResults {
       this.maxBytes = maxBytes;
     }
 
-    void put(ResultQueue share, long sequence, SessionResult result) {
+    void put(ResultQueue share, long first, int count, SessionResult result) {
       if (share != newest || share.isEmpty()) {
         shares.remove(share);
         shares.add(share);
         newest = share;
       }
-      share.add(sequence, result);
-      bytes += OVERHEAD_BYTES + outputBytes(result);
+      share.add(first, count, result);
+      bytes += count * memoryOf(result);
       while (bytes > maxBytes) {
         ResultQueue oldest = shares.iterator().next();
         forgetUpTo(oldest, oldest.firstSequence());
@@ -107,13 +107,19 @@ public final class StoredResults {
 
     void forgetUpTo(ResultQueue share, long sequence) {
       while (!share.isEmpty() && share.firstSequence() <= sequence) {
-        bytes -= OVERHEAD_BYTES + outputBytes(share.removeFirst());
+        long each = memoryOf(share.first());
+        bytes -= each * share.removeFirst(sequence);
         if (share.isEmpty()) {
           shares.remove(share);
         }
       }
       share.trim();
     }
+  }
+
+  /** Returns the memory that counts for each sequence number with a result. */
+  private static long memoryOf(SessionResult result) {
+    return OVERHEAD_BYTES + outputBytes(result);
   }
 
   private static int outputBytes(SessionResult result) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import com.google.protobuf.ByteString;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.SessionResult.Kind;
 import java.io.IOException;
@@ -24,22 +25,32 @@ final class SessionTableTest {
   private long time = 1;
   private int executed;
   private int outputBytes = 1;
+  private boolean hasOutputs = true;
 
   /** Executes one value. The first byte of each output is the number of the execution. */
   private List<SessionResult> execute(SessionStep... steps) {
-    List<Entry> entries =
+    return execute(
         Stream.of(steps)
             .map(step -> step.payload(1))
             .map(bytes -> new Entry(1, 1, 1, Entry.SESSION, 0, bytes, 0, bytes.length))
-            .toList();
+            .toList());
+  }
+
+  private List<SessionResult> executeRun(SessionStep first, int values) {
+    byte[] bytes = RunEntry.encode(first, Collections.nCopies(values, ByteString.EMPTY), 0);
+    return execute(List.of(new Entry(1, 1, 1, Entry.RUN, 0, bytes, 0, bytes.length)));
+  }
+
+  private List<SessionResult> execute(List<Entry> entries) {
     table.expire(time);
+    Commands commands = Commands.of(entries, Collections.nCopies(entries.size(), Verdict.EXECUTE));
     SessionTable.Pass pass =
-        table
-        .new Pass(++instance, time, entries, Collections.nCopies(steps.length, Verdict.EXECUTE));
-    Object[] outputs = new Object[steps.length];
-    for (int i = 0; i < steps.length; i++) {
-      if (pass.verdicts.get(i) == Verdict.EXECUTE) {
-        outputs[i] = Arrays.copyOf(new byte[] {(byte) ++executed}, outputBytes);
+        table.new Pass(++instance, time, commands.spans(), commands.verdicts());
+    Object[] outputs = new Object[commands.entries().size()];
+    for (int i = 0; i < outputs.length; i++) {
+      if (commands.verdicts().get(i) == Verdict.EXECUTE) {
+        executed++;
+        outputs[i] = hasOutputs ? Arrays.copyOf(new byte[] {(byte) executed}, outputBytes) : null;
       }
     }
     pass.finish(outputs, machine -> true);
@@ -60,6 +71,47 @@ final class SessionTableTest {
 
   private static SessionStep cancellation(long session, long sequence) {
     return new SessionStep(session, sequence, 0, Entry.TOMBSTONE);
+  }
+
+  @Test
+  void aRunThatRepeatsSomeProposalsExecutesOnlyTheOthers() {
+    long id = open();
+    execute(proposal(id, 1), cancellation(id, 2));
+
+    List<SessionResult> results = executeRun(proposal(id, 1), 4);
+
+    assertEquals(3, executed);
+    assertEquals(
+        List.of(Kind.EXECUTED, Kind.CANCELLED, Kind.EXECUTED, Kind.EXECUTED),
+        results.stream().map(SessionResult::kind).toList());
+    assertEquals(List.of(2L, 0L, 3L, 3L), results.stream().map(SessionResult::number).toList());
+    assertArrayEquals(new byte[] {3}, (byte[]) execute(proposal(id, 4)).get(0).output());
+  }
+
+  @Test
+  void aRunBehindAMissingProposalHasNoEffect() {
+    long id = open();
+
+    assertEquals(
+        Collections.nCopies(3, SessionResult.of(Kind.EARLY)), executeRun(proposal(id, 2), 3));
+
+    assertEquals(0, executed);
+    assertEquals(List.of(Kind.EXECUTED), kinds(proposal(id, 1)));
+  }
+
+  @Test
+  void theCommonResultOfARunIsConfirmedInPartsAndSurvivesACheckpoint() throws IOException {
+    hasOutputs = false;
+    long id = open();
+    SessionResult common = executeRun(proposal(id, 1), 5).get(0);
+    SessionResult forgotten = SessionResult.of(Kind.FORGOTTEN);
+    SessionStep confirmsTwo = new SessionStep(id, 1, 2, MACHINE);
+    List<SessionResult> expected = List.of(forgotten, forgotten, common, common, common);
+
+    assertEquals(expected, executeRun(confirmsTwo, 5));
+    table.restore(table.encode());
+    assertEquals(expected, executeRun(confirmsTwo, 5));
+    assertEquals(5, executed);
   }
 
   @Test

@@ -19,6 +19,12 @@ public final class ByteWriter {
     return position;
   }
 
+  /** Leaves out bytes that the caller fills, and returns the index of the first one. */
+  public int skip(int length) {
+    position += length;
+    return position - length;
+  }
+
   public void put(byte value) {
     bytes[position++] = value;
   }

@@ -3,6 +3,7 @@ package io.github.skywalker.network.requests;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.RequestRouter.Limits;
+import io.github.skywalker.util.ShardedLimit;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Any group may use the places within the limits. When these are taken, a reserve is left for
  * the groups that have few requests and are not stalled.
  *
- * <p>Not thread-safe.
+ * <p>An object serves the groups of one shard, and shares its {@link Total} with the others. Not
+ * thread-safe.
  */
 final class Places {
   /** The reserve is the limits divided by this number. */
@@ -30,7 +32,7 @@ final class Places {
     long requests;
     long bytes;
 
-    void add(int count, long size) {
+    void add(long count, long size) {
       requests += count;
       bytes += size;
     }
@@ -58,12 +60,28 @@ final class Places {
     }
   }
 
+  /** The places of all shards. Its monitor guards the use of the reserve. Thread: any. */
+  static final class Total {
+    private final Limits limits;
+    private final ShardedLimit requests;
+    private final ShardedLimit bytes;
+
+    Total(Limits limits) {
+      this.limits = limits;
+      this.requests = new ShardedLimit(limits.requests());
+      this.bytes = new ShardedLimit(limits.bytes());
+    }
+  }
+
   private final Limits limits;
-  private final Usage total = new Usage();
+  private final Total shared;
+  private final int shard;
   private final Map<GroupKey, Account> accounts = new HashMap<>();
 
-  Places(Limits limits) {
-    this.limits = limits;
+  Places(Total shared, int shard) {
+    this.limits = shared.limits;
+    this.shared = shared;
+    this.shard = shard;
   }
 
   /**
@@ -85,15 +103,10 @@ final class Places {
         && !account.proposals.hasRoom(bytes, ofProposals.requests(), ofProposals.bytes())) {
       return overloaded(account.proposals + " wait for " + group, ofProposals);
     }
-    if (!total.hasRoom(bytes, limits.requests(), limits.bytes())
-        && !fitsReserve(account, bytes, now)) {
-      return overloaded(
-          total
-              + " wait, "
-              + (account == null ? 0 : account.all.requests)
-              + " of them for "
-              + group,
-          limits);
+    ProposeResult refusal =
+        takeWithinLimits(bytes) ? null : takeReserve(group, account, bytes, now);
+    if (refusal != null) {
+      return refusal;
     }
     if (account == null) {
       account = new Account(now);
@@ -103,7 +116,35 @@ final class Places {
     return null;
   }
 
-  private boolean fitsReserve(@Nullable Account account, int bytes, long now) {
+  private boolean takeWithinLimits(int bytes) {
+    if (!shared.requests.take(shard, 1)) {
+      return false;
+    }
+    if (!shared.bytes.take(shard, bytes)) {
+      shared.requests.giveBack(shard, 1);
+      return false;
+    }
+    return true;
+  }
+
+  /** Takes a place beyond the limits, or returns the refusal of the request. */
+  private @Nullable ProposeResult takeReserve(
+      GroupKey group, @Nullable Account account, int bytes, long now) {
+    synchronized (shared) {
+      Usage total = new Usage();
+      total.add(shared.requests.taken(), shared.bytes.taken());
+      if (!total.hasRoom(bytes, limits.requests(), limits.bytes())
+          && !fitsReserve(total, account, bytes, now)) {
+        long own = account == null ? 0 : account.all.requests;
+        return overloaded(total + " wait, " + own + " of them for " + group, limits);
+      }
+      shared.requests.takeAnyway(1);
+      shared.bytes.takeAnyway(bytes);
+      return null;
+    }
+  }
+
+  private boolean fitsReserve(Usage total, @Nullable Account account, int bytes, long now) {
     long freeRequests = free(limits.requests(), total.requests);
     long freeBytes = free(limits.bytes(), total.bytes);
     if (account == null) {
@@ -138,6 +179,8 @@ final class Places {
       long now) {
     Account account = Objects.requireNonNull(accounts.get(group));
     count(account, -requests, -bytes, isProposal);
+    shared.requests.giveBack(shard, requests);
+    shared.bytes.giveBack(shard, bytes);
     if (account.all.requests == 0) {
       accounts.remove(group);
     } else if (hasSucceeded) {
@@ -145,8 +188,7 @@ final class Places {
     }
   }
 
-  private void count(Account account, int change, long bytes, boolean isProposal) {
-    total.add(change, bytes);
+  private static void count(Account account, int change, long bytes, boolean isProposal) {
     account.all.add(change, bytes);
     if (isProposal) {
       account.proposals.add(change, bytes);

@@ -12,9 +12,11 @@ import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.RunLoop;
+import io.github.skywalker.util.ShardedLimit;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -25,7 +27,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the proposals and queries of a node or a client to managed groups, wherever these are.
@@ -51,6 +52,7 @@ public final class RequestRouter<T> {
   private final Clock clock;
   private final Attempts.Shared<T> shared;
   private final Callbacks callbacks;
+  private final Intake[] intakes = new Intake[ShardedLimit.SHARDS];
 
   private final Map<GroupKey, Session<T>> sessions = new LinkedHashMap<>();
   private final Map<Long, Session<T>> sessionsById = new HashMap<>();
@@ -61,12 +63,8 @@ public final class RequestRouter<T> {
   private boolean ticks;
   private long sweptAt;
 
-  // Guarded by `this`.
-  private final Places places;
-  private @Nullable String closed;
-
-  /** The proposals for a task of the loop that has not begun; null if there is no such task. */
-  private @Nullable List<Proposal> submitted;
+  /** Guarded by `this`. */
+  private boolean isClosed;
 
   /**
    * Creates a router.
@@ -83,10 +81,16 @@ public final class RequestRouter<T> {
       long seed) {
     this.loop = loop;
     this.clock = clock;
-    this.places = new Places(limits);
+
     this.shared = new Attempts.Shared<>(destinations, seed);
     this.callbacks = new Callbacks(callbacks);
     this.sweptAt = clock.nanos();
+    Places.Total total = new Places.Total(limits);
+    Arrays.setAll(intakes, shard -> new Intake(loop, clock, new Places(total, shard), this::begin));
+  }
+
+  private Intake intakeOf(GroupKey group) {
+    return intakes[ShardedLimit.shardOf(group.hashCode())];
   }
 
   /** Proposes a value. A refusal is reported at once, on the calling thread. Thread: any. */
@@ -109,7 +113,7 @@ public final class RequestRouter<T> {
       ProposeCallback callback) {
     Proposal proposal =
         new Proposal(group, value, how, how.timeout().orElse(timeout).toNanos(), callback);
-    ProposeResult refusal = admit(group, value.length, ofGroup, () -> submit(proposal));
+    ProposeResult refusal = intakeOf(group).propose(proposal, ofGroup);
     if (refusal != null) {
       Callbacks.call(() -> callback.done(refusal));
     }
@@ -166,74 +170,31 @@ public final class RequestRouter<T> {
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
     long deadline = clock.nanos() + timeout.toNanos();
     ProposeResult refusal =
-        admit(
-            group,
-            question.length,
-            null,
-            () ->
-                loop.execute(
-                    () ->
-                        begin(
-                            new QueryKey(group, consistency),
-                            new Query<>(
-                                group,
-                                kind,
-                                machine,
-                                question,
-                                consistency,
-                                deadline,
-                                shared,
-                                clock.nanos()),
-                            answer)));
+        intakeOf(group)
+            .ask(
+                group,
+                question.length,
+                () ->
+                    begin(
+                        new QueryKey(group, consistency),
+                        new Query<>(
+                            group,
+                            kind,
+                            machine,
+                            question,
+                            consistency,
+                            deadline,
+                            shared,
+                            clock.nanos()),
+                        answer));
     return refusal == null
         ? answer
         : CompletableFuture.failedFuture(new NodeException(refusal.status(), refusal.detail()));
   }
 
-  /**
-   * Counts a request and passes it to the loop, before any {@link #close}; or returns its refusal.
-   *
-   * @param ofProposals the bounds of the proposals of the group; null for a query
-   */
-  private synchronized @Nullable ProposeResult admit(
-      GroupKey group, int bytes, @Nullable Limits ofProposals, Runnable pass) {
-    if (closed != null) {
-      return ProposeResult.of(Status.INVALID_NODE, closed);
-    }
-    ProposeResult refusal = places.take(group, bytes, ofProposals, clock.nanos());
-    if (refusal == null) {
-      pass.run();
-    }
-    return refusal;
-  }
-
-  private synchronized void submit(Proposal proposal) {
-    if (submitted == null) {
-      List<Proposal> batch = new ArrayList<>();
-      submitted = batch;
-      batch.add(proposal);
-      loop.execute(() -> begin(batch));
-    } else {
-      submitted.add(proposal);
-    }
-  }
-
-  /** Lets later proposals go to a new task. */
-  @SuppressWarnings("ReferenceEquality")
-  private synchronized void seal(List<Proposal> batch) {
-    if (submitted == batch) {
-      submitted = null;
-    }
-  }
-
-  private synchronized void release(
-      GroupKey group, int count, long bytes, boolean isProposal, boolean hasSucceeded) {
-    places.release(group, count, bytes, isProposal, hasSucceeded, clock.nanos());
-  }
-
   @NotInlined
   private void begin(List<Proposal> proposals) {
-    seal(proposals);
+
     long now = clock.nanos();
     sweep(now);
     Set<Session<T>> changed = new LinkedHashSet<>();
@@ -268,7 +229,7 @@ public final class RequestRouter<T> {
               }
               Runnable complete =
                   () -> {
-                    release(key.group(), 1, bytes, false, failure == null);
+                    intakeOf(key.group()).release(key.group(), 1, bytes, false, failure == null);
                     var unusedToo =
                         failure == null
                             ? answer.complete(found)
@@ -307,7 +268,8 @@ public final class RequestRouter<T> {
       bytes += proposal.bytes;
       hasSucceeded |= Objects.requireNonNull(proposal.result).status() == Status.OK;
     }
-    release(proposals.get(0).group, proposals.size(), bytes, true, hasSucceeded);
+    GroupKey group = proposals.get(0).group;
+    intakeOf(group).release(group, proposals.size(), bytes, true, hasSucceeded);
   }
 
   /**
@@ -411,7 +373,10 @@ public final class RequestRouter<T> {
    */
   public CompletableFuture<Void> close(String why) {
     synchronized (this) {
-      closed = why;
+      isClosed = true;
+      for (Intake intake : intakes) {
+        intake.close(why);
+      }
     }
     return CompletableFuture.runAsync(() -> reset(why), loop);
   }
@@ -421,9 +386,11 @@ public final class RequestRouter<T> {
    * nothing if the router is closed. Thread: any.
    */
   synchronized void betweenRequests(Runnable task) {
-    if (closed == null) {
+    if (!isClosed) {
       loop.execute(task);
-      submitted = null; // A batch that waits must take no later one.
+      for (Intake intake : intakes) {
+        intake.seal(); // A batch that waits must take no later proposal.
+      }
     }
   }
 

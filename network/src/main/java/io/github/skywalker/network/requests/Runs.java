@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * A run is one request with several consecutive proposals of a session, which are routed and
- * admitted together. It has the same effects as the single requests. So every unusual case is
- * handled by dividing the run.
+ * A run is one request with several consecutive proposals of a session, which are routed, *
+ * admitted and written to the log together. It has the same effects as the single requests. So
+ * every unusual case is handled by dividing the run.
  */
 public final class Runs {
 
@@ -31,19 +31,17 @@ public final class Runs {
     return 1 + Math.max(0, reply.getFurther());
   }
 
-  /** Returns the single request for one proposal of a run. */
-  public static GroupRequest single(GroupRequest run, int index) {
-    return run.toBuilder()
-        .setKind(GroupRequest.Kind.PROPOSE)
-        .setSequence(run.getSequence() + index)
-        .clearValues()
-        .setValue(run.getValues(index))
-        .build();
-  }
-
   /** Returns the single requests of a run. */
   public static List<GroupRequest> divide(GroupRequest run) {
-    return IntStream.range(0, run.getValuesCount()).mapToObj(index -> single(run, index)).toList();
+    GroupRequest.Builder single = run.toBuilder().setKind(GroupRequest.Kind.PROPOSE).clearValues();
+    return IntStream.range(0, run.getValuesCount())
+        .mapToObj(
+            index ->
+                single
+                    .setSequence(run.getSequence() + index)
+                    .setValue(run.getValues(index))
+                    .build())
+        .toList();
   }
 
   /**

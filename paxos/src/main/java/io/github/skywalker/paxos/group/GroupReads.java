@@ -13,6 +13,7 @@ import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.Interrupts;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.paxos.runtime.NoMachine;
+import io.github.skywalker.paxos.runtime.NodeQuota;
 import io.github.skywalker.paxos.runtime.Quota;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.MemoryAlarm;
@@ -183,14 +184,13 @@ public final class GroupReads {
    * @param ofNode bounds the reads of all groups of the node together
    * @param step steps the replica; called on the group loop
    */
-  GroupReads(GroupContext context, Quota ofNode, Applier applier, Consumer<Event> step) {
+  GroupReads(GroupContext context, NodeQuota ofNode, Applier applier, Consumer<Event> step) {
     this.context = context;
     this.clock = context.clock();
     this.applier = applier;
     this.step = step;
     GroupOptions options = context.options();
-    this.places =
-        new Quota("read barriers in group " + options.id(), options.maxPendingReads(), 0, ofNode);
+    this.places = new Quota("read barriers", options.id(), options.maxPendingReads(), 0, ofNode);
   }
 
   /**

@@ -11,8 +11,8 @@ import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.RoundTrips;
 import io.github.skywalker.paxos.peers.Shortages;
 import io.github.skywalker.paxos.peers.WallClocks;
+import io.github.skywalker.paxos.runtime.NodeQuota;
 import io.github.skywalker.paxos.runtime.NodeResources;
-import io.github.skywalker.paxos.runtime.Quota;
 import java.util.function.LongSupplier;
 
 /**
@@ -34,12 +34,9 @@ public record NodeServices(
   public NodeServices withOwnQuotas(GroupOptions group) {
     Limits own =
         new Limits(
-            new Quota(
-                "proposals on this node",
-                group.maxPendingProposals(),
-                group.maxPendingBytes(),
-                null),
-            new Quota("read barriers on this node", group.maxPendingReads(), 0, null),
+            new NodeQuota(
+                "proposals on this node", group.maxPendingProposals(), group.maxPendingBytes()),
+            new NodeQuota("read barriers on this node", group.maxPendingReads(), 0),
             limits.lagBudget,
             limits.backlogs,
             limits.elections,
@@ -75,8 +72,8 @@ public record NodeServices(
    *     nodes that lag
    */
   public record Limits(
-      Quota proposals,
-      Quota reads,
+      NodeQuota proposals,
+      NodeQuota reads,
       LagBudget lagBudget,
       BacklogBudget backlogs,
       ElectionLimit elections,

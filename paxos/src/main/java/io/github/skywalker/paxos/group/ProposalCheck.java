@@ -9,6 +9,7 @@ import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.machines.NewMachines;
 import io.github.skywalker.paxos.runtime.NoMachine;
+import io.github.skywalker.paxos.runtime.NodeQuota;
 import io.github.skywalker.paxos.runtime.Quota;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -99,7 +100,7 @@ public final class ProposalCheck {
   ProposalCheck(
       int node,
       GroupOptions options,
-      Quota ofNode,
+      NodeQuota ofNode,
       Supplier<GroupView> group,
       BooleanSupplier leads,
       LongSupplier unappliedBytes,
@@ -124,7 +125,8 @@ public final class ProposalCheck {
             .collect(Collectors.toUnmodifiableSet());
     this.pending =
         new Quota(
-            "proposals in group " + options.id(),
+            "proposals",
+            options.id(),
             options.maxPendingProposals(),
             options.maxPendingBytes(),
             ofNode);

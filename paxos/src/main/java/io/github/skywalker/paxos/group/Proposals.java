@@ -11,6 +11,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Caller;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.FeedEntries;
+import io.github.skywalker.machine.RunEntry;
 import io.github.skywalker.machine.SessionStep;
 import io.github.skywalker.machine.Skip;
 import io.github.skywalker.machine.Timestamp;
@@ -49,6 +50,17 @@ public final class Proposals {
 
   /** The result of an accepted proposal. */
   record Answer(Caller caller, ProposeResult result) {}
+
+  /**
+   * Marks a callback that the thread with the result calls itself, for an entry with a number of
+   * proposals.
+   */
+  private record OfLibrary(ProposeCallback callback, int proposals) implements ProposeCallback {
+    @Override
+    public void done(ProposeResult result) {
+      callback.done(result);
+    }
+  }
 
   /**
    * The results of one value while their callbacks run. If a callback does not return when the node
@@ -166,13 +178,15 @@ public final class Proposals {
   }
 
   /**
-   * Queues consecutive proposals of a session without options, like {@link #proposeInSession}.
+   * Queues consecutive proposals of a session without options as one entry, like {@link
+   * #proposeInSession}. The output of the result is a {@code RunResults}; a result without an
+   * output applies to all proposals. Needs format 4.
    *
    * @param first the step of the first proposal; its machine is 0 for the only one of the group
    * @return false if they cannot all be accepted. None is queued then, and nothing is called.
    */
   @NotInlined
-  public boolean proposeRun(SessionStep first, List<ByteString> values, RunCallback callback) {
+  public boolean proposeRun(SessionStep first, List<ByteString> values, ProposeCallback callback) {
     long now = clock.nanos();
     long bytes = 0;
     int largest = 0;
@@ -180,23 +194,22 @@ public final class Proposals {
       bytes += value.size();
       largest = Math.max(largest, value.size());
     }
-    if (!check.acceptAll(values.size(), bytes, largest, first.machine(), now)) {
+    // Frames and segments have room for the larger of these two.
+    int maxBytes = Math.max(options.maxValueBytes(), options.maxProposalBytes());
+    if (RunEntry.size(values.size(), bytes) > maxBytes
+        || !check.acceptAll(values.size(), bytes, largest, first.machine(), now)) {
       return false;
     }
     int machine = first.machine() != 0 ? first.machine() : options.machines().get(0).machineId();
-    long timeout = options.proposeTimeout().toNanos();
-    List<Event.Proposal> run = new ArrayList<>(values.size());
-    for (int i = 0; i < values.size(); i++) {
-      ByteString value = values.get(i);
-      SessionStep step =
-          new SessionStep(first.session(), first.sequence() + i, first.answeredUpTo(), machine);
-      Caller caller = new Caller(part(callback, i), now, value.size(), false);
-      run.add(
-          new Event.Proposal(
-              caller, Entry.SESSION, 0, encode(step, value), null, now + timeout, timeout));
-    }
-    queue.addAll(run);
-    queued(now);
+    SessionStep step =
+        new SessionStep(first.session(), first.sequence(), first.answeredUpTo(), machine);
+    enqueue(
+        Entry.RUN,
+        RunEntry.encode(step, values, (int) bytes),
+        (int) bytes,
+        ProposeOptions.DEFAULT,
+        ofLibrary(callback, values.size()),
+        now);
     return true;
   }
 
@@ -267,16 +280,13 @@ public final class Proposals {
     }
   }
 
-  /** Marks a callback that the thread with the result calls itself. */
   private ProposeCallback ofLibrary(ProposeCallback callback) {
-    return part((first, results) -> callback.done(results.get(0)), 0);
+    return ofLibrary(callback, 1);
   }
 
-  private RunPart part(RunCallback run, int index) {
-    if (index == 0) {
-      hasSessions = true;
-    }
-    return new RunPart(run, index);
+  private ProposeCallback ofLibrary(ProposeCallback callback, int proposals) {
+    hasSessions = true;
+    return new OfLibrary(callback, proposals);
   }
 
   /** Returns whether a proposal is accepted. If not, calls its callback. */
@@ -346,7 +356,8 @@ public final class Proposals {
   public void end() {
     ended = true;
     ProposeResult result = ProposeResult.of(Status.UNAVAILABLE, "the node was closed");
-    callAll(drain().stream().map(late -> new Answer(late.caller(), result)).toList());
+    callAll(
+        answerSessions(drain().stream().map(late -> new Answer(late.caller(), result)).toList()));
   }
 
   /** Calls the callback of an accepted proposal, after the callbacks of all earlier answers. */
@@ -380,47 +391,29 @@ public final class Proposals {
     long now = clock.nanos();
     Interrupts interrupts = new Interrupts();
     ResultCounter.Batch counted = results.begin(now);
+    int proposals = 0;
     for (Answer answer : answers) {
-      if (answer.caller().callback() instanceof RunPart) {
-        counted.add(answer.result().status(), answer.caller().submittedNanos());
+      if (answer.caller().callback() instanceof OfLibrary own) {
+        counted.add(answer.result().status(), answer.caller().submittedNanos(), own.proposals);
+        proposals += own.proposals;
       } else {
         others.add(answer);
       }
     }
     counted.end();
-    check.answered(answers.size() - others.size(), now);
-    int next = 0;
-    while (next < answers.size()) {
-      next +=
-          answers.get(next).caller().callback() instanceof RunPart first
-              ? answerRun(first, answers.subList(next, answers.size()), interrupts)
-              : 1;
+    check.answered(proposals, now);
+    for (Answer answer : answers) {
+      Caller caller = answer.caller();
+      if (caller.callback() instanceof OfLibrary own) {
+        check.release(own.proposals, caller.bytes());
+        for (int i = 1; i < own.proposals && results.isObserved(); i++) {
+          observe(caller.submittedNanos(), answer.result(), interrupts);
+        }
+        call(own, caller.submittedNanos(), answer.result(), interrupts);
+      }
     }
     interrupts.restore();
     return others;
-  }
-
-  /** Passes on the first answers that continue a run, and returns their number. */
-  private int answerRun(RunPart first, List<Answer> answers, Interrupts interrupts) {
-    List<ProposeResult> run = new ArrayList<>();
-    long bytes = 0;
-    for (Answer answer : answers) {
-      if (!first.isFollowedBy(answer.caller().callback(), run.size())) {
-        break;
-      }
-      run.add(answer.result());
-      bytes += answer.caller().bytes();
-    }
-    check.release(run.size(), bytes);
-    for (int i = 0; i < run.size() - 1; i++) {
-      observe(answers.get(i).caller().submittedNanos(), run.get(i), interrupts);
-    }
-    call(
-        last -> first.run().done(first.index(), run),
-        answers.get(0).caller().submittedNanos(),
-        run.get(run.size() - 1),
-        interrupts);
-    return run.size();
   }
 
   private void callAll(List<Answer> answers) {
@@ -436,7 +429,7 @@ public final class Proposals {
     check.answered(answers.size() - next.get(), calls.since);
     for (int i = next.getAndIncrement(); i < answers.size(); i = next.getAndIncrement()) {
       Caller waiting = answers.get(i).caller();
-      counted.add(answers.get(i).result().status(), waiting.submittedNanos());
+      counted.add(answers.get(i).result().status(), waiting.submittedNanos(), 1);
       if (i + 1 == answers.size()) {
         counted.end(); // Before the last callback, so that a single result is counted at once.
       }

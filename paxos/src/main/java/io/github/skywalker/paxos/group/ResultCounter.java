@@ -61,8 +61,8 @@ public final class ResultCounter {
       this.now = now;
     }
 
-    /** Counts a result; the totals contain it after {@link #end}. */
-    void add(Status of, long submittedNanos) {
+    /** Counts the result of some proposals; the totals contain it after {@link #end}. */
+    void add(Status of, long submittedNanos, int proposals) {
       long time = Math.max(0, now - submittedNanos);
       int next = DurationCounter.bucketOf(time);
       if (of != status || next != bucket) {
@@ -70,8 +70,8 @@ public final class ResultCounter {
         status = of;
         bucket = next;
       }
-      count++;
-      nanos += time;
+      count += proposals;
+      nanos += proposals * time;
     }
 
     /** Adds the results to the totals. */

@@ -2,7 +2,7 @@ package io.github.skywalker.paxos.group;
 
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.paxos.runtime.Quota;
+import io.github.skywalker.paxos.runtime.NodeQuota;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -41,7 +41,7 @@ final class WaitLimit {
   private static final double KEPT_RATE = 0.9;
 
   private final int group;
-  private final Quota ofNode;
+  private final NodeQuota ofNode;
   private final LongSupplier roundTripNanos;
 
   /** The answers in the present period, and its start. Guarded by this object. */
@@ -69,7 +69,7 @@ final class WaitLimit {
    * @param ofNode counts the waiting proposals of all groups of the node
    * @param roundTripNanos returns the time until a majority of the nodes can have answered
    */
-  WaitLimit(int group, Quota ofNode, LongSupplier roundTripNanos, long now) {
+  WaitLimit(int group, NodeQuota ofNode, LongSupplier roundTripNanos, long now) {
     this.group = group;
     this.ofNode = ofNode;
     this.roundTripNanos = roundTripNanos;

@@ -1,9 +1,9 @@
 package io.github.skywalker.paxos.managed;
 
-import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.machine.SessionResult;
 import io.github.skywalker.network.requests.Runs;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,29 +13,31 @@ final class CommonReply {
   private CommonReply() {}
 
   /**
-   * Returns the outputs of the proposals from an index on that were executed in the same instance.
-   * Either all of them are null, or all are small arrays. Empty if the first result needs a reply
-   * of its own.
+   * Returns the output of the proposal at an index, and those of the following ones that were
+   * executed in the same instance. If there are several, either all are null, or all are small
+   * arrays.
    */
-  static List<@Nullable Object> outputs(List<ProposeResult> results, int from, int maxOutputBytes) {
-    List<@Nullable Object> outputs = new ArrayList<>(results.size() - from);
-    SessionResult first = null;
+  static List<@Nullable Object> outputs(List<SessionResult> results, int from, int maxOutputBytes) {
+    SessionResult first = results.get(from);
     long room = Math.min(maxOutputBytes, Runs.MAX_BYTES);
-    for (int i = from; i < results.size(); i++) {
-      if (!(results.get(i).output() instanceof SessionResult next)
-          || next.kind() != SessionResult.Kind.EXECUTED) {
-        break;
-      }
-      first = first == null ? next : first;
+    int end = from;
+    while (end < results.size()) {
+      SessionResult next = results.get(end);
       Object output = next.output();
       room -= output instanceof byte[] bytes ? bytes.length : 0;
       boolean fits =
           first.output() == null ? output == null : output instanceof byte[] && room >= 0;
-      if (!fits || next.number() != first.number()) {
+      if (!fits || next.kind() != SessionResult.Kind.EXECUTED || next.number() != first.number()) {
         break;
       }
-      outputs.add(output);
+      end++;
     }
+    int count = Math.max(1, end - from);
+    if (first.output() == null) {
+      return Collections.<@Nullable Object>nCopies(count, null);
+    }
+    List<@Nullable Object> outputs = new ArrayList<>(count);
+    results.subList(from, from + count).forEach(result -> outputs.add(result.output()));
     return outputs;
   }
 }

@@ -146,7 +146,7 @@ final class NodeDestinations implements Destinations<Integer> {
 
   @Override
   public void send(Integer node, GroupRequest request) {
-    for (GroupRequest each : Runs.fit(request, node == self || view.hasFormat4(), maxValueBytes)) {
+    for (GroupRequest each : Runs.fit(request, view.hasFormat4(), maxValueBytes)) {
       queue(node, each);
     }
   }

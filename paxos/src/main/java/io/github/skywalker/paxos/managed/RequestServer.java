@@ -12,6 +12,7 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.RequestId;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.machine.RunResults;
 import io.github.skywalker.machine.SessionResult;
 import io.github.skywalker.machine.SessionStep;
 import io.github.skywalker.network.requests.GroupKey;
@@ -267,7 +268,8 @@ final class RequestServer {
       return false;
     }
     boolean isAccepted =
-        run.getSequence() >= 1
+        view.hasFormat4()
+            && run.getSequence() >= 1
             && run.getMasterVersion() == 0
             && run.getRequestMillis() == 0
             && run.getRequiredVersion() == 0
@@ -280,39 +282,36 @@ final class RequestServer {
                         run.getAnsweredUpTo(),
                         run.getMachine()),
                     run.getValuesList(),
-                    (first, results) -> answerRun(from, run, row, group, first, results));
+                    result -> answerRun(from, run, row, group, result));
     if (isAccepted) {
       attempts.begun(run);
     }
     return isAccepted;
   }
 
-  /** Sends results of a run, with one reply for those that differ only in their outputs. */
   @NotInlined
   private void answerRun(
-      Requester to,
-      GroupRequest run,
-      CatalogGroup row,
-      Group group,
-      int first,
-      List<ProposeResult> results) {
+      Requester to, GroupRequest run, CatalogGroup row, Group group, ProposeResult result) {
+    if (result.output() instanceof RunResults results) {
+      answerRun(to, run, group, results.all());
+    } else {
+      Runs.divide(run).forEach(each -> answerProposal(to, each, row, group, result, failure -> {}));
+    }
+    attempts.answered(run, Runs.count(run));
+  }
+
+  /** Sends the results of a run, with one reply for those that differ only in their outputs. */
+  private void answerRun(Requester to, GroupRequest run, Group group, List<SessionResult> results) {
     int next = 0;
     while (next < results.size()) {
       List<@Nullable Object> outputs = CommonReply.outputs(results, next, maxOutputBytes);
-      if (!outputs.isEmpty() && results.get(next).output() instanceof SessionResult outcome) {
-        GroupReply.Builder reply =
-            replyOf(run, outcome)
-                .setSequence(run.getSequence() + first + next)
-                .setFurther(outputs.size() - 1);
-        answer(to, masterOf(group), reply.setGroup(group.id()), outputs);
-        next += outputs.size();
-      } else {
-        answerProposal(
-            to, Runs.single(run, first + next), row, group, results.get(next), failure -> {});
-        next++;
-      }
+      GroupReply.Builder reply =
+          replyOf(run, results.get(next))
+              .setSequence(run.getSequence() + next)
+              .setFurther(outputs.size() - 1);
+      answer(to, masterOf(group), reply.setGroup(group.id()), outputs);
+      next += outputs.size();
     }
-    attempts.answered(run, results.size());
   }
 
   private void answerProposal(

@@ -1,13 +1,12 @@
 package io.github.skywalker.paxos.runtime;
 
+import io.github.skywalker.util.ShardedLimit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds the requests that wait for an answer, in count and bytes (Rule Q1). Requests above the
- * bound are refused. The quota of a group can lie within that of its node, which bounds all groups
- * together.
+ * bound are refused. This is the quota of one group. It lies within the {@link NodeQuota}.
  *
  * <p>Thread: any.
  */
@@ -16,7 +15,8 @@ public final class Quota {
   private final String what;
   private final int most;
   private final long mostBytes;
-  private final @Nullable Quota within;
+  private final NodeQuota within;
+  private final int shard;
   private final AtomicInteger taken = new AtomicInteger();
   private final AtomicLong takenBytes = new AtomicLong();
 
@@ -26,11 +26,11 @@ public final class Quota {
    * @param what the kind of requests, for refusals
    * @param most the greatest count
    * @param mostBytes the greatest size; 0 for requests without bytes
-   * @param within the quota of the node, from which each request is taken, too; null if there is
-   *     none
+   * @param within the quota of the node, from which each request is taken, too
    */
-  public Quota(String what, int most, long mostBytes, @Nullable Quota within) {
-    this.what = what;
+  public Quota(String what, int group, int most, long mostBytes, NodeQuota within) {
+    this.what = what + " in group " + group;
+    this.shard = ShardedLimit.shardOf(group);
     this.most = most;
     this.mostBytes = mostBytes;
     this.within = within;
@@ -47,7 +47,7 @@ public final class Quota {
       taken.addAndGet(-count);
       return false;
     }
-    if (addBytes(bytes) > mostBytes || (within != null && !within.take(count, bytes))) {
+    if (addBytes(bytes) > mostBytes || !within.take(shard, count, bytes)) {
       addBytes(-bytes);
       taken.addAndGet(-count);
       return false;
@@ -64,9 +64,7 @@ public final class Quota {
   public void giveBack(int count, long bytes) {
     taken.addAndGet(-count);
     addBytes(-bytes);
-    if (within != null) {
-      within.giveBack(count, bytes);
-    }
+    within.giveBack(shard, count, bytes);
   }
 
   /** Adds to the used bytes and returns the total. Skips the atomic update for 0, as for reads. */
@@ -86,12 +84,12 @@ public final class Quota {
 
   /** Describes the present use and the bounds, for a request that was refused. */
   public String refusal() {
-    String own =
-        taken() + " " + what + " wait" + with(takenBytes()) + "; at most " + most + with(mostBytes);
-    return within == null ? own : own + "; " + within.refusal();
+    return describe(what, taken(), takenBytes(), most, mostBytes) + "; " + within.refusal();
   }
 
-  private String with(long bytes) {
-    return mostBytes == 0 ? "" : " with " + bytes + " bytes";
+  static String describe(String what, int taken, long bytes, long most, long mostBytes) {
+    String use = mostBytes == 0 ? "" : " with " + bytes + " bytes";
+    String bound = mostBytes == 0 ? "" : " with " + mostBytes + " bytes";
+    return taken + " " + what + " wait" + use + "; at most " + most + bound;
   }
 }

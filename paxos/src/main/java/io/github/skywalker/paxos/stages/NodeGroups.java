@@ -19,8 +19,8 @@ import io.github.skywalker.paxos.group.ReadOnlyGroup;
 import io.github.skywalker.paxos.group.ResultCounter;
 import io.github.skywalker.paxos.masters.ClockWatch;
 import io.github.skywalker.paxos.masters.MasterBalancer;
+import io.github.skywalker.paxos.runtime.NodeQuota;
 import io.github.skywalker.paxos.runtime.NodeResources;
-import io.github.skywalker.paxos.runtime.Quota;
 import io.github.skywalker.util.Clock;
 import java.io.IOException;
 import java.util.Map;
@@ -124,12 +124,9 @@ public final class NodeGroups {
   private NodeServices.Limits limits() {
     NodeOptions options = resources.options();
     return new NodeServices.Limits(
-        new Quota(
-            "proposals on this node",
-            options.maxPendingProposals(),
-            options.maxPendingBytes(),
-            null),
-        new Quota("read barriers on this node", options.maxPendingReads(), 0, null),
+        new NodeQuota(
+            "proposals on this node", options.maxPendingProposals(), options.maxPendingBytes()),
+        new NodeQuota("read barriers on this node", options.maxPendingReads(), 0),
         new LagBudget(resources.world().lagBytes()),
         new BacklogBudget(
             options.maxBacklogBytes(),

@@ -18,7 +18,7 @@ import io.github.skywalker.paxos.TestCluster;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.WaitingReads;
 import io.github.skywalker.paxos.runtime.GroupContext;
-import io.github.skywalker.paxos.runtime.Quota;
+import io.github.skywalker.paxos.runtime.NodeQuota;
 import io.github.skywalker.util.RunLoop;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -83,7 +83,7 @@ class GroupReadsTest {
       new GroupReads(
           new GroupContext(
               1, options, loop, loop, callbacks::add, () -> now, null, NodeObserver.NONE),
-          new Quota("read barriers on this node", 100, 0, null),
+          new NodeQuota("read barriers on this node", 100, 0),
           applier,
           steps::add);
 

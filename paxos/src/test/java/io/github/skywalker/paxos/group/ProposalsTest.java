@@ -21,6 +21,7 @@ import io.github.skywalker.paxos.StillLoop;
 import io.github.skywalker.paxos.TestCluster;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.machines.NewMachines;
+import io.github.skywalker.paxos.runtime.NodeQuota;
 import io.github.skywalker.paxos.runtime.Quota;
 import io.github.skywalker.util.ThreadLoop;
 import java.lang.ref.WeakReference;
@@ -46,7 +47,7 @@ final class ProposalsTest {
   private static final int USERS = 4;
   private static final int EACH = 5_000;
   private static final int PLACES = 50;
-  private static final Quota OF_NODE = new Quota("proposals on this node", 1000, 1 << 20, null);
+  private static final NodeQuota OF_NODE = new NodeQuota("proposals on this node", 1000, 1 << 20);
 
   private static final Membership ALONE =
       Membership.founding(List.of(new Member(1, "127.0.0.1", 7001)));
@@ -55,7 +56,7 @@ final class ProposalsTest {
     return check(options, OF_NODE);
   }
 
-  private static ProposalCheck check(GroupOptions options, Quota ofNode) {
+  private static ProposalCheck check(GroupOptions options, NodeQuota ofNode) {
     GroupView view =
         new GroupView(
             Phase.PREPARED,
@@ -93,9 +94,10 @@ final class ProposalsTest {
   /** Rule Q7. */
   @Test
   void proposalsThatWouldWaitTooLongAreRefused() {
-    Quota ofNode = new Quota("proposals on this node", 100_000, 1 << 20, null);
+    NodeQuota ofNode = new NodeQuota("proposals on this node", 100_000, 1 << 20);
+    Quota ofOthers = new Quota("proposals", 2, 100_000, 0, ofNode);
     for (int i = 0; i < WaitLimit.FREE_ON_NODE; i++) {
-      assertTrue(ofNode.take(0));
+      assertTrue(ofOthers.take(0));
     }
     GroupOptions options =
         GroupOptions.builder(0).membership(ALONE).machine(new TestCluster.Recorder()).build();

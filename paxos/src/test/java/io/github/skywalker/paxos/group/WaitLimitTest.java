@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.paxos.runtime.NodeQuota;
 import io.github.skywalker.paxos.runtime.Quota;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -17,14 +18,15 @@ class WaitLimitTest {
   private static final int LIMIT =
       (int) TimeUnit.NANOSECONDS.toMillis(WaitLimit.LONGEST_WAIT_NANOS) * PER_MILLI;
 
-  private final Quota ofNode = new Quota("proposals", 1_000_000, 0, null);
+  private final NodeQuota ofNode = new NodeQuota("proposals", 1_000_000, 0);
+  private final Quota ofGroups = new Quota("proposals", 1, 1_000_000, 0, ofNode);
   private long roundTripNanos;
   private long now = 1;
   private final WaitLimit limit = new WaitLimit(3, ofNode, () -> roundTripNanos, now);
 
   private void onNode(int proposals) {
     for (int i = ofNode.taken(); i < proposals; i++) {
-      assertTrue(ofNode.take(0));
+      assertTrue(ofGroups.take(0));
     }
   }
 

@@ -9,9 +9,9 @@ import org.junit.jupiter.api.Test;
 /** Tests the limits on the waiting requests of a group and its node. */
 final class QuotaTest {
 
-  private final Quota ofNode = new Quota("proposals on this node", 3, 50, null);
-  private final Quota first = new Quota("proposals in group 1", 2, 40, ofNode);
-  private final Quota second = new Quota("proposals in group 2", 2, 40, ofNode);
+  private final NodeQuota ofNode = new NodeQuota("proposals on this node", 3, 50);
+  private final Quota first = new Quota("proposals", 1, 2, 40, ofNode);
+  private final Quota second = new Quota("proposals", 2, 2, 40, ofNode);
 
   @Test
   void aRefusalOfTheGroupTakesNothingFromTheNode() {
@@ -55,6 +55,6 @@ final class QuotaTest {
             + " 1 proposals on this node wait with 7 bytes; at most 3 with 50 bytes",
         first.refusal());
     assertEquals(
-        "0 reads wait; at most 5", new Quota("reads", 5, 0, null).refusal(), "reads have no bytes");
+        "0 reads wait; at most 5", new NodeQuota("reads", 5, 0).refusal(), "reads have no bytes");
   }
 }

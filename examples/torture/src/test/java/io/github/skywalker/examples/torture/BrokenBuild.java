@@ -46,8 +46,8 @@ record BrokenBuild(String name, String file, String text, String replacement) {
       new BrokenBuild(
           "repetitions are executed",
           "machine/src/main/java/io/github/skywalker/machine/SessionTable.java",
-          "} else if (step.sequence() == session.lastSequence + 1) {",
-          "} else { session.lastSequence = Math.max(session.lastSequence, step.sequence()) - 1;");
+          "session.lastSequence += count - repeated;",
+          "session.lastSequence += count - repeated; repeated = 0;");
 
   static final BrokenBuild CANCELLED_WITHOUT_ASKING =
       new BrokenBuild(

@@ -286,6 +286,9 @@ public final class ChosenLog {
     if (operation != null) {
       execute(instance, operation);
     }
+    if (entry.machine() == Entry.RUN) {
+      figures.count("entries with a run");
+    }
     return Verdict.EXECUTE;
   }
 

@@ -263,37 +263,46 @@ public final class ReferenceExecution {
       List<Verdict> verdicts = log.verdicts(instance);
       for (int i = 0, number = 0; i < verdicts.size(); i++) {
         if (verdicts.get(i) == Verdict.EXECUTE) {
-          read(instance, ++number, log.value(instance).entries().get(i));
+          number += read(instance, number + 1, log.value(instance).entries().get(i));
         }
       }
     }
   }
 
-  private void read(long instance, int number, Entry entry) {
+  /** Reads an entry whose first command has a number. Returns how many commands it holds. */
+  private int read(long instance, int number, Entry entry) {
     ByteBuffer payload = entry.payload();
     switch (entry.machine()) {
       case Entry.TIME_RESET -> {}
       case Entry.RAISE_VERSIONS -> raise(instance, VersionRaise.of(entry));
       case Entry.SKIP -> skip(instance, entry.node(), payload.getLong(), payload.getInt());
-      case Entry.SESSION -> {
-        if (isNextInSession(payload)) {
-          add(instance, number, payload);
-        }
+      case Entry.SESSION, Entry.RUN -> {
+        return readSession(instance, number, payload, entry.machine() == Entry.RUN);
       }
       default -> add(instance, number, payload);
     }
+    return 1;
   }
 
-  /** Reads the header of a session, and returns whether a command to execute follows. Rule E10. */
-  private boolean isNextInSession(ByteBuffer payload) {
+  /** Reads the proposals in an entry of a session, and returns their number. Rule E10. */
+  private int readSession(long instance, int number, ByteBuffer payload, boolean isRun) {
     long session = payload.getLong();
     long sequence = payload.getLong();
     int machine = payload.position(payload.position() + Long.BYTES).getInt();
-    if (sequence != sessions.getOrDefault(session, 0L) + 1) {
-      return false;
-    }
-    sessions.put(session, sequence);
-    return machine != Entry.TOMBSTONE;
+    int count = 0;
+    do {
+      int length = isRun ? payload.getInt() : payload.remaining();
+      ByteBuffer value = payload.slice(payload.position(), length);
+      payload.position(payload.position() + length);
+      if (sequence + count == sessions.getOrDefault(session, 0L) + 1) {
+        sessions.put(session, sequence + count);
+        if (machine != Entry.TOMBSTONE) {
+          add(instance, number + count, value);
+        }
+      }
+      count++;
+    } while (payload.hasRemaining());
+    return count;
   }
 
   private void add(long instance, int number, ByteBuffer payload) {

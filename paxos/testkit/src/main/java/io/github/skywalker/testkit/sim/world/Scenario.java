@@ -601,7 +601,7 @@ public enum Scenario {
               "checkpoints loaded",
               "membership changes",
               "transfers on their way at a restore");
-      case RETURNS -> List.of("returns within a boot", "checkpoints loaded");
+      case RETURNS -> List.of("returns within a boot", "checkpoints loaded", "entries with a run");
       case RELEASES, ROLLOUTS ->
           List.of("machines that threw", "skip: OK", "versions raised", "membership changes");
     };

@@ -1,0 +1,92 @@
+package io.github.skywalker.machine;
+
+import io.github.skywalker.machine.BuiltInState.Verdict;
+import io.github.skywalker.util.NotInlined;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entries of a value with one element for each proposal: the entries of sessions have lost
+ * their headers, and runs are divided. Skips and failures count these elements. Rule K3.
+ *
+ * @param verdicts can be changed if there are spans
+ * @param spans the entries of sessions that have the verdict {@link Verdict#EXECUTE}
+ */
+record Commands(List<Entry> entries, List<Verdict> verdicts, List<Span> spans) {
+
+  /** The commands of one entry of a session: from the index {@code first} to below {@code end}. */
+  record Span(SessionStep step, boolean isRun, int first, int end) {}
+
+  /** Returns the commands in the entries of a value. */
+  @NotInlined
+  static Commands of(List<Entry> chosen, List<Verdict> judged) {
+    if (!hasSessions(chosen)) {
+      return new Commands(chosen, judged, List.of());
+    }
+    Commands commands = new Commands(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    for (int i = 0; i < chosen.size(); i++) {
+      Entry entry = chosen.get(i);
+      if (entry.isOfSession() && judged.get(i) == Verdict.EXECUTE) {
+        commands.addSpan(entry);
+      } else {
+        commands.entries.add(entry);
+        commands.verdicts.add(judged.get(i));
+      }
+    }
+    return commands;
+  }
+
+  private static boolean hasSessions(List<Entry> chosen) {
+    for (int i = 0; i < chosen.size(); i++) {
+      if (chosen.get(i).isOfSession()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void addSpan(Entry entry) {
+    int first = entries.size();
+    SessionStep step = SessionStep.of(entry);
+    boolean isRun = entry.machine() == Entry.RUN;
+    if (isRun) {
+      RunEntry.unwrap(entry, step, entries);
+      verdicts.addAll(Collections.nCopies(entries.size() - first, Verdict.EXECUTE));
+    } else {
+      int header = Math.min(SessionStep.BYTES, entry.length());
+      entries.add(step.unwrap(entry, entry.offset() + header, entry.length() - header));
+      verdicts.add(Verdict.EXECUTE);
+    }
+    spans.add(new Span(step, isRun, first, entries.size()));
+  }
+
+  /**
+   * Returns the output of each entry of the value; that of a run is a {@link RunResults}.
+   *
+   * @param outputs the output of each command; a {@link SessionResult} for those of sessions
+   * @param count the number of entries in the value
+   */
+  @Nullable Object[] byEntry(@Nullable Object[] outputs, int count) {
+    if (spans.isEmpty()) {
+      return outputs;
+    }
+    @Nullable Object[] joined = new @Nullable Object[count];
+    int entry = 0;
+    int command = 0;
+    for (Span span : spans) {
+      if (span.isRun) {
+        System.arraycopy(outputs, command, joined, entry, span.first - command);
+        entry += span.first - command;
+        SessionResult[] all =
+            Arrays.copyOfRange(outputs, span.first, span.end, SessionResult[].class);
+        joined[entry++] = new RunResults(Arrays.asList(all));
+        command = span.end;
+      }
+    }
+    System.arraycopy(outputs, command, joined, entry, count - entry);
+    return joined;
+  }
+}
