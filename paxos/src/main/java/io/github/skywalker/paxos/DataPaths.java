@@ -74,6 +74,11 @@ public final class DataPaths {
     NodeDirectory.open(world.disk(), directory, clusterName, nodeId, world.freshDataId()).close();
   }
 
+  /** Returns whether the node of a data directory has joined a managed cluster. */
+  public static boolean isManaged(Path directory) {
+    return Files.exists(directory.resolve(NodeDirectory.CLUSTER));
+  }
+
   /** Replaces a small file atomically and durably. */
   public static void write(Path file, byte[] content) throws IOException {
     DurableFiles.write(new FileDisk(), file, content);

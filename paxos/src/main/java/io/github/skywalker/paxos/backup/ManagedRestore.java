@@ -36,6 +36,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a new managed cluster from the backup of one, with any number of nodes. It writes the data
@@ -104,6 +105,53 @@ public final class ManagedRestore {
     }
   }
 
+  /**
+   * Makes the groups in the backup of a static cluster managed ones, like {@link
+   * Catalog#adoptGroup}.
+   *
+   * @param names returns the name of a group for its id
+   * @param type the type that creates the machines of all groups
+   * @param replicas the wanted number of replicas of each group; at most the number of nodes is
+   *     used
+   */
+  public record Adoption(IntFunction<String> names, String type, int replicas) {
+
+    /**
+     * Checks the type and the number.
+     *
+     * @throws IllegalArgumentException if one of them is invalid
+     */
+    public Adoption {
+      Catalog.checkName("the type", type);
+      if (replicas < 1 || replicas > Catalog.MAX_REPLICAS) {
+        throw new IllegalArgumentException(
+            "A group has 1 to " + Catalog.MAX_REPLICAS + " replicas; got " + replicas);
+      }
+    }
+
+    private CatalogImage catalogOf(BackupManifest manifest, int nodes) {
+      CatalogImage.Builder catalog = CatalogImage.newBuilder().setNextGroup(Catalog.GROUP + 1);
+      SortedSet<Integer> ids = new TreeSet<>(manifest.omittedGroups());
+      manifest.groups().forEach(group -> ids.add(group.id()));
+      Set<String> used = new HashSet<>();
+      for (int id : ids) {
+        String name = Catalog.checkName("the name of group " + id, names.apply(id));
+        if (id >= Catalog.GROUP || !used.add(name)) {
+          throw new IllegalArgumentException(
+              "Group " + id + " needs an id below " + Catalog.GROUP + ", and a name of its own");
+        }
+        catalog
+            .addAdopted(id)
+            .addGroupsBuilder()
+            .setId(id)
+            .setName(name)
+            .setType(type)
+            .setReplicas(Math.min(replicas, nodes));
+      }
+      return catalog.build();
+    }
+  }
+
   private final BackupReader reader;
   private final List<Host> hosts;
   private final String clusterId;
@@ -115,7 +163,8 @@ public final class ManagedRestore {
   private boolean acceptsMissing;
   private Consumer<BackupProgress> progress = unused -> {};
 
-  private ManagedRestore(BackupReader reader, List<Host> hosts, String random) throws IOException {
+  private ManagedRestore(
+      BackupReader reader, CatalogImage former, List<Host> hosts, String random) {
     BackupManifest manifest = reader.manifest();
     this.reader = reader;
     this.hosts = hosts;
@@ -144,7 +193,6 @@ public final class ManagedRestore {
               .setWitness(host.isWitness())
               .build());
     }
-    CatalogImage former = reader.catalog();
     List<Integer> saved = manifest.groups().stream().map(BackupManifest.Group::id).toList();
     this.catalog = CatalogImages.restored(former, new HashSet<>(saved), placed);
     this.staticGroups = saved.stream().filter(CatalogImages.staticGroups(former)::test).toList();
@@ -177,7 +225,7 @@ public final class ManagedRestore {
    * @throws IOException if the directory is no backup of a managed cluster, or is damaged
    */
   public static ManagedRestore of(Path backup, Collection<Host> nodes) throws IOException {
-    return read(backup, nodes, HexFormat.of().toHexDigits(new SecureRandom().nextLong()));
+    return of(backup, nodes, null, null);
   }
 
   /**
@@ -189,9 +237,24 @@ public final class ManagedRestore {
    */
   public static ManagedRestore of(Path backup, Collection<Host> nodes, String clusterId)
       throws IOException {
-    ManagedRestore restore =
-        read(backup, nodes, clusterId.substring(0, Math.min(clusterId.length(), RANDOM_DIGITS)));
-    if (!restore.clusterId.equals(clusterId)) {
+    return of(backup, nodes, clusterId, null);
+  }
+
+  /**
+   * Like the other two methods, but also accepts the backup of a static cluster.
+   *
+   * @param clusterId the {@link #clusterId} of the first node; null for that node
+   * @param adoption used for the backup of a static cluster; null refuses such a backup
+   */
+  public static ManagedRestore of(
+      Path backup, Collection<Host> nodes, @Nullable String clusterId, @Nullable Adoption adoption)
+      throws IOException {
+    String random =
+        clusterId == null
+            ? HexFormat.of().toHexDigits(new SecureRandom().nextLong())
+            : clusterId.substring(0, Math.min(clusterId.length(), RANDOM_DIGITS));
+    ManagedRestore restore = read(backup, nodes, random, adoption);
+    if (clusterId != null && !restore.clusterId.equals(clusterId)) {
       throw new IllegalArgumentException(
           "The cluster id "
               + clusterId
@@ -201,15 +264,22 @@ public final class ManagedRestore {
     return restore;
   }
 
-  private static ManagedRestore read(Path backup, Collection<Host> nodes, String random)
+  private static ManagedRestore read(
+      Path backup, Collection<Host> nodes, String random, @Nullable Adoption adoption)
       throws IOException {
     BackupReader reader = new BackupReader(backup);
-    if (!reader.manifest().isManaged()) {
+    CatalogImage former;
+    if (reader.manifest().isManaged()) {
+      former = reader.catalog();
+    } else if (adoption != null) {
+      former = adoption.catalogOf(reader.manifest(), nodes.size());
+    } else {
       throw new IOException(
           backup + " is the backup of a static cluster. Use the command \"restore\", or Restore.");
     }
     return new ManagedRestore(
         reader,
+        former,
         nodes.stream().sorted(Comparator.comparing(host -> host.address().toString())).toList(),
         random);
   }
@@ -290,16 +360,16 @@ public final class ManagedRestore {
 
   /**
    * Returns the files and directories that {@link #createNode} needs for a node, relative to the
-   * directory of the backup. {@link #of} needs the first two.
+   * directory of the backup. {@link #of} needs the manifest and the catalog, which come first.
    *
    * @throws IllegalArgumentException if the address is not that of a node
    */
   public List<Path> pathsFor(Address node) {
     SortedSet<Integer> groups = groupsOf(node);
-    List<Path> paths =
-        new ArrayList<>(
-            List.of(
-                Path.of(BackupManifest.FILE), GroupCheckpoints.relativeDirectory(Catalog.GROUP)));
+    List<Path> paths = new ArrayList<>(List.of(Path.of(BackupManifest.FILE)));
+    if (reader.manifest().isManaged()) {
+      paths.add(GroupCheckpoints.relativeDirectory(Catalog.GROUP));
+    }
     reader.manifest().groups().stream()
         .filter(group -> group.instance() > 0 && groups.contains(group.id()))
         .forEach(group -> paths.add(GroupCheckpoints.relativeDirectory(group.id())));

@@ -1,21 +1,13 @@
 package io.github.skywalker.examples.journey;
 
+import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Member;
-import io.github.skywalker.api.TlsFiles;
-import io.github.skywalker.examples.journey.client.Answer;
-import io.github.skywalker.examples.journey.client.RedisClient;
-import io.github.skywalker.examples.journey.client.Servers;
-import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.protocol.ClusterName;
 import io.github.skywalker.examples.journey.server.ServerOptions;
 import io.github.skywalker.examples.journey.server.session.ClientOptions;
-import io.github.skywalker.examples.service.net.Addresses;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,8 +15,6 @@ import org.slf4j.LoggerFactory;
 final class GroupCount {
 
   private static final Logger log = LoggerFactory.getLogger(GroupCount.class);
-
-  private static final int MILLIS = 2000;
 
   private GroupCount() {}
 
@@ -44,15 +34,16 @@ final class GroupCount {
     if (stored.isPresent()) {
       return stored.get().groups();
     }
-    TlsFiles tls = options.tls() == null ? null : TlsFiles.read(options.tls());
-    for (InetSocketAddress server : otherServers(options)) {
-      try {
-        int groups = ask(RedisClient.connector(tls, clients.password()), server);
-        log.info("Using --groups {}, as the server {} does", groups, Addresses.show(server));
-        return groups;
-      } catch (IOException | IllegalArgumentException failure) {
-        log.debug("{} does not tell its number of groups", Addresses.show(server), failure);
-      }
+    List<Member> nodes = options.followed().isEmpty() ? options.members() : options.followed();
+    Optional<Long> told =
+        OtherServers.ask(
+            nodes.stream().map(Address::of).toList(),
+            options,
+            clients,
+            (node, answer) -> answer.number("groups"));
+    if (told.isPresent()) {
+      log.info("Using --groups {}, as the other servers do", told.get());
+      return told.get().intValue();
     }
     if (options.followed().isEmpty()) {
       return ofNewCluster(clients.redirect());
@@ -62,31 +53,5 @@ final class GroupCount {
             + " cluster has another number, start again with an empty directory and --groups.",
         ClusterName.SHARDS);
     return ClusterName.SHARDS;
-  }
-
-  /** Assumes that a client port is as far from the port for nodes as here, or as by default. */
-  private static Set<InetSocketAddress> otherServers(ServerOptions options) {
-    Set<InetSocketAddress> servers = new LinkedHashSet<>();
-    int ownOffset = options.clientPort() - options.self().port();
-    for (int offset : List.of(ownOffset, Addresses.CLIENT_PORT_OFFSET)) {
-      for (Member node : options.followed().isEmpty() ? options.members() : options.followed()) {
-        int port = node.port() + offset;
-        if (node.nodeId() != options.self().nodeId() && port > 0 && port <= 65_535) {
-          servers.add(InetSocketAddress.createUnresolved(node.host(), port));
-        }
-      }
-    }
-    return servers;
-  }
-
-  private static int ask(Servers.Connector connector, InetSocketAddress server) throws IOException {
-    try (Servers.Connection connection = connector.connect(server, MILLIS)) {
-      Answer answer = connection.call(List.of(Bytes.of("JOURNEY"), Bytes.of("NODE")), MILLIS);
-      return Answer.lines(answer).stream()
-          .flatMap(line -> line.number("groups").stream())
-          .findFirst()
-          .orElseThrow(() -> new IOException("this is not a journey server"))
-          .intValue();
-    }
   }
 }

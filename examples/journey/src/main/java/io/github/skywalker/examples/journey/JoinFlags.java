@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 /** The command line options of a server in a managed cluster. */
 final class JoinFlags {
 
-  private static final int REPLICAS = 3;
+  static final int REPLICAS = 3;
   private static final int REPLACE_AFTER_SECONDS = 300;
 
   @Option(

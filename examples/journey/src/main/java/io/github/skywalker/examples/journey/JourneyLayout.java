@@ -1,8 +1,10 @@
 package io.github.skywalker.examples.journey;
 
 import io.github.skywalker.api.Address;
+import io.github.skywalker.examples.journey.keyspace.SlotPlan;
 import io.github.skywalker.examples.journey.protocol.ClusterName;
 import io.github.skywalker.examples.journey.server.Server;
+import io.github.skywalker.examples.journey.server.managed.HostedReplicas;
 import io.github.skywalker.examples.service.cli.LaunchCommand;
 import io.github.skywalker.paxos.DataPaths;
 import io.github.skywalker.paxos.backup.ManagedRestore;
@@ -18,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IModelTransformer;
@@ -41,8 +44,8 @@ final class JourneyLayout implements DataLayout {
       name = "restore-managed",
       modelTransformer = WholeBackupsOnly.class,
       description = {
-        "Creates the data directory of a server from the backup of a cluster that was started with"
-            + " --join.",
+        "Creates the data directory of a server with --join from a backup, also from that of a"
+            + " cluster with --members.",
         "Run it once for each server of the new cluster, with the same backup and --nodes, and from"
             + " the second server on with --cluster-id. Never use it to replace a server of a"
             + " running cluster."
@@ -114,8 +117,21 @@ final class JourneyLayout implements DataLayout {
   }
 
   @Override
+  public Optional<ManagedRestore.Adoption> adoption() {
+    return Optional.of(
+        new ManagedRestore.Adoption(SlotPlan::firstName, HostedReplicas.TYPE, JoinFlags.REPLICAS));
+  }
+
+  @Override
   public void check(ManagedRestore restore) {
-    if (!(restore.clusterName() + "-").startsWith(Server.MANAGED_NAME + "-")) {
+    Optional<ClusterName> former = ClusterName.parse(restore.clusterName());
+    if (former.filter(name -> name.groups() > SlotPlan.MAX_GROUPS).isPresent()) {
+      throw new IllegalArgumentException(
+          "The backup has more than "
+              + SlotPlan.MAX_GROUPS
+              + " groups, which a cluster with --join cannot have. Use \"journey restore\".");
+    }
+    if (former.isEmpty() && !(restore.clusterName() + "-").startsWith(Server.MANAGED_NAME + "-")) {
       throw new IllegalArgumentException(
           "--from is not the backup of a journey cluster, but that of the cluster \""
               + restore.clusterName()
@@ -157,7 +173,7 @@ final class JourneyLayout implements DataLayout {
         hosts.stream().filter(host -> host.address().equals(own)).findFirst().orElseThrow().zone();
     List<String> words = new ArrayList<>(List.of("server", "--join", join, "--join-only"));
     words.addAll(List.of("--address", own.toString(), "--zone", zone));
-    if (!clusterName.equals(Server.MANAGED_NAME)) {
+    if (clusterName.startsWith(Server.MANAGED_NAME + "-")) {
       words.addAll(List.of("--cluster", clusterName.substring(Server.MANAGED_NAME.length() + 1)));
     }
     words.addAll(List.of("--data", directory.path().toString()));

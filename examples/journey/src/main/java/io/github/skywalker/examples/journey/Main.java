@@ -251,7 +251,8 @@ final class Main {
               showDefaultValue = CommandLine.Help.Visibility.NEVER,
               description =
                   "name of the cluster, if \"journey restore\" or \"journey recover\" has made it;"
-                      + " the same on all nodes")
+                      + " the same on all nodes. A new server of a converted cluster needs its"
+                      + " whole name, such as journey-3-groups, if it cannot ask the other servers")
           String cluster,
       @Mixin ServerLifetime lifetime,
       @Mixin AdminFlags admin,
@@ -302,6 +303,9 @@ final class Main {
               join == null
                   ? GroupCount.of(options, clientOptions)
                   : clientOptions.redirect() ? ClusterName.SHARDS : 1);
+    }
+    if (join != null) {
+      options = ConvertedName.addTo(options, join.join(), clientOptions);
     }
     Server server =
         join == null

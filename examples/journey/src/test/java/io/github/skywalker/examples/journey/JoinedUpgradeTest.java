@@ -91,7 +91,7 @@ class JoinedUpgradeTest {
         () -> {
           causeEvents();
           return (operator.call("JOURNEY VERSIONS") + other.call("JOURNEY VERSIONS"))
-              .contains("groupVersion=1");
+              .contains("groupVersion=2");
         });
     causeEventsWithEachMaster();
   }

@@ -99,6 +99,22 @@ class ReleasedTypesTest {
     }
   }
 
+  /** With four servers, the groups are on different ones while their keys move to their slots. */
+  @ParameterizedTest
+  @MethodSource("releases")
+  @Tag("extended")
+  void aBackupIsRestoredAsAManagedCluster(Path release) throws Exception {
+    Releases.unpack(release, directory);
+    try (ConvertedServers servers = new ConvertedServers(directory, 3, 4)) {
+      servers.restore(directory.resolve(BACKUP), 4);
+      servers.connect(4).close();
+      try (RedisClient client = RedisClient.connect(servers.clientAddress(4), MILLIS)) {
+        assertHolds(client, BACKUP);
+        changeEveryType(client);
+      }
+    }
+  }
+
   @ParameterizedTest
   @MethodSource("releases")
   @Tag("extended")

@@ -8,6 +8,7 @@ import io.github.skywalker.storage.disk.Directories;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * The way in which a service names its cluster, and arranges its data directory. The defaults are
@@ -43,6 +44,14 @@ public interface DataLayout {
         "Node %d is ready. Start it with the cluster name \"%s\" and the founding members %s.%n",
         node.id(), node.cluster(), node.members());
     out.flush();
+  }
+
+  /**
+   * Returns how the groups in the backup of a static cluster become managed ones. Default: empty,
+   * so that {@code restore-managed} refuses such a backup.
+   */
+  default Optional<ManagedRestore.Adoption> adoption() {
+    return Optional.empty();
   }
 
   /**

@@ -118,9 +118,7 @@ public class RestoreManagedCommand implements Callable<Integer> {
                 witnesses.stream().map(text -> ManagedRestore.Host.parse(text).asWitness()))
             .toList();
     ManagedRestore restore =
-        clusterId == null
-            ? ManagedRestore.of(from, hosts)
-            : ManagedRestore.of(from, hosts, clusterId);
+        ManagedRestore.of(from, hosts, clusterId, layout.adoption().orElse(null));
     layout.check(restore);
     if (data == null) {
       restore.pathsFor(node).forEach(out::println);

@@ -42,17 +42,30 @@ public final class AllKeys {
    */
   public long scan(long cursor, long count, BiConsumer<byte[], ValueType> visitor) {
     SlotState slots = keys.slots();
-    // In a managed cluster, the cursor passes the slots in their order, whichever groups own them.
-    int end = slots == null ? Slots.COUNT : slots.owned.nextClearBit(ScanCursor.slotOf(cursor));
-    long start = ScanCursor.startOf(keys.group);
+    long start = keys.hasStaticRange() ? ScanCursor.startOf(keys.group) : 0;
+    long from;
+    int end;
+    if (slots == null) {
+      from = cursor - start;
+      end = Slots.COUNT;
+    } else {
+      // In a managed cluster, the cursor passes the slots in their order, whichever groups own
+      // them. In a converted one it may also name a group, as servers with --members need.
+      from = keys.groups > 1 || keys.isSharded() ? ScanCursor.withoutGroup(cursor) : cursor;
+      end =
+          keys.hasStaticRange()
+              ? Slots.last(keys.group, keys.groups) + 1
+              : slots.owned.nextClearBit(ScanCursor.slotAt(from));
+    }
+    long nextGroup =
+        keys.hasStaticRange() && keys.group + 1 < keys.groups
+            ? ScanCursor.startOf(keys.group + 1)
+            : 0;
     var scan =
         new Predicate<Row>() {
           long left = count;
           long last = -1;
-          long next =
-              keys.group + 1 == keys.groups
-                  ? startOf(end % Slots.COUNT)
-                  : ScanCursor.startOf(keys.group + 1);
+          long next = nextGroup + startOf(end % Slots.COUNT);
 
           @Override
           public boolean test(Row row) {
@@ -69,7 +82,7 @@ public final class AllKeys {
             return true;
           }
         };
-    visit(Math.min(Math.max(0, cursor - start), startOf(end)), startOf(end), scan);
+    visit(Math.min(Math.max(0, from), startOf(end)), startOf(end), scan);
     return scan.next;
   }
 
@@ -95,7 +108,7 @@ public final class AllKeys {
   /** Returns one of the keys that follow a random position; null if there is no key. */
   public byte @Nullable [] random(Random random) {
     int slot = random.nextInt(Slots.COUNT);
-    if (keys.distribution() == Distribution.SLOTS) {
+    if (keys.distribution() == Distribution.SLOTS && keys.hasStaticRange()) {
       slot = Slots.first(keys.group, keys.groups) + slot / keys.groups;
     }
     long position = startOf(slot) + random.nextInt(1 << Layout.CHECKSUM_BITS);

@@ -167,6 +167,11 @@ public final class Keyspace {
     return state.slots == null ? groups > 1 : state.slots.isSharded();
   }
 
+  /** Returns whether this is one of several static groups, or was converted and not resharded. */
+  boolean hasStaticRange() {
+    return groups > 1 && (state.slots == null || state.slots.plan.number() == 0);
+  }
+
   public @Nullable SlotState slots() {
     return state.slots;
   }

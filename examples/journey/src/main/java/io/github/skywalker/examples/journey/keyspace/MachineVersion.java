@@ -9,10 +9,19 @@ public enum MachineVersion {
   /** The behaviour of the releases up to 0.3.0. */
   V0,
 
-  /** Scripts follow Lua 5.1 in more details, and a managed group emits its events. */
-  V1;
+  /** Scripts follow Lua 5.1 in more details. */
+  V1,
 
-  public static final MachineVersion NEWEST = V1;
+  /** The group emits its events. */
+  V2;
+
+  public static final MachineVersion NEWEST = V2;
+
+  /**
+   * The version of a server with {@code --members}, which has no feed. So a group that is being
+   * converted reaches the next version only when all its servers run with {@code --join}.
+   */
+  public static final MachineVersion NEWEST_STATIC = V1;
 
   private static final MachineVersion[] ALL = values();
 

@@ -67,6 +67,29 @@ public final class Migration {
   }
 
   /**
+   * Makes the next step that needs no other group.
+   *
+   * @throws CommandException unless the group has sent all its records, or uses slots
+   */
+  public void prepare() {
+    convert();
+    beginMove();
+    if (state.distribution != Distribution.SLOTS) {
+      requireMoving();
+      if (export() != null) {
+        throw new CommandException("the group has keys of other groups");
+      }
+    }
+  }
+
+  /** Throws {@link CommandException} unless the group sends and receives records. */
+  public void requireMoving() {
+    if (state.distribution != Distribution.MOVING) {
+      throw new CommandException("the group is not moving its keys to their slots");
+    }
+  }
+
+  /**
    * The next records that belong to other groups.
    *
    * @param byGroup the records for each group; may be empty

@@ -24,11 +24,16 @@ public final class ScanCursor {
   /** Returns the slot at which a cursor of a managed cluster continues; 0 if it is invalid. */
   public static int slotOf(byte[] cursor) {
     Long number = Longs.tryParse(Bytes.text(cursor));
-    return number == null ? 0 : slotOf(number);
+    return number == null ? 0 : slotAt(withoutGroup(number));
   }
 
-  static int slotOf(long cursor) {
-    return (int) Math.min(cursor >>> Layout.CHECKSUM_BITS, Slots.COUNT - 1);
+  /** Returns the position in a cursor that a static or converted group has returned. */
+  static long withoutGroup(long cursor) {
+    return cursor >>> Layout.POSITION_BITS < SlotPlan.MAX_GROUPS ? cursor % startOf(1) : cursor;
+  }
+
+  static int slotAt(long position) {
+    return (int) Math.min(position >>> Layout.CHECKSUM_BITS, Slots.COUNT - 1);
   }
 
   /** Returns the cursor of a managed cluster at the first key of a slot. It names no group. */

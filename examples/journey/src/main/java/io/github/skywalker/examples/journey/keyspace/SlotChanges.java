@@ -64,6 +64,20 @@ public final class SlotChanges {
     }
   }
 
+  /**
+   * Makes a static group record the slots that it has. Has no effect on any other group. If the
+   * keys were moving to their slots, all groups must have sent theirs.
+   */
+  public void convert(int replicas) {
+    if (state.slots == null) {
+      new Migration(keys).endMove();
+      require(state.distribution == Distribution.SLOTS, "the group does not use hash slots");
+      SlotPlan plan = SlotPlan.first(keys.groups, replicas).done();
+      follow(keys.group, plan);
+      next().owned.or(plan.slotsOf(keys.group));
+    }
+  }
+
   /** In group 0, begins the plan for another number of groups. */
   public void request(int groups) {
     SlotPlan plan = present().plan;

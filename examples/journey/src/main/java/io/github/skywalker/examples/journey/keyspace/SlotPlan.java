@@ -4,6 +4,7 @@ import com.google.common.io.ByteArrayDataInput;
 import com.google.common.io.ByteArrayDataOutput;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -55,8 +56,16 @@ public record SlotPlan(
 
   /** Returns the plan of a new cluster, in which group 0 has all slots. */
   public static SlotPlan first(int replicas) {
-    return new SlotPlan(
-        0, 1, replicas, List.of(0), List.of(new Range(0, Slots.COUNT - 1, 0)), true);
+    return first(1, replicas);
+  }
+
+  /** Returns the plan of a new cluster, in which each group has its slots from its creation on. */
+  public static SlotPlan first(int groups, int replicas) {
+    List<Range> ranges =
+        IntStream.range(0, groups)
+            .mapToObj(each -> new Range(Slots.first(each, groups), Slots.last(each, groups), each))
+            .toList();
+    return new SlotPlan(0, groups, replicas, Collections.nCopies(groups, 0), ranges, groups == 1);
   }
 
   /** Returns the plan that divides the slots evenly among some groups, and moves the fewest. */
@@ -138,6 +147,11 @@ public record SlotPlan(
     return IntStream.range(0, births.size())
         .mapToObj(group -> "journey-" + group + "." + births.get(group))
         .toList();
+  }
+
+  /** Returns the name in the catalog of a group that the first plan has. */
+  public static String firstName(int group) {
+    return "journey-" + group + ".0";
   }
 
   /** Returns whether a group in the catalog was created by an earlier plan, and has ended. */

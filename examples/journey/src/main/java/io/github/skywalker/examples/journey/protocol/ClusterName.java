@@ -43,6 +43,11 @@ public record ClusterName(int groups, String name) {
     return Optional.of(new ClusterName(Integer.parseInt(parts.group(1)), name));
   }
 
+  /** Whether the option {@code --cluster} of a server with {@code --join} allows this name. */
+  public boolean fits(String option) {
+    return option.isEmpty() || option.equals(name) || option.equals(toString());
+  }
+
   /**
    * Returns the name of this cluster in a node's certificate. A certificate for the default name of
    * version 0.2.0 is valid for any number of groups.

@@ -136,6 +136,7 @@ final class JourneyCommands {
     return new Fields()
         .with("node", node.self().nodeId())
         .with("address", node.self())
+        .with("cluster", node.clusterName())
         .with("groups", node.groups().size())
         .toString();
   }

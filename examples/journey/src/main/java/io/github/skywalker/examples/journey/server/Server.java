@@ -4,6 +4,7 @@ import com.google.common.io.Closer;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.ManagedOptions;
+import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
@@ -12,6 +13,7 @@ import io.github.skywalker.examples.journey.protocol.ClusterName;
 import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
 import io.github.skywalker.examples.journey.server.managed.HostedReplicas;
 import io.github.skywalker.examples.journey.server.managed.JoinOptions;
+import io.github.skywalker.examples.journey.server.managed.StaticOrigin;
 import io.github.skywalker.examples.journey.server.session.ClientOptions;
 import io.github.skywalker.examples.journey.server.wire.Limits;
 import io.github.skywalker.examples.journey.store.Database;
@@ -21,11 +23,14 @@ import io.github.skywalker.examples.journey.store.RoutedProposal;
 import io.github.skywalker.examples.service.files.DataLock;
 import io.github.skywalker.examples.service.net.ClientPort;
 import io.github.skywalker.examples.service.net.ClientTls;
+import io.github.skywalker.paxos.DataPaths;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * One node of the store: a database for each group, the Paxos node that executes commands on them,
@@ -79,12 +84,13 @@ public final class Server implements AutoCloseable {
       DataLock lock = DataLock.take(directory);
       closer.register(lock::close);
       DatabaseDirectory files = new DatabaseDirectory(directory, options.groups());
-      List<Database> databases = new ArrayList<>();
-      for (int group = 0; group < options.groups(); group++) {
-        Database database = files.open(group);
-        closer.register(database::close);
-        databases.add(database);
+      if (DataPaths.isManaged(options.nodeDirectory())) {
+        throw new IOException(
+            options.data()
+                + " belongs to a cluster with --join. Start the server with --join, and without"
+                + " --id, --members and --follow.");
       }
+      List<Database> databases = openAll(files, options.groups(), closer);
       Node node = starter.start(nodeOptions(options, databases));
       Services services =
           Services.start(node, files, databases, clientOptions, options.clientPort());
@@ -95,19 +101,45 @@ public final class Server implements AutoCloseable {
     }
   }
 
-  /** Like {@link #start}, for a server that founds or joins a managed cluster. */
+  private static List<Database> openAll(DatabaseDirectory files, int groups, Closer closer)
+      throws IOException {
+    List<Database> databases = new ArrayList<>();
+    for (int group = 0; group < groups; group++) {
+      Database database = files.open(group);
+      closer.register(database::close);
+      databases.add(database);
+    }
+    return databases;
+  }
+
+  /**
+   * Like {@link #start}, for a server that founds or joins a managed cluster. If its directory
+   * belongs to a static cluster, the server converts that. The first such start waits for a
+   * majority.
+   */
   public static Server join(
       ServerOptions options, JoinOptions join, ClientOptions clientOptions, NodeStarter starter)
       throws IOException {
     Closer closer = Closer.create();
+    CompletableFuture<Node> started = new CompletableFuture<>();
     try {
       Path directory = options.data().resolve("journey");
       DataLock lock = DataLock.take(directory);
       closer.register(lock::close);
-      DatabaseDirectory files = new DatabaseDirectory(directory, 1);
+      Optional<ClusterName> former = options.staticName();
+      StaticOrigin origin =
+          StaticOrigin.read(options.nodeDirectory(), former.map(ClusterName::groups).orElse(0));
+      DatabaseDirectory files = new DatabaseDirectory(directory, Math.max(1, origin.groups()));
+      if (former.isPresent() && !origin.opensStaticGroups() && isStatic(options, files)) {
+        beginConversion(options, former.get(), files, join, starter);
+        origin = origin.beginConversion();
+      }
       HostedReplicas replicas =
           new HostedReplicas(
-              files, group -> limit(group, options, Limits.PROPOSAL_BYTES, Limits.PROPOSAL_BYTES));
+              files,
+              group -> limit(group, options, Limits.PROPOSAL_BYTES, Limits.PROPOSAL_BYTES),
+              origin.groups(),
+              started);
       closer.register(replicas::close);
 
       ManagedOptions managed =
@@ -119,21 +151,76 @@ public final class Server implements AutoCloseable {
               .mayFound(join.mayFound())
               .groupType(HostedReplicas.TYPE, replicas)
               .build();
-      String name = MANAGED_NAME + (options.name().isEmpty() ? "" : "-" + options.name());
-      Node node =
-          starter.start(
-              commonOptions(options)
-                  .clusterName(name)
-                  .managed(managed)
-                  .maxFrameBytes(MANAGED_FRAME_BYTES)
-                  .build());
-      GroupDirectory cluster = new GroupDirectory(node, replicas, join, options.groups());
+      NodeOptions.Builder builder =
+          commonOptions(options).managed(managed).maxFrameBytes(MANAGED_FRAME_BYTES);
+      if (former.isEmpty()) {
+        builder.clusterName(MANAGED_NAME + (options.name().isEmpty() ? "" : "-" + options.name()));
+      } else {
+        name(builder, options, former.get());
+      }
+      if (origin.opensStaticGroups()) {
+        identify(builder, options);
+        for (int id = 0; id < origin.groups(); id++) {
+          GroupOptions.Builder group = staticGroup(id);
+          replicas.configure(group);
+          builder.group(group.build());
+        }
+      }
+      Node node = starter.start(builder.build());
+      started.complete(node);
+      GroupDirectory cluster = new GroupDirectory(node, replicas, join, options.groups(), origin);
       Services services = Services.start(cluster, files, clientOptions, options.clientPort());
       return new Server(closer, node, openPort(closer, node, services, options, clientOptions));
     } catch (IOException | RuntimeException failure) {
+      started.completeExceptionally(failure);
       closer.close();
       throw failure;
     }
+  }
+
+  /**
+   * Returns whether the directory of a server is that of a static node. A new server of a converted
+   * cluster has the same name, so it marks its directory before the node creates its own.
+   */
+  private static boolean isStatic(ServerOptions options, DatabaseDirectory files)
+      throws IOException {
+    if (DataPaths.nodeId(options.nodeDirectory()) == 0) {
+      files.markAsManaged();
+    }
+    return !files.isMarkedAsManaged() && !DataPaths.isManaged(options.nodeDirectory());
+  }
+
+  private static void beginConversion(
+      ServerOptions options,
+      ClusterName name,
+      DatabaseDirectory files,
+      JoinOptions join,
+      NodeStarter starter)
+      throws IOException {
+    try (Closer closer = Closer.create()) {
+      List<Database> databases = openAll(files, name.groups(), closer);
+      NodeOptions.Builder builder = commonOptions(options);
+      name(builder, options, name);
+      identify(builder, options);
+      for (int id = 0; id < databases.size(); id++) {
+        builder.group(staticGroup(id, databases, options).build());
+      }
+      Node node = starter.start(builder.build());
+      closer.register(node::close);
+      databases.forEach(database -> closer.register(database::beginStop));
+      new ConversionStart(node, databases).run(join.join());
+    }
+  }
+
+  /** Gives a node its stored id. It finds the members in its log, but the library needs a seed. */
+  private static void identify(NodeOptions.Builder builder, ServerOptions options)
+      throws IOException {
+    Member self =
+        new Member(
+            DataPaths.nodeId(options.nodeDirectory()),
+            options.self().host(),
+            options.self().port());
+    builder.self(self).seeds(List.of(self));
   }
 
   /**
@@ -172,7 +259,7 @@ public final class Server implements AutoCloseable {
   private static NodeOptions.Builder commonOptions(ServerOptions options) {
     NodeOptions.Builder builder =
         NodeOptions.builder()
-            .dataDirectory(options.data().resolve("paxos"))
+            .dataDirectory(options.nodeDirectory())
             // Callbacks only hand a result to another thread, so they need no thread of their own.
             .callbackExecutor(Runnable::run)
             .lease(options.lease())
@@ -205,23 +292,10 @@ public final class Server implements AutoCloseable {
 
   private static NodeOptions nodeOptions(ServerOptions options, List<Database> databases)
       throws IOException {
-    NodeOptions.Builder builder =
-        commonOptions(options).self(options.self()).clusterName(options.clusterName());
-    if (options.tls() != null) {
-      ClusterName name = ClusterName.parse(options.clusterName()).orElseThrow();
-      builder.tlsClusterName(name.in(TlsFiles.read(options.tls()).certificate()).toString());
-    }
+    NodeOptions.Builder builder = commonOptions(options).self(options.self());
+    name(builder, options, new ClusterName(options.groups(), options.name()));
     for (int group = 0; group < databases.size(); group++) {
-      GroupOptions.Builder each =
-          GroupOptions.builder(group)
-              .fastFailover(true)
-              .followersPropose(true) // A follower must register its subscribers.
-              .machine(databases.get(group));
-      limit(
-          each,
-          options,
-          Limits.PROPOSAL_BYTES,
-          MemoryBudget.share(8 * databases.size(), Limits.PROPOSAL_BYTES, 64 << 20));
+      GroupOptions.Builder each = staticGroup(group, databases, options);
       if (options.followed().isEmpty()) {
         each.membership(Membership.founding(options.members()));
       } else {
@@ -230,6 +304,31 @@ public final class Server implements AutoCloseable {
       builder.group(each.build());
     }
     return builder.build();
+  }
+
+  private static void name(NodeOptions.Builder builder, ServerOptions options, ClusterName name)
+      throws IOException {
+    builder.clusterName(name.toString());
+    if (options.tls() != null) {
+      builder.tlsClusterName(name.in(TlsFiles.read(options.tls()).certificate()).toString());
+    }
+  }
+
+  private static GroupOptions.Builder staticGroup(int id) {
+    return GroupOptions.builder(id)
+        .fastFailover(true)
+        .followersPropose(true); // A follower must register its subscribers.
+  }
+
+  private static GroupOptions.Builder staticGroup(
+      int id, List<Database> databases, ServerOptions options) {
+    GroupOptions.Builder group = staticGroup(id).machine(databases.get(id));
+    limit(
+        group,
+        options,
+        Limits.PROPOSAL_BYTES,
+        MemoryBudget.share(8 * databases.size(), Limits.PROPOSAL_BYTES, 64 << 20));
+    return group;
   }
 
   /** The Paxos node. */

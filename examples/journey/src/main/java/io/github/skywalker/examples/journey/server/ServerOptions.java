@@ -7,12 +7,15 @@ import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.examples.journey.keyspace.SlotPlan;
 import io.github.skywalker.examples.journey.protocol.ClusterName;
 import io.github.skywalker.examples.service.net.Addresses;
+import io.github.skywalker.paxos.DataPaths;
 import io.github.skywalker.paxos.tool.ListenAddress;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -240,8 +243,24 @@ public record ServerOptions(
     return new InetSocketAddress(listen == null ? self.host() : listen.getHostString(), clientPort);
   }
 
-  /** Returns the name by which the nodes of the cluster recognize each other. */
-  String clusterName() {
-    return new ClusterName(groups, name).toString();
+  /** Returns the directory of the library. */
+  Path nodeDirectory() {
+    return data.resolve("paxos");
+  }
+
+  /**
+   * For a server with {@code --join}, returns the name of its cluster if that is or was static. A
+   * new server has the whole name in {@link #name}.
+   *
+   * @throws IllegalArgumentException if the data directory has another name
+   */
+  Optional<ClusterName> staticName() throws IOException {
+    Optional<ClusterName> found =
+        ClusterName.parse(DataPaths.clusterName(nodeDirectory()).orElse(name));
+    if (found.isPresent() && !found.get().fits(name)) {
+      throw new IllegalArgumentException(
+          data + " belongs to the cluster " + found.get() + "; remove --cluster " + name);
+    }
+    return found;
   }
 }

@@ -5,7 +5,6 @@ import io.github.skywalker.examples.journey.keyspace.Migration;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
@@ -49,7 +48,7 @@ final class Coordinator {
     }
     for (int group = 0; group < databases.size(); group++) {
       Database source = databases.get(group);
-      for (var next = export(source); next.isPresent(); next = export(source)) {
+      for (var next = source.export(); next.isPresent(); next = source.export()) {
         send(next.get());
         proposer.propose(group, Maintenance.of(Maintenance.RELEASE, next.get().end())).get();
       }
@@ -87,10 +86,5 @@ final class Coordinator {
       results.add(future.get());
     }
     return results;
-  }
-
-  /** Returns the next records that must move to other groups. */
-  private static Optional<Migration.Export> export(Database source) throws IOException {
-    return source.withKeys(keys -> Optional.ofNullable(new Migration(keys).export()));
   }
 }

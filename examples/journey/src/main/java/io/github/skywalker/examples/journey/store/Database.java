@@ -14,6 +14,7 @@ import io.github.skywalker.examples.journey.keyspace.Distribution;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.KeyspaceListener;
 import io.github.skywalker.examples.journey.keyspace.MachineVersion;
+import io.github.skywalker.examples.journey.keyspace.Migration;
 import io.github.skywalker.examples.journey.keyspace.Records;
 import io.github.skywalker.examples.journey.keyspace.Settings;
 import io.github.skywalker.examples.journey.keyspace.Usage;
@@ -182,7 +183,7 @@ public final class Database implements StateMachine, AutoCloseable {
 
   @Override
   public int version() {
-    return MachineVersion.NEWEST.number();
+    return MachineVersion.NEWEST_STATIC.number();
   }
 
   @Override
@@ -276,6 +277,15 @@ public final class Database implements StateMachine, AutoCloseable {
   /** Returns true if this group is known to have a script. It takes no lock. */
   public boolean knowsScript(String sha) {
     return keys.scripts().isKnown(sha);
+  }
+
+  /** Returns the next records that must move to the groups of their slots. */
+  public Optional<Migration.Export> export() throws IOException {
+    return query(() -> Optional.ofNullable(new Migration(keys).export()));
+  }
+
+  public Distribution distribution() {
+    return summary.distribution();
   }
 
   /** Runs a function that reads the keys. */

@@ -3,18 +3,22 @@ package io.github.skywalker.examples.journey.store;
 import io.github.skywalker.examples.journey.legacy.Conversion;
 import io.github.skywalker.examples.journey.legacy.LevelDbReader;
 import io.github.skywalker.machine.rocksdb.RocksEngine;
+import io.github.skywalker.paxos.DataPaths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.OptionalInt;
 import org.iq80.leveldb.DBFactory;
 
 /**
  * The directory with the databases of a server. It has {@code group-N} for each group, {@code N}
  * for the database of an earlier version, {@code native} for the native libraries, and the empty
- * file {@code converted} if an earlier version has used it.
+ * file {@code converted} if an earlier version has used it. A new server of a cluster that was
+ * static has the empty file {@code managed}.
  */
 public final class DatabaseDirectory {
   private static final String CONVERTED = "converted";
+  private static final String MANAGED = "managed";
 
   private final Path directory;
   private final int groups;
@@ -56,10 +60,25 @@ public final class DatabaseDirectory {
     return Files.exists(directory.resolve(CONVERTED));
   }
 
-  /** Opens the database of a managed group, which records its slots itself. */
-  Database openManaged(int id, long cacheBytes) throws IOException {
+  /**
+   * Opens the database of a managed group, which records its slots itself. A converted group needs
+   * its former number for the part of its log from before the conversion.
+   */
+  Database openManaged(int id, OptionalInt staticGroup, long cacheBytes) throws IOException {
     var unused = SharedEngine.get(directory.resolve("native").resolve("rocksdb"));
-    return Database.open(directory.resolve("group-" + id), 0, 1, cacheBytes);
+    Path place = directory.resolve("group-" + id);
+    return staticGroup.isPresent()
+        ? Database.open(place, staticGroup.getAsInt(), groups, cacheBytes)
+        : Database.open(place, 0, 1, cacheBytes);
+  }
+
+  /** Stores that this server has never had static groups. */
+  public void markAsManaged() throws IOException {
+    DataPaths.write(directory.resolve(MANAGED), new byte[0]);
+  }
+
+  public boolean isMarkedAsManaged() {
+    return Files.exists(directory.resolve(MANAGED));
   }
 
   /** Deletes the files of a closed database, if there are any. */

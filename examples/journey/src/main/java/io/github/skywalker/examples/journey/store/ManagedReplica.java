@@ -10,7 +10,7 @@ import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.StateDigest;
-import io.github.skywalker.examples.journey.importer.Snapshot;
+import io.github.skywalker.examples.journey.keyspace.MachineVersion;
 import io.github.skywalker.examples.journey.keyspace.SlotChanges;
 import io.github.skywalker.examples.journey.keyspace.SlotExport;
 import io.github.skywalker.examples.journey.keyspace.SlotState;
@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class ManagedReplica implements QueryMachine {
 
   /** The first version in which a group emits its events. Release 0.3.0 has version 0. */
-  public static final int FEED_VERSION = 1;
+  public static final int FEED_VERSION = 2;
 
   /** The time is longer than an election and the timeout of a question together. */
   private static final FeedOptions FEED =
@@ -105,11 +106,16 @@ public final class ManagedReplica implements QueryMachine {
     database.listen(running);
   }
 
-  /** Opens the database of a group, as one of some replicas on this server. */
-  public static ManagedReplica open(DatabaseDirectory files, int id, int replicas, Shared shared)
+  /**
+   * Opens the database of a group, as one of some replicas on this server.
+   *
+   * @param staticGroup the number that a converted group had in the static cluster
+   */
+  public static ManagedReplica open(
+      DatabaseDirectory files, int id, OptionalInt staticGroup, int replicas, Shared shared)
       throws IOException {
     return new ManagedReplica(
-        id, files.openManaged(id, MemoryBudget.CACHE_BYTES / replicas), shared);
+        id, files.openManaged(id, staticGroup, MemoryBudget.CACHE_BYTES / replicas), shared);
   }
 
   /** The id of the group in the catalog. */
@@ -224,7 +230,7 @@ public final class ManagedReplica implements QueryMachine {
 
   @Override
   public int version() {
-    return database.version();
+    return MachineVersion.NEWEST.number();
   }
 
   @Override

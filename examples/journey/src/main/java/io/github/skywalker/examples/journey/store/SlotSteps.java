@@ -7,13 +7,16 @@ import com.google.common.primitives.Longs;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.examples.journey.keyspace.CommandException;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
+import io.github.skywalker.examples.journey.keyspace.Migration;
 import io.github.skywalker.examples.journey.keyspace.SlotChanges;
 import io.github.skywalker.examples.journey.keyspace.SlotExport;
 import io.github.skywalker.examples.journey.keyspace.SlotMove;
 import io.github.skywalker.examples.journey.keyspace.SlotPlan;
 import io.github.skywalker.examples.journey.keyspace.SlotState;
+import io.github.skywalker.machine.rocksdb.Row;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +40,10 @@ public final class SlotSteps {
   private static final byte OPEN = 9;
   private static final byte ADOPT = 10;
   private static final byte THAW = 17;
+  private static final byte CONVERT = 18;
+  private static final byte PREPARE = 19;
+  private static final byte RECEIVE_ROWS = 20;
+  private static final byte RELEASE_ROWS = 21;
 
   /** The steps of the following kinds come after this one. */
   private static final byte RECORDS = 11;
@@ -130,6 +137,31 @@ public final class SlotSteps {
     return encode(new Proposal().step(PLAN, Longs.toByteArray(group), out.toByteArray()));
   }
 
+  /** See {@link SlotChanges#convert}. */
+  public static byte[] convert(int replicas) {
+    return encode(new Proposal().step(CONVERT, numbers(replicas)));
+  }
+
+  /**
+   * Returns the value that takes a restored static group a step towards hash slots. Its result is a
+   * refusal until the group has sent all keys that belong to other groups.
+   */
+  public static byte[] prepare() {
+    return encode(new Proposal().step(PREPARE));
+  }
+
+  /** See {@link Migration#receive}. */
+  public static byte[] receiveRows(List<Row> rows) {
+    Proposal steps = new Proposal().step(RECEIVE_ROWS);
+    rows.forEach(row -> steps.step(KEY, row.key(), row.value()));
+    return encode(steps);
+  }
+
+  /** See {@link Migration#release}. */
+  public static byte[] releaseRows(byte[] end) {
+    return encode(new Proposal().step(RELEASE_ROWS, end));
+  }
+
   static byte[] begin(int plan, int first, int last, int target) {
     return encode(new Proposal().step(BEGIN, numbers(plan, first, last, target)));
   }
@@ -175,7 +207,7 @@ public final class SlotSteps {
     keys.beginProposal(execution.time().toEpochMilli());
     String refusal = "";
     try {
-      execute(Proposal.decode(execution.value()).iterator(), new SlotChanges(keys));
+      execute(Proposal.decode(execution.value()).iterator(), keys);
     } catch (CommandException ignored) {
       refusal = ignored.text();
     }
@@ -186,7 +218,8 @@ public final class SlotSteps {
     return out.toByteArray();
   }
 
-  private static void execute(Iterator<Proposal.Step> steps, SlotChanges changes) {
+  private static void execute(Iterator<Proposal.Step> steps, Keyspace keys) {
+    SlotChanges changes = new SlotChanges(keys);
     Proposal.Step step = steps.next();
     switch (step.kind()) {
       case FOUND -> changes.found(number(step, 0), number(step, 1));
@@ -202,6 +235,14 @@ public final class SlotSteps {
       case PURGE -> changes.purge(attempt(step));
       case OPEN -> changes.open(attempt(step));
       case ADOPT -> changes.adopt(attempt(step));
+      case CONVERT -> changes.convert(number(step, 0));
+      case PREPARE -> new Migration(keys).prepare();
+      case RECEIVE_ROWS -> {
+        Migration migration = new Migration(keys);
+        migration.requireMoving();
+        steps.forEachRemaining(row -> migration.receive(new Row(row.words()[0], row.words()[1])));
+      }
+      case RELEASE_ROWS -> new Migration(keys).release(step.words()[0]);
       case RECORDS -> {
         SlotExport.Receiver receiver = changes.receiver(attempt(step));
         steps.forEachRemaining(record -> receive(record, receiver));

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /** Two replicas of a managed group that a test drives without a node. */
@@ -33,7 +34,9 @@ final class SlotGroup implements AutoCloseable {
   private void open(int replica) throws IOException {
     // Replica 1 has the cache of one among very many, so that it reads from the disk.
     int sharing = replica == 0 ? 1 : (int) (MemoryBudget.CACHE_BYTES / 100_000);
-    replicas[replica] = ManagedReplica.open(files, replica, sharing, new ManagedReplica.Shared());
+    replicas[replica] =
+        ManagedReplica.open(
+            files, replica, OptionalInt.empty(), sharing, new ManagedReplica.Shared());
   }
 
   void restart(int replica) throws IOException {

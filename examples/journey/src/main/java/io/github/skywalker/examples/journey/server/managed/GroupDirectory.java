@@ -56,6 +56,7 @@ public final class GroupDirectory implements AutoCloseable {
   private final Node node;
   private final HostedReplicas replicas;
   private final Resharder resharder;
+  private final StaticLayout staticLayout;
   private final Map<Integer, GroupWatch> watches = new ConcurrentHashMap<>();
 
   /** For each group without a majority, the time at which it has lost that. */
@@ -76,10 +77,13 @@ public final class GroupDirectory implements AutoCloseable {
    *
    * @param groups the number of groups, if this server founds the cluster
    */
-  public GroupDirectory(Node node, HostedReplicas replicas, JoinOptions options, int groups) {
+  public GroupDirectory(
+      Node node, HostedReplicas replicas, JoinOptions options, int groups, StaticOrigin origin) {
     this.node = node;
     this.replicas = replicas;
-    this.resharder = new Resharder(this, replicas, groups, options.replicas());
+    this.resharder = new Resharder(this, replicas, groups, options.replicas(), origin);
+    this.staticLayout =
+        new StaticLayout(node, replicas, origin.opensStaticGroups() ? origin.groups() : 0);
   }
 
   /** Begins to follow the groups, and to move slots. */
@@ -118,7 +122,7 @@ public final class GroupDirectory implements AutoCloseable {
   }
 
   private void readLayout(long now) {
-    Layout layout = node.control().catalog().layout();
+    Layout layout = staticLayout.addTo(node.control().catalog().layout(), now);
     hosts = layout.nodes();
     Map<Integer, Layout.Group> found = new HashMap<>();
     for (Layout.Group group : layout.groups()) {
@@ -325,8 +329,11 @@ public final class GroupDirectory implements AutoCloseable {
     return stays ? replicas.get(id) : null;
   }
 
-  /** Asks a majority of group 0 for the plan. */
+  /** Asks a majority of group 0 for the plan. Fails during a conversion. */
   public CompletableFuture<SlotPlan> latestPlan() {
+    if (resharder.isConverting()) {
+      return CompletableFuture.failedFuture(new IllegalStateException(Resharder.CONVERTING));
+    }
     GroupWatch first = watches.get(map.id(0));
     return first == null
         ? CompletableFuture.failedFuture(

@@ -4,14 +4,19 @@ import com.google.common.collect.Maps;
 import com.google.common.io.Closer;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupType;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.examples.journey.keyspace.SlotPlan;
 import io.github.skywalker.examples.journey.store.Database;
 import io.github.skywalker.examples.journey.store.DatabaseDirectory;
 import io.github.skywalker.examples.journey.store.ManagedReplica;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Map;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Opens and deletes the databases of the groups that the library places here. Thread: any. */
@@ -25,6 +30,9 @@ public final class HostedReplicas implements GroupType, AutoCloseable {
   private final Map<Integer, ManagedReplica> replicas = new ConcurrentHashMap<>();
   private final ManagedReplica.Shared shared = new ManagedReplica.Shared();
 
+  private final int staticGroups;
+  private final CompletableFuture<Node> node;
+
   /** Guarded by {@code this}. */
   private boolean isClosed;
 
@@ -32,19 +40,51 @@ public final class HostedReplicas implements GroupType, AutoCloseable {
    * Creates the type.
    *
    * @param limits sets the options that all groups have in common
+   * @param staticGroups see {@link StaticOrigin#groups}
+   * @param node completes when the node has started
    */
-  public HostedReplicas(DatabaseDirectory files, Consumer<GroupOptions.Builder> limits) {
+  public HostedReplicas(
+      DatabaseDirectory files,
+      Consumer<GroupOptions.Builder> limits,
+      int staticGroups,
+      CompletableFuture<Node> node) {
+    this.staticGroups = staticGroups;
+    this.node = node;
     this.files = files;
     this.limits = limits;
   }
 
   @Override
-  public synchronized void configure(GroupOptions.Builder group) throws IOException {
+  public void configure(GroupOptions.Builder group) throws IOException {
+    open(group, staticNumber(group.id()));
+  }
+
+  /** A recovery gives a converted group another id, so its name tells the number then. */
+  private OptionalInt staticNumber(int id) throws IOException {
+    if (id < staticGroups) {
+      return OptionalInt.of(id);
+    } else if (staticGroups == 0) {
+      return OptionalInt.empty();
+    }
+    String name =
+        node.join().control().catalog().layout().groups().stream()
+            .filter(group -> group.id() == id)
+            .findAny()
+            .orElseThrow(() -> new IOException("the catalog has no group " + id + " any more"))
+            .name();
+    return IntStream.range(0, staticGroups)
+        .filter(number -> SlotPlan.firstName(number).equals(name))
+        .findAny();
+  }
+
+  private synchronized void open(GroupOptions.Builder group, OptionalInt staticNumber)
+      throws IOException {
     if (isClosed) {
       throw new IOException("the server is stopping");
     }
     close(group.id());
-    ManagedReplica replica = ManagedReplica.open(files, group.id(), replicas.size() + 1, shared);
+    ManagedReplica replica =
+        ManagedReplica.open(files, group.id(), staticNumber, replicas.size() + 1, shared);
     replicas.put(group.id(), replica);
     limits.accept(group.machine(replica));
   }

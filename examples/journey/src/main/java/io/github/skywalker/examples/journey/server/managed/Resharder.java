@@ -43,6 +43,11 @@ public final class Resharder {
   /** The beginning of the progress once all slots have moved. */
   public static final String DONE = "The cluster has";
 
+  /** The reason for which a resharding or a backup cannot begin. */
+  static final String CONVERTING =
+      "the cluster is being converted. That ends some seconds after all its servers run with"
+          + " --join.";
+
   private static final Logger log = LoggerFactory.getLogger(Resharder.class);
 
   private static final long PAUSE_MILLIS = 50;
@@ -56,6 +61,9 @@ public final class Resharder {
   private final int foundingGroups;
   private final int foundingReplicas;
   private final SlotProposer proposer;
+  private final boolean wasStatic;
+  private final Adoption adoption;
+  private final RestoredGroups restored;
   private final ExecutorService threads =
       new ThreadPoolExecutor(
           0,
@@ -76,12 +84,20 @@ public final class Resharder {
     void run() throws IOException, InterruptedException, ExecutionException, TimeoutException;
   }
 
-  Resharder(GroupDirectory cluster, HostedReplicas replicas, int groups, int foundingReplicas) {
+  Resharder(
+      GroupDirectory cluster,
+      HostedReplicas replicas,
+      int groups,
+      int foundingReplicas,
+      StaticOrigin origin) {
     this.cluster = cluster;
     this.replicas = replicas;
     this.foundingGroups = groups;
     this.foundingReplicas = foundingReplicas;
     this.proposer = new SlotProposer(cluster);
+    this.wasStatic = origin.wasStatic();
+    this.adoption = new Adoption(cluster.node(), proposer, origin);
+    this.restored = new RestoredGroups(cluster, proposer, origin.groups());
   }
 
   void start() {
@@ -132,7 +148,20 @@ public final class Resharder {
     replicas.tidy();
   }
 
-  private void followPlan() throws InterruptedException, ExecutionException, TimeoutException {
+  /** Whether the cluster was static, and a group lacks its slots or its place in the catalog. */
+  boolean isConverting() {
+    return wasStatic
+        && !(restored.areConverted()
+            && Adoption.hasEnded(cluster.node().control().catalog().layout()));
+  }
+
+  private void followPlan()
+      throws IOException, InterruptedException, ExecutionException, TimeoutException {
+    adoption.proceed();
+    if (wasStatic && !restored.areConverted()) {
+      restored.proceed();
+      return;
+    }
     SlotMap map = cluster.map();
     SlotPlan plan = map.plan();
     Catalog catalog = cluster.node().control().catalog();
@@ -201,6 +230,8 @@ public final class Resharder {
     if (map.plan() == null) {
       return CompletableFuture.failedFuture(
           new IllegalStateException("group 0 " + Store.UNAVAILABLE + " yet"));
+    } else if (isConverting()) {
+      return CompletableFuture.completedFuture("Waiting, because " + CONVERTING);
     }
     return proposer
         .propose(map.id(0), SlotSteps.request(groups))

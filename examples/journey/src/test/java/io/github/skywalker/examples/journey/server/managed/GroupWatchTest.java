@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -143,7 +144,12 @@ class GroupWatchTest {
   @BeforeEach
   void open(@TempDir Path directory) throws IOException {
     replica =
-        ManagedReplica.open(new DatabaseDirectory(directory, 1), 0, 1, new ManagedReplica.Shared());
+        ManagedReplica.open(
+            new DatabaseDirectory(directory, 1),
+            0,
+            OptionalInt.empty(),
+            1,
+            new ManagedReplica.Shared());
   }
 
   private void start(int version) throws IOException {
