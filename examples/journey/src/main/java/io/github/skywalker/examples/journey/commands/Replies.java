@@ -131,9 +131,18 @@ public final class Replies {
 
   /** Adds an empty reply for a command of a transaction that the limit of the data has refused. */
   public void discard() {
+    markDiscarded();
+    finish();
+  }
+
+  void markDiscarded() {
     discarded = discarded == null ? new BitSet() : discarded;
     discarded.set(count);
-    finish();
+  }
+
+  /** Whether any reply is discarded, or belongs to a blocking command that has found nothing. */
+  boolean hasMarks() {
+    return blocked != null || discarded != null;
   }
 
   /** Like {@link #discard()}. A reply that is not empty marks a full disk as the cause. */
@@ -175,10 +184,15 @@ public final class Replies {
 
   /** Ends a reply. */
   public void finish() {
+    finishAt(bytes.size());
+  }
+
+  /** Ends a reply whose bytes may be added later. */
+  void finishAt(int end) {
     if (count == ends.length) {
       ends = Arrays.copyOf(ends, 2 * count);
     }
-    ends[count++] = bytes.size();
+    ends[count++] = end;
   }
 
   public boolean isResp3() {

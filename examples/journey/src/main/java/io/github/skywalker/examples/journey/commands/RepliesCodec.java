@@ -6,6 +6,7 @@ import com.google.common.base.Strings;
 import com.google.common.io.ByteArrayDataInput;
 import com.google.common.io.ByteArrayDataOutput;
 import io.github.skywalker.examples.journey.keyspace.StreamId;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,10 +16,39 @@ public final class RepliesCodec {
 
   private RepliesCodec() {}
 
+  /** Writes everything but {@link Replies#bytes}. */
+  public static void writeFrame(Replies replies, ByteArrayDataOutput out) {
+    writeHeader(replies, out);
+    ByteBuffer ends = ByteBuffer.allocate(Integer.BYTES * replies.count());
+    for (int i = 0; i < replies.count(); i++) {
+      ends.putInt(replies.end(i));
+    }
+    out.write(ends.array());
+    out.writeBoolean(replies.hasMarks());
+    for (int i = 0; replies.hasMarks() && i < replies.count(); i++) {
+      write(replies.unserved(i), out);
+      out.writeBoolean(replies.isDiscarded(i));
+    }
+  }
+
+  /** Reads the result of {@link #writeFrame}. The caller adds the bytes. */
+  public static Replies readFrame(ByteArrayDataInput in) {
+    Replies replies = readHeader(in);
+    ByteBuffer ends = ByteBuffer.allocate(Integer.BYTES * in.readInt());
+    in.readFully(ends.array());
+    boolean hasMarks = in.readBoolean();
+    while (ends.hasRemaining()) {
+      if (hasMarks) {
+        readMarks(in, replies);
+      }
+      replies.finishAt(ends.getInt());
+    }
+    return replies;
+  }
+
+  /** Writes each reply with its marks, as version 0.3.0 does. */
   public static void write(Replies replies, ByteArrayDataOutput out) {
-    out.writeUTF(requireNonNullElse(replies.refusal(), ""));
-    out.writeBoolean(replies.isAborted());
-    out.writeInt(replies.count());
+    writeHeader(replies, out);
     for (int i = 0; i < replies.count(); i++) {
       write(replies.unserved(i), out);
       out.writeBoolean(replies.isDiscarded(i));
@@ -28,27 +58,39 @@ public final class RepliesCodec {
   }
 
   public static Replies read(ByteArrayDataInput in) {
-    String refusal = in.readUTF();
-    boolean isAborted = in.readBoolean();
-    Replies replies =
-        !refusal.isEmpty()
-            ? Replies.refused(refusal)
-            : isAborted ? Replies.aborted() : new Replies();
+    Replies replies = readHeader(in);
     for (int left = in.readInt(); left > 0; left--) {
-      if (in.readBoolean()) {
-        replies.markBlocked(readUnserved(in));
-      }
-      boolean isDiscarded = in.readBoolean();
+      readMarks(in, replies);
       byte[] reply = new byte[in.readInt()];
       in.readFully(reply);
       replies.bytes().put(reply, 0, reply.length);
-      if (isDiscarded) {
-        replies.discard();
-      } else {
-        replies.finish();
-      }
+      replies.finish();
     }
     return replies;
+  }
+
+  private static void writeHeader(Replies replies, ByteArrayDataOutput out) {
+    out.writeUTF(requireNonNullElse(replies.refusal(), ""));
+    out.writeBoolean(replies.isAborted());
+    out.writeInt(replies.count());
+  }
+
+  /** Reads the header up to the number of replies. */
+  private static Replies readHeader(ByteArrayDataInput in) {
+    String refusal = in.readUTF();
+    boolean isAborted = in.readBoolean();
+    return !refusal.isEmpty()
+        ? Replies.refused(refusal)
+        : isAborted ? Replies.aborted() : new Replies();
+  }
+
+  private static void readMarks(ByteArrayDataInput in, Replies replies) {
+    if (in.readBoolean()) {
+      replies.markBlocked(readUnserved(in));
+    }
+    if (in.readBoolean()) {
+      replies.markDiscarded();
+    }
   }
 
   private static void write(Blocking.@Nullable Unserved unserved, ByteArrayDataOutput out) {

@@ -192,7 +192,7 @@ public final class Keyspace {
 
   /** Returns whether every key belongs to this group. */
   public boolean ownsAll() {
-    return groups == 1 && state.slots == null;
+    return state.slots == null ? groups == 1 : state.slots.servesAll();
   }
 
   /** Returns whether a key belongs to this group. */

@@ -32,6 +32,9 @@ public final class SlotState {
 
   @Nullable SlotMove outgoing;
 
+  /** Computed at the first use, because each command needs it. */
+  private @Nullable Boolean ownsAll;
+
   SlotState(int group, SlotPlan plan, BitSet owned, SortedMap<Integer, SlotMove> incoming) {
     this.group = group;
     this.plan = plan;
@@ -110,7 +113,12 @@ public final class SlotState {
   }
 
   private boolean ownsAll() {
-    return owned.nextClearBit(0) == Slots.COUNT;
+    Boolean known = ownsAll;
+    if (known == null) {
+      known = owned.nextClearBit(0) == Slots.COUNT;
+      ownsAll = known;
+    }
+    return known;
   }
 
   /** Whether the keys are divided among groups, or are about to be. */

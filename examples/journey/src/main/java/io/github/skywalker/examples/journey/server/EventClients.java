@@ -1,9 +1,11 @@
 package io.github.skywalker.examples.journey.server;
 
+import io.github.skywalker.examples.journey.keyspace.CommandClient;
 import io.github.skywalker.examples.journey.server.managed.Audience;
 import io.github.skywalker.examples.journey.server.statistics.Statistics;
 import io.github.skywalker.examples.journey.store.CommandReport;
 import io.github.skywalker.examples.journey.store.EventTopic;
+import org.jspecify.annotations.Nullable;
 
 /** The clients of a server in a managed cluster. Thread: any. */
 record EventClients(Services services) implements Audience, CommandReport.Receiver {
@@ -49,7 +51,7 @@ record EventClients(Services services) implements Audience, CommandReport.Receiv
 
   @Override
   public boolean tracks(long client) {
-    ClientActivity own = services.callers.get(client);
+    ClientActivity own = wants(EventTopic.CHANGED_KEYS) ? services.callers.get(client) : null;
     return own != null && own.tracker().tracksReads();
   }
 
@@ -105,5 +107,10 @@ record EventClients(Services services) implements Audience, CommandReport.Receiv
     Services.ClientName sender = own == null ? services.departed.getIfPresent(client) : own.name();
     services.slowLog.add(
         words, nanos, sender == null ? "" : sender.address(), sender == null ? "" : sender.name());
+  }
+
+  @Override
+  public @Nullable CommandClient caller(long id) {
+    return services.caller(id);
   }
 }

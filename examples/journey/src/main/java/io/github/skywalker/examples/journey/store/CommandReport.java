@@ -8,7 +8,6 @@ import io.github.skywalker.examples.journey.keyspace.Varint;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * The executions of commands in a managed group, for the statistics of the server whose clients
@@ -19,6 +18,12 @@ public final class CommandReport {
 
   /** The sign of an id in a proposal: the server tracks the keys that these commands read. */
   public static final long TRACKED = Long.MIN_VALUE;
+
+  /**
+   * A mark of an id in a proposal, since format 4: the server holds a replica, which passes the
+   * statistics to the client directly. So no replica writes a report.
+   */
+  public static final long DIRECT = 1L << 62;
 
   /** The ids of the clients of one server differ only in this number of low bits. */
   public static final int CLIENT_BITS = 40;
@@ -52,11 +57,9 @@ public final class CommandReport {
   /** Stands for a client in the database, and adds its commands to the report. */
   private final class Caller implements CommandClient {
     private final long id;
-    private final Consumer<List<byte[]>> reads;
 
-    Caller(long id, Consumer<List<byte[]>> reads) {
+    Caller(long id) {
       this.id = id;
-      this.reads = reads;
     }
 
     @Override
@@ -69,9 +72,7 @@ public final class CommandReport {
     public void calledByScript(int database, byte[][] words) {}
 
     @Override
-    public void read(List<byte[]> keys) {
-      reads.accept(keys);
-    }
+    public void read(List<byte[]> keys) {}
 
     @Override
     public void lookedUp(int hits, int misses) {
@@ -123,11 +124,9 @@ public final class CommandReport {
     return client >>> CLIENT_BITS;
   }
 
-  /**
-   * Returns the caller for the commands of a client, with the receiver of the keys that they read.
-   */
-  CommandClient caller(long id, Consumer<List<byte[]>> reads) {
-    return new Caller(id, reads);
+  /** Returns the caller for the commands of a client. */
+  CommandClient caller(long id) {
+    return new Caller(id);
   }
 
   byte[] encode() {

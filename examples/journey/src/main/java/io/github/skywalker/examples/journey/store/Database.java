@@ -54,6 +54,7 @@ public final class Database implements StateMachine, AutoCloseable {
   private final int group;
   private final int groups;
   private final CacheSize cache;
+  private final LongReplies longReplies = new LongReplies();
   private volatile StoredRecords records;
   private volatile Keyspace keys;
   private Interpreter interpreter;
@@ -118,7 +119,7 @@ public final class Database implements StateMachine, AutoCloseable {
   private void use(Keyspace opened) {
     keys = opened;
     keys.listen(listener);
-    interpreter = new Interpreter(keys, records);
+    interpreter = new Interpreter(keys, records, longReplies);
     summary = keys.summary();
     executedUpTo = disk().committedInstance();
   }
@@ -318,6 +319,10 @@ public final class Database implements StateMachine, AutoCloseable {
             }
           });
     }
+  }
+
+  LongReplies longReplies() {
+    return longReplies;
   }
 
   Keyspace.Summary summary() {

@@ -49,19 +49,25 @@ public record EventBatch(long upTo, boolean isComplete, List<Event> events) {
     }
   }
 
-  /** Emits the batches of an instance that has reached a position. */
-  static void emit(InstanceEvents.Sorted events, long upTo, Effects to) {
-    for (EventTopic topic : EventTopic.values()) {
-      InstanceEvents.Sort sort = topic == EventTopic.MESSAGES ? events.messages() : events.keys();
-      List<Event> own = sort.events().stream().filter(each -> topic.includes(each.kind())).toList();
-      // Tracked reads wait until the changed keys reach their position, also without a change.
-      if (!own.isEmpty() || !sort.isComplete() || topic == EventTopic.CHANGED_KEYS) {
-        new EventBatch(upTo, sort.isComplete(), own).emit(topic, to);
+  /** Returns the events of one topic in an instance that has reached a position. */
+  static EventBatch of(InstanceEvents.Sorted events, EventTopic topic, long upTo) {
+    InstanceEvents.Sort sort = topic == EventTopic.MESSAGES ? events.messages() : events.keys();
+    List<Event> own = new ArrayList<>(0);
+    for (Event event : sort.events()) {
+      if (topic.includes(event.kind())) {
+        own.add(event);
       }
     }
+    return new EventBatch(upTo, sort.isComplete(), own);
   }
 
-  private void emit(EventTopic topic, Effects to) {
+  /** Whether the feed needs this batch. */
+  boolean isEmitted(EventTopic topic) {
+    // Tracked reads wait until the changed keys reach their position, also without a change.
+    return !events.isEmpty() || !isComplete || topic == EventTopic.CHANGED_KEYS;
+  }
+
+  void emit(EventTopic topic, Effects to) {
     ByteChunks bytes = new ByteChunks();
     Encoding.put(bytes, upTo);
     bytes.put((byte) (isComplete ? 1 : 0));

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +60,7 @@ final class InstanceEvents implements KeyspaceListener {
   }
 
   private final Supplier<Settings> settings;
+  private final LongFunction<@Nullable CommandClient> ownClients;
 
   /** The reports by their servers. */
   private final Map<Long, CommandReport> reports = new HashMap<>();
@@ -68,7 +70,8 @@ final class InstanceEvents implements KeyspaceListener {
   private long expiredKeys;
   private long position;
 
-  InstanceEvents(Supplier<Settings> settings) {
+  InstanceEvents(Supplier<Settings> settings, LongFunction<@Nullable CommandClient> ownClients) {
+    this.ownClients = ownClients;
     this.settings = settings;
   }
 
@@ -105,13 +108,20 @@ final class InstanceEvents implements KeyspaceListener {
 
   @Override
   public @Nullable CommandClient caller(long marked) {
-    long id = marked & ~CommandReport.TRACKED;
+    long id = marked & ~(CommandReport.TRACKED | CommandReport.DIRECT);
     if (id == Proposal.ANONYMOUS) {
       return null;
     }
-    return reports
-        .computeIfAbsent(CommandReport.serverOf(id), server -> new CommandReport(settings.get()))
-        .caller(id, id == marked ? names -> {} : names -> names.forEach(key -> read(key, id)));
+    CommandClient statistics =
+        (marked & CommandReport.DIRECT) != 0
+            ? ownClients.apply(id)
+            : reports
+                .computeIfAbsent(
+                    CommandReport.serverOf(id), server -> new CommandReport(settings.get()))
+                .caller(id);
+    boolean isTracked = (marked & CommandReport.TRACKED) != 0;
+    return new RelayedClient(
+        id, statistics, isTracked ? names -> names.forEach(key -> read(key, id)) : names -> {});
   }
 
   private void read(byte[] key, long reader) {

@@ -43,9 +43,11 @@ final class Interpreter implements Command.Handler<Object> {
   private final CommandRunner runner;
   private final MoveRunner moves;
   private final Eviction eviction;
+  private final LongReplies longReplies;
   private ReplyBudget budget = new ReplyBudget();
 
-  Interpreter(Keyspace keys, Records records) {
+  Interpreter(Keyspace keys, Records records, LongReplies longReplies) {
+    this.longReplies = longReplies;
     this.keys = keys;
     this.records = records;
     this.runner = new CommandRunner(keys);
@@ -75,7 +77,7 @@ final class Interpreter implements Command.Handler<Object> {
     long time = execution.time().toEpochMilli();
     byte format = value.hasRemaining() ? value.get(value.position()) : 0;
     if (format == RoutedProposal.FORMAT) {
-      return RoutedProposal.execute(execution, keys, this);
+      return RoutedProposal.execute(execution, keys, this, longReplies);
     } else if (format == SlotSteps.FORMAT) {
       return SlotSteps.execute(execution, keys);
     } else if (format == SessionUpdate.FORMAT) {

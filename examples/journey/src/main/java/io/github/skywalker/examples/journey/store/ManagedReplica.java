@@ -6,10 +6,13 @@ import com.google.common.base.Preconditions;
 import com.google.common.io.ByteArrayDataInput;
 import com.google.common.io.ByteStreams;
 import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.StateDigest;
+import io.github.skywalker.examples.journey.keyspace.CommandClient;
+import io.github.skywalker.examples.journey.keyspace.GroupFacts;
 import io.github.skywalker.examples.journey.keyspace.MachineVersion;
 import io.github.skywalker.examples.journey.keyspace.SlotChanges;
 import io.github.skywalker.examples.journey.keyspace.SlotExport;
@@ -17,12 +20,14 @@ import io.github.skywalker.examples.journey.keyspace.SlotState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.BitSet;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,14 +43,31 @@ public final class ManagedReplica implements QueryMachine {
   private static final FeedOptions FEED =
       FeedOptions.DEFAULT.withSinceVersion(FEED_VERSION).withKeptTime(Duration.ofSeconds(20));
 
+  /** The server, as its replicas see it. Thread: apply loop. No method blocks. */
+  public interface Listener {
+    /** Returns the client of this server that has a {@link CommandClient#id}, or null. */
+    default @Nullable CommandClient caller(long id) {
+      return null;
+    }
+
+    /**
+     * Takes the events of an instance, before the feed has them and before the proposals end.
+     *
+     * @param previous no batch of the topic lies between this position and the instance
+     */
+    default void emitted(int id, EventTopic topic, long previous, EventBatch batch) {}
+
+    /** Called after each instance. */
+    default void executed(ManagedReplica replica, boolean hasStatistics) {}
+  }
+
   /** The objects that all replicas of a server use together. */
   public static final class Shared {
     private final EventLog.Totals totals = new EventLog.Totals();
-    private volatile Consumer<ManagedReplica> listener = replica -> {};
+    private volatile Listener listener = new Listener() {};
 
-    /** Sets the receiver that is called after each instance. Thread of the call: apply loop. */
-    public void listen(Consumer<ManagedReplica> executed) {
-      listener = executed;
+    public void listen(Listener server) {
+      listener = server;
     }
   }
 
@@ -96,13 +118,16 @@ public final class ManagedReplica implements QueryMachine {
   private final EventLog events;
   private final InstanceEvents running;
 
+  /** For each topic, a position at or after its last batch. Thread: apply loop. */
+  private final Map<EventTopic, Long> lastBatches = new EnumMap<>(EventTopic.class);
+
   private ManagedReplica(int id, Database database, Shared shared) throws IOException {
     this.id = id;
     this.database = database;
     this.shared = shared;
     this.events = new EventLog(shared.totals);
-    this.running = new InstanceEvents(database::settings);
-    events.reset(position());
+    this.running = new InstanceEvents(database::settings, client -> shared.listener.caller(client));
+    restartEvents();
     database.listen(running);
   }
 
@@ -141,6 +166,26 @@ public final class ManagedReplica implements QueryMachine {
     return database.withKeys(keys -> new SlotChanges(keys).proposals());
   }
 
+  /** Continues the events at the position of the database. */
+  private void restartEvents() throws IOException {
+    long position = position();
+    events.reset(position);
+    Arrays.stream(EventTopic.values()).forEach(topic -> lastBatches.put(topic, position));
+  }
+
+  public GroupFacts facts() {
+    return GroupFacts.of(database.summary());
+  }
+
+  /** Returns the statistics for a server after a position. */
+  public GroupEvents statistics(long position, long server) {
+    return events.since(position, Set.of(), server);
+  }
+
+  public LongReplies longReplies() {
+    return database.longReplies();
+  }
+
   public void forgetEvents() {
     events.reset(0);
   }
@@ -148,6 +193,7 @@ public final class ManagedReplica implements QueryMachine {
   /** Frees old events, and adapts the cache to the number of replicas. Thread: one at a time. */
   public void tidy(int replicas) throws IOException {
     events.trim(replicas);
+    longReplies().trim();
     if (database.isUsable()) {
       database.resizeCache(MemoryBudget.CACHE_BYTES / replicas);
     }
@@ -199,13 +245,24 @@ public final class ManagedReplica implements QueryMachine {
     long reached = position();
     Execution last = executions.get(executions.size() - 1);
     if (last.version() >= FEED_VERSION) {
-      EventBatch.emit(caused, reached, last.effects());
+      emit(caused, reached, last.effects());
     } else {
       events.keepForPolling(caused);
     }
     events.end(caused, reached);
-    shared.listener.accept(this);
+    shared.listener.executed(this, caused.statistics().bytes() > 0);
     return outputs;
+  }
+
+  private void emit(InstanceEvents.Sorted caused, long reached, Effects to) {
+    for (EventTopic topic : EventTopic.values()) {
+      EventBatch batch = EventBatch.of(caused, topic, reached);
+      shared.listener.emitted(id, topic, requireNonNull(lastBatches.get(topic)), batch);
+      if (batch.isEmitted(topic)) {
+        batch.emit(topic, to);
+        lastBatches.put(topic, reached);
+      }
+    }
   }
 
   private static boolean hasReleased(@Nullable SlotState before, @Nullable SlotState after) {
@@ -224,6 +281,7 @@ public final class ManagedReplica implements QueryMachine {
     return switch (format) {
       case ReplicaStatus.FORMAT -> ReplicaStatus.answer(in, database, events);
       case RoutedReads.FORMAT -> RoutedReads.answer(in, database, events.position());
+      case LongReplies.FORMAT -> longReplies().answer(in);
       default -> throw Interpreter.unknown("the format " + format);
     };
   }
@@ -241,7 +299,7 @@ public final class ManagedReplica implements QueryMachine {
   @Override
   public void discardStoredState() throws IOException {
     database.discardStoredState();
-    events.reset(position());
+    restartEvents();
   }
 
   @Override
@@ -267,7 +325,7 @@ public final class ManagedReplica implements QueryMachine {
           @Override
           public void restore(long instance, Path directory) throws IOException {
             own.restore(instance, directory);
-            events.reset(position());
+            restartEvents();
           }
         });
   }

@@ -9,6 +9,8 @@ import io.github.skywalker.api.Execution;
 import io.github.skywalker.examples.journey.commands.Replies;
 import io.github.skywalker.examples.journey.commands.RepliesCodec;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
+import io.github.skywalker.examples.journey.keyspace.MachineVersion;
+import io.github.skywalker.examples.journey.keyspace.SlotChanges;
 import io.github.skywalker.examples.journey.keyspace.SlotState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -26,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RoutedProposal {
 
-  /** The most bytes of replies that one proposal or question returns to a server. */
+  /** The most bytes of replies in one output or answer. Further ones are {@link LongReplies}. */
   public static final int REPLY_BYTES = 16 << 20;
 
   /** The most parts of a value. */
@@ -40,16 +42,23 @@ public final class RoutedProposal {
 
   static final byte FORMAT = 'R';
 
+  /* The first byte of the result of a part. The last two need machine version 1. */
+  private static final byte RETURNED = 0;
+  private static final byte INTERLEAVED = 1;
+  private static final byte FRAMED = 2;
+  private static final byte FRAME_ONLY = 3;
+
   private static final String TOO_LONG =
       "UNKNOWN the command was executed, but its reply exceeds the limit of "
           + REPLY_BYTES
           + " bytes, which concurrent commands share; ask for less at once";
 
   /**
-   * One command or transaction.
+   * Commands that the group executes or returns together.
    *
    * @param scope see {@link SlotScope}
-   * @param fence see {@link SlotState#fence}
+   * @param fence see {@link SlotState#fence}; for {@link SlotScope#UNCHANGED}, the version of the
+   *     state
    * @param value an encoded {@link Proposal}
    */
   public record Part(int scope, long fence, byte[] value) {}
@@ -59,8 +68,10 @@ public final class RoutedProposal {
    *
    * @param replies null if the group has returned the part
    * @param slots for a command to all groups, the slots for which the part was executed
+   * @param longReplies their number in {@link LongReplies} if the replies lack their bytes;
+   *     otherwise 0
    */
-  public record Result(@Nullable Replies replies, BitSet slots) {}
+  public record Result(@Nullable Replies replies, BitSet slots, long longReplies) {}
 
   /** The results of all parts, and the state of the group if it has returned a part. */
   public record Output(List<Result> results, @Nullable SlotState state) {}
@@ -78,7 +89,8 @@ public final class RoutedProposal {
     return to.array();
   }
 
-  static byte[] execute(Execution execution, Keyspace keys, Interpreter interpreter)
+  static byte[] execute(
+      Execution execution, Keyspace keys, Interpreter interpreter, LongReplies longReplies)
       throws IOException {
     ByteBuffer from = execution.value().duplicate();
     from.get();
@@ -91,38 +103,52 @@ public final class RoutedProposal {
       int length = from.getInt();
       ByteBuffer value = from.slice(from.position(), length);
       from.position(from.position() + length);
-      boolean isAccepted = accepts(keys.slots(), scope, fence);
-      out.writeBoolean(isAccepted);
-      hasReturned |= !isAccepted;
-      if (isAccepted) {
-        Replies replies =
-            (Replies)
-                interpreter.execute(
-                    new Execution(
-                        execution.group(),
-                        execution.instance(),
-                        execution.origin(),
-                        value,
-                        execution.time(),
-                        execution.version(),
-                        execution.isDiskFull()));
-        if (replies.bytes().size() > Math.max(room, SHORT_REPLY_BYTES)) {
-          replies = Replies.refused(TOO_LONG);
-        }
-        room -= replies.bytes().size();
-        RepliesCodec.write(replies, out);
-        SlotState.write(coveredSlots(scope, requireNonNull(keys.slots())), out);
+      if (!accepts(keys.slots(), scope, fence)) {
+        out.writeByte(RETURNED);
+        hasReturned = true;
+        continue;
       }
+      Replies replies = (Replies) interpreter.execute(withValue(execution, value));
+      boolean fits = replies.bytes().size() <= Math.max(room, SHORT_REPLY_BYTES);
+      room -= fits ? replies.bytes().size() : 0;
+      if (keys.machineVersion() == MachineVersion.V0) {
+        out.writeByte(INTERLEAVED);
+        RepliesCodec.write(fits ? replies : Replies.refused(TOO_LONG), out);
+      } else if (fits) {
+        out.writeByte(FRAMED);
+        RepliesCodec.writeFrame(replies, out);
+        replies.bytes().copy(0, replies.start(replies.count()), out::write);
+      } else {
+        long number = new SlotChanges(keys).proposals();
+        longReplies.keep(number, replies);
+        out.writeByte(FRAME_ONLY);
+        RepliesCodec.writeFrame(replies, out);
+        out.writeLong(number);
+      }
+      SlotState.write(coveredSlots(scope, requireNonNull(keys.slots())), out);
     }
     Encoding.writeState(out, hasReturned ? keys.slots() : null);
     return out.toByteArray();
   }
 
+  private static Execution withValue(Execution whole, ByteBuffer value) {
+    return new Execution(
+        whole.group(),
+        whole.instance(),
+        whole.origin(),
+        value,
+        whole.time(),
+        whole.version(),
+        whole.isDiskFull());
+  }
+
   private static boolean accepts(@Nullable SlotState state, int scope, long fence) {
-    boolean isBroadcast = scope == SlotScope.EACH || scope == SlotScope.EACH_READ;
     return state != null
-        && (isBroadcast || fence == state.fence())
-        && SlotScope.isServed(scope, state);
+        && switch (scope) {
+          case SlotScope.UNCHANGED -> fence == state.version();
+          case SlotScope.EACH, SlotScope.EACH_READ -> SlotScope.isServed(scope, state);
+          default -> fence == state.fence() && SlotScope.isServed(scope, state);
+        };
   }
 
   private static BitSet coveredSlots(int scope, SlotState state) {
@@ -138,11 +164,23 @@ public final class RoutedProposal {
     ByteArrayDataInput in = ByteStreams.newDataInput(output);
     List<Result> results = new ArrayList<>(parts);
     while (results.size() < parts) {
-      results.add(
-          in.readBoolean()
-              ? new Result(RepliesCodec.read(in), SlotState.readSlots(in))
-              : new Result(null, new BitSet()));
+      results.add(readResult(in));
     }
     return new Output(results, Encoding.readState(in));
+  }
+
+  private static Result readResult(ByteArrayDataInput in) {
+    byte kind = in.readByte();
+    if (kind == RETURNED) {
+      return new Result(null, new BitSet(), 0);
+    }
+    Replies replies = kind == INTERLEAVED ? RepliesCodec.read(in) : RepliesCodec.readFrame(in);
+    if (kind == FRAMED) {
+      byte[] bytes = new byte[replies.start(replies.count())];
+      in.readFully(bytes);
+      replies.bytes().put(bytes, 0, bytes.length);
+    }
+    long longReplies = kind == FRAME_ONLY ? in.readLong() : 0;
+    return new Result(replies, SlotState.readSlots(in), longReplies);
   }
 }

@@ -125,7 +125,7 @@ public final class RoutedReads {
           break;
         }
         CommandReport report = new CommandReport(database.settings());
-        replies.writtenTo(report.caller(Proposal.ANONYMOUS, keys -> {}));
+        replies.writtenTo(report.caller(Proposal.ANONYMOUS));
         if (replies.countedBytes() > SERIES_BYTES || !run(read, database, replies)) {
           break;
         }
@@ -176,6 +176,10 @@ public final class RoutedReads {
     }
     if (out.bytes().size() - out.start(out.count() - 1) > RoutedProposal.REPLY_BYTES) {
       out.removeLast();
+      boolean isCommand = read.kind() == Kind.RESP2 || read.kind() == Kind.RESP3;
+      if (isCommand && database.notes().containsKey(ReplicaStatus.FEED_NOTE)) {
+        return false; // A proposal can have longer replies.
+      }
       out.error(
           "ERR the reply exceeds the limit of "
               + RoutedProposal.REPLY_BYTES

@@ -28,6 +28,12 @@ public final class SlotScope {
   /** Each group executes the read for the slots that it owns, as for DBSIZE. */
   public static final int EACH_READ = -4;
 
+  /**
+   * The server has checked the slots against one version of the state, which the group must still
+   * have. Since format 4.
+   */
+  public static final int UNCHANGED = -5;
+
   private SlotScope() {}
 
   /** Returns the scope of a data command. */

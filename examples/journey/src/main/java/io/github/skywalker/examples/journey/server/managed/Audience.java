@@ -1,8 +1,10 @@
 package io.github.skywalker.examples.journey.server.managed;
 
+import io.github.skywalker.examples.journey.keyspace.CommandClient;
 import io.github.skywalker.examples.journey.store.CommandReport;
 import io.github.skywalker.examples.journey.store.EventTopic;
 import io.github.skywalker.examples.journey.store.KeyChanges;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The clients of this server, as the receivers of the events of the groups. A client is named by
@@ -47,4 +49,7 @@ public interface Audience extends KeyChanges.Receiver {
 
   /** Tells a client that a key which it has read may have changed, without tracking that key. */
   void invalidate(byte[] key, long reader);
+
+  /** Returns a client of this server; null if it has left, or belongs to another server. */
+  @Nullable CommandClient caller(long id);
 }

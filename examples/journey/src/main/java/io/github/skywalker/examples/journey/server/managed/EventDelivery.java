@@ -37,13 +37,15 @@ final class EventDelivery {
         case REPORT, EXPIRED -> throw new IllegalArgumentException(event.kind() + " has no topic");
       }
     }
-    reach(topic, batch.upTo());
+    if (topic == EventTopic.CHANGED_KEYS) {
+      reads.reach(batch.upTo());
+    }
   }
 
-  /** Notes that no further event of a topic comes up to a position. */
-  synchronized void reach(EventTopic topic, long position) {
+  /** Notes that the events of a topic up to a position are not delivered. */
+  synchronized void skip(EventTopic topic, long position) {
     if (topic == EventTopic.CHANGED_KEYS) {
-      reads.reach(position);
+      reads.skip(position);
     }
   }
 

@@ -89,7 +89,7 @@ public final class GroupDirectory implements AutoCloseable {
   /** Begins to follow the groups, and to move slots. */
   public void start(Audience clients) {
     audience = clients;
-    replicas.listen(replica -> learn(replica.id(), replica.slots()));
+    replicas.listen(new OwnReplicas(watches, clients));
     var unused = monitor.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
     resharder.start();
   }

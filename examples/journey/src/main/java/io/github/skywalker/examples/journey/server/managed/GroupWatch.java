@@ -9,8 +9,10 @@ import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.examples.journey.keyspace.GroupFacts;
 import io.github.skywalker.examples.journey.keyspace.SlotState;
 import io.github.skywalker.examples.journey.store.CommandReport;
+import io.github.skywalker.examples.journey.store.EventBatch;
 import io.github.skywalker.examples.journey.store.EventTopic;
 import io.github.skywalker.examples.journey.store.GroupEvents;
+import io.github.skywalker.examples.journey.store.ManagedReplica;
 import io.github.skywalker.examples.journey.store.Proposal;
 import io.github.skywalker.examples.journey.store.ReplicaStatus;
 import java.util.List;
@@ -24,7 +26,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Follows one group for this server. The events that clients wait for come from its feed. The
  * slots, settings and statistics come with its status, which this class asks for after the log of
- * the group has grown. The heartbeats of the library show that growth. Thread: any.
+ * the group has grown. The heartbeats of the library show that growth. A replica on this server
+ * supplies both earlier. Thread: any.
  */
 final class GroupWatch {
 
@@ -36,6 +39,7 @@ final class GroupWatch {
   private final Runnable onSlotChange;
   private final EventDelivery delivery;
   private final TopicFollower messages;
+  private final TopicFollower readyKeys;
   private final TopicFollower changes;
   private final List<TopicFollower> followers;
   private final UpgradePolling polling;
@@ -71,8 +75,8 @@ final class GroupWatch {
     this.polling = new UpgradePolling(node, id, delivery, this::question);
     this.messages = new TopicFollower(feed, EventTopic.MESSAGES, delivery);
     this.changes = new TopicFollower(feed, EventTopic.CHANGED_KEYS, delivery);
-    this.followers =
-        List.of(messages, new TopicFollower(feed, EventTopic.READY_KEYS, delivery), changes);
+    this.readyKeys = new TopicFollower(feed, EventTopic.READY_KEYS, delivery);
+    this.followers = List.of(messages, readyKeys, changes);
   }
 
   GroupFacts facts() {
@@ -185,19 +189,50 @@ final class GroupWatch {
   }
 
   private synchronized void take(ReplicaStatus status) {
-    if (factsInstance <= status.instance()) {
-      factsInstance = status.instance();
-      facts = status.facts();
+    take(status.instance(), status.facts());
+    take(status.events());
+    if (polling.hasEnded()) {
+      followers.forEach(follower -> follower.reported(status.endOfFeed(), status.position()));
     }
-    GroupEvents events = status.events();
+  }
+
+  private void take(long instance, GroupFacts reported) {
+    if (factsInstance <= instance) {
+      factsInstance = instance;
+      facts = reported;
+    }
+  }
+
+  private void take(GroupEvents events) {
     events.events().stream().filter(event -> event.position() > counted).forEach(this::count);
     counted = Math.max(counted, events.upTo());
     if (events.isPartial()) {
       hurry();
     }
+  }
+
+  /** See {@link ManagedReplica.Listener#emitted}. */
+  void emitted(EventTopic topic, long previous, EventBatch batch) {
     if (polling.hasEnded()) {
-      followers.forEach(follower -> follower.reported(status.endOfFeed(), status.position()));
+      TopicFollower follower =
+          switch (topic) {
+            case MESSAGES -> messages;
+            case READY_KEYS -> readyKeys;
+            case CHANGED_KEYS -> changes;
+          };
+      follower.offer(previous, batch);
     }
+  }
+
+  /** Takes the status from the replica on this server, after an instance. */
+  void executed(ManagedReplica replica, boolean hasStatistics) {
+    synchronized (this) {
+      take(replica.executedUpTo(), replica.facts());
+      if (hasStatistics) {
+        take(replica.statistics(counted, audience.server()));
+      }
+    }
+    learn(replica.slots());
   }
 
   private void count(GroupEvents.Event event) {
@@ -228,7 +263,7 @@ final class GroupWatch {
   /** Takes a state of the group, unless a newer one is known. */
   void learn(@Nullable SlotState reported) {
     if (!isNewer(reported)) {
-      return; // Without the lock, because the apply loop calls this after each instance.
+      return;
     }
     synchronized (this) {
       if (isNewer(reported)) {

@@ -105,8 +105,7 @@ public final class HostedReplicas implements GroupType, AutoCloseable {
     }
   }
 
-  /** Sets the receiver that is called after each execution. */
-  void listen(Consumer<ManagedReplica> listener) {
+  void listen(ManagedReplica.Listener listener) {
     shared.listen(listener);
   }
 

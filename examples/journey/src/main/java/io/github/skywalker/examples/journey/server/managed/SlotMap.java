@@ -18,11 +18,15 @@ public final class SlotMap {
   /** Stands for an unknown group. */
   public static final int NO_GROUP = -1;
 
+  /** Stands for the version of a group that gives or gets slots. */
+  public static final long MOVING = -1;
+
   static final SlotMap EMPTY = new SlotMap(null, List.of(), Map.of());
 
   private final @Nullable SlotPlan plan;
   private final List<Integer> ids;
   private final long[] fences;
+  private final long[] restingVersions;
   private final int[] servers = new int[Slots.COUNT];
   private final List<SlotPlan.Range> ranges;
   private final int serverOfAll;
@@ -38,6 +42,8 @@ public final class SlotMap {
     this.plan = plan;
     this.ids = List.copyOf(ids);
     this.fences = new long[ids.size()];
+    this.restingVersions = new long[ids.size()];
+    Arrays.fill(restingVersions, MOVING);
     int[] targets = new int[Slots.COUNT];
     if (plan != null) {
       plan.ranges()
@@ -52,6 +58,7 @@ public final class SlotMap {
       SlotState state = states.get(ids.get(group));
       if (state != null) {
         fences[group] = state.fence();
+        restingVersions[group] = state.hasFulfilledPlan() ? state.version() : MOVING;
         all = state.servesAll() ? group : all;
         hasShards &= state.isSharded() || requireNonNull(plan).groups() > 1;
         BitSet owned = state.owned();
@@ -94,6 +101,11 @@ public final class SlotMap {
 
   public long fence(int group) {
     return fences[group];
+  }
+
+  /** Returns the version of the state of a group, or {@link #MOVING} if it will change soon. */
+  public long restingVersion(int group) {
+    return restingVersions[group];
   }
 
   /** Returns the group that executes commands with a {@link SlotScope}, or {@link #NO_GROUP}. */

@@ -106,11 +106,34 @@ final class TopicFollower implements FeedListener {
   public synchronized void onEvent(FeedEvent event) {
     if (event.position().number() > position.number()) {
       EventBatch batch = pieces.add(event.key(), event.value());
-      if (batch != null) {
+      if (batch != null && batch.upTo() > delivered) {
         delivery.deliver(topic, batch);
         delivered = batch.upTo();
       }
       onProgress(event.group(), event.position());
+    }
+  }
+
+  /**
+   * Takes a batch from the replica on this server. If earlier batches are missing, the feed
+   * delivers it after them.
+   *
+   * @param previous the topic has no batch between this position and that one
+   */
+  synchronized void offer(long previous, EventBatch batch) {
+    if (phase == Phase.CLOSED || batch.upTo() <= delivered) {
+      return;
+    }
+    if (!delivery.isWanted(topic)) {
+      delivery.skip(topic, batch.upTo());
+    } else if (previous <= delivered) {
+      delivery.deliver(topic, batch);
+    } else {
+      return;
+    }
+    delivered = batch.upTo();
+    if (!awaited.isEmpty()) {
+      completeGoals();
     }
   }
 
@@ -139,13 +162,15 @@ final class TopicFollower implements FeedListener {
     if (phase == Phase.FOLLOWING || phase == Phase.CLOSED || end.number() < position.number()) {
       return;
     }
-    if (phase == Phase.BEHIND) {
+    if (phase == Phase.BEHIND && upTo > delivered) {
       delivery.lost(topic, upTo);
     }
     if (phase == Phase.BEHIND || !delivery.isWanted(topic)) {
       pieces = new EventBatch.Reader();
-      delivery.reach(topic, upTo);
-      delivered = upTo;
+      if (upTo > delivered) {
+        delivery.skip(topic, upTo);
+        delivered = upTo;
+      }
       position = end;
       completeGoals();
     }

@@ -77,6 +77,12 @@ final class TrackedReads {
     }
   }
 
+  /** Like {@link #reach}, without the events. The key of an earlier read may have changed. */
+  void skip(long position) {
+    reach(position);
+    flushedAt = Math.max(flushedAt, position);
+  }
+
   /** Delivers an event of the kind {@link GroupEvents.Kind#CHANGES}. */
   void changed(GroupEvents.Event event) {
     long[] positions = changedAt == null ? new long[BUCKETS] : changedAt;

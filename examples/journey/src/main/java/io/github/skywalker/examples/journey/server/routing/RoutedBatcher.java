@@ -7,7 +7,11 @@ import io.github.skywalker.examples.journey.commands.Replies;
 import io.github.skywalker.examples.journey.server.groups.BatchTrigger;
 import io.github.skywalker.examples.journey.server.groups.Outcome;
 import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
+import io.github.skywalker.examples.journey.store.CommandReport;
+import io.github.skywalker.examples.journey.store.Proposal;
 import io.github.skywalker.examples.journey.store.RoutedProposal;
+import io.github.skywalker.examples.journey.store.SessionUpdate;
+import io.github.skywalker.examples.journey.store.SlotScope;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -25,10 +29,12 @@ final class RoutedBatcher {
   private static final int BATCH_BYTES = 128 << 10;
   private static final int MAX_UNDECIDED_BYTES = 4 << 20;
 
-  /** Called once, in a later task. */
+  /** A command with the receiver of its result. */
   interface Receiver {
+    RoutedCommand command();
+
     /**
-     * Takes the result of a part.
+     * Takes the result. Called once, in a later task.
      *
      * @param outcome null if the part had no effect, and must be routed again
      * @param slots see {@link RoutedProposal.Result}
@@ -36,42 +42,98 @@ final class RoutedBatcher {
     void decided(@Nullable Outcome outcome, BitSet slots);
   }
 
-  private record Waiting(RoutedProposal.Part part, int count, Receiver receiver) {}
+  private record Waiting(RoutedProposal.Part part, List<Receiver> receivers) {}
 
   private final GroupDirectory cluster;
   private final int id;
   private final EventExecutor loop;
+  private final boolean isClusterMode;
   private final BatchTrigger trigger;
   private final Queue<Waiting> waiting = new ArrayDeque<>();
   private long waitingBytes;
   private long undecidedBytes;
 
-  RoutedBatcher(GroupDirectory cluster, int id, EventExecutor loop) {
+  /* The part that collects commands. */
+  private Proposal open = new Proposal();
+  private List<Receiver> openReceivers = new ArrayList<>();
+  private int openScope;
+  private long openFence;
+  private long openMark;
+
+  RoutedBatcher(GroupDirectory cluster, int id, EventExecutor loop, boolean isClusterMode) {
+    this.isClusterMode = isClusterMode;
     this.cluster = cluster;
     this.id = id;
     this.loop = loop;
     this.trigger = new BatchTrigger(loop, this::flush);
   }
 
-  /** Adds a part that has {@code count} commands. */
-  void add(RoutedProposal.Part part, int count, Receiver receiver) {
-    waiting.add(new Waiting(part, count, receiver));
-    waitingBytes += part.value().length;
+  /** Adds a command as a part of its own; see {@link RoutedProposal.Part}. */
+  void addAlone(int scope, long fence, Receiver receiver) {
+    seal();
+    beginPart(scope, fence);
+    append(receiver);
+    seal();
+  }
+
+  /** Adds a command to a part with the scope {@link SlotScope#UNCHANGED}, which others share. */
+  void addShared(long version, Receiver receiver) {
+    if (version != openFence || open.size() + receiver.command().bytes() > BATCH_BYTES) {
+      seal();
+    }
+    if (openReceivers.isEmpty()) {
+      beginPart(SlotScope.UNCHANGED, version);
+    }
+    append(receiver);
+  }
+
+  private void beginPart(int scope, long fence) {
+    openScope = scope;
+    openFence = fence;
+    boolean isDirect =
+        cluster.memberReplica(id) != null && SessionUpdate.isEnabled(cluster.node().formats());
+    openMark = isDirect ? CommandReport.DIRECT : 0;
+  }
+
+  private void append(Receiver receiver) {
+    long connection = receiver.command().connection();
+    open.from(connection == Proposal.ANONYMOUS ? connection : connection | openMark, isClusterMode);
+    receiver.command().addTo(open);
+    openReceivers.add(receiver);
     trigger.added();
   }
 
+  private void seal() {
+    if (!openReceivers.isEmpty()) {
+      byte[] value = open.encode();
+      waiting.add(new Waiting(new RoutedProposal.Part(openScope, openFence, value), openReceivers));
+      waitingBytes += value.length;
+      open.clear();
+      openReceivers = new ArrayList<>();
+    }
+  }
+
   boolean hasEnded() {
-    return waiting.isEmpty() && undecidedBytes == 0 && cluster.placement(id) == null;
+    return waiting.isEmpty()
+        && openReceivers.isEmpty()
+        && undecidedBytes == 0
+        && cluster.placement(id) == null;
   }
 
   /** Proposes the batches that are due, or refuses them if the group has no majority. */
   void flush() {
+    if (undecidedBytes == 0 && openReceivers.isEmpty()) {
+      open = new Proposal(); // Only a busy group keeps its buffer.
+    }
     String refusal = cluster.refusal(id);
+    if (refusal != null || undecidedBytes == 0 || open.size() > BATCH_BYTES) {
+      seal();
+    }
     if (refusal != null) {
       List<Waiting> refused = List.copyOf(waiting);
       waiting.clear();
       waitingBytes = 0;
-      refused.forEach(each -> each.receiver().decided(Outcome.error(refusal), new BitSet()));
+      refused.forEach(each -> fail(each.receivers(), Outcome.error(refusal)));
       return;
     }
     while (!waiting.isEmpty()
@@ -83,9 +145,10 @@ final class RoutedBatcher {
       byte[] value = RoutedProposal.encode(Lists.transform(batch, Waiting::part));
       int bytes = value.length;
       undecidedBytes += bytes;
+      List<List<Receiver>> parts = batch.stream().map(Waiting::receivers).toList();
       cluster
           .node()
-          .propose(id, value, result -> loop.execute(() -> decided(batch, bytes, result)));
+          .propose(id, value, result -> loop.execute(() -> decided(parts, bytes, result)));
     }
   }
 
@@ -102,26 +165,47 @@ final class RoutedBatcher {
     return batch;
   }
 
-  private void decided(List<Waiting> batch, int bytes, ProposeResult result) {
+  private void decided(List<List<Receiver>> batch, int bytes, ProposeResult result) {
     undecidedBytes -= bytes;
     if (result.output() instanceof byte[] encoded) {
       RoutedProposal.Output output = RoutedProposal.decode(encoded, batch.size());
       cluster.reached(id);
       cluster.learn(id, output.state());
       for (int i = 0; i < batch.size(); i++) {
-        RoutedProposal.Result own = output.results().get(i);
-        Replies replies = own.replies();
-        batch
-            .get(i)
-            .receiver()
-            .decided(
-                replies == null ? null : Outcome.of(replies, 0, batch.get(i).count()), own.slots());
+        decide(batch.get(i), output.results().get(i));
       }
     } else {
       boolean isDeleted = result.status() == Status.INVALID_NODE;
       Outcome failure = isDeleted ? null : Outcome.of(id, result, 0, 0);
-      batch.forEach(each -> each.receiver().decided(failure, new BitSet()));
+      batch.forEach(each -> fail(each, failure));
     }
-    trigger.answered(batch.size());
+    trigger.answered(batch.stream().mapToInt(List::size).sum());
+  }
+
+  private void decide(List<Receiver> part, RoutedProposal.Result result) {
+    Replies replies = result.replies();
+    if (replies == null) {
+      fail(part, null);
+    } else if (result.longReplies() == 0) {
+      distribute(part, replies, result.slots());
+    } else {
+      var unused =
+          new LongReplyFetch(cluster, id, result.longReplies(), replies)
+              .start()
+              .thenAcceptAsync(whole -> distribute(part, whole, result.slots()), loop);
+    }
+  }
+
+  private static void fail(List<Receiver> part, @Nullable Outcome outcome) {
+    part.forEach(receiver -> receiver.decided(outcome, new BitSet()));
+  }
+
+  private static void distribute(List<Receiver> part, Replies replies, BitSet slots) {
+    int first = 0;
+    for (Receiver receiver : part) {
+      int count = receiver.command().count();
+      receiver.decided(Outcome.of(replies, first, count), slots);
+      first += count;
+    }
   }
 }

@@ -3,13 +3,13 @@ package io.github.skywalker.examples.journey.server.routing;
 import static java.util.Objects.requireNonNullElseGet;
 
 import io.github.skywalker.examples.journey.keyspace.Slots;
+import io.github.skywalker.examples.journey.server.groups.Outcome;
 import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
 import io.github.skywalker.examples.journey.server.managed.SlotMap;
 import io.github.skywalker.examples.journey.server.wire.EncodedReply;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.Request;
 import io.github.skywalker.examples.journey.store.Proposal;
-import io.github.skywalker.examples.journey.store.RoutedProposal;
 import io.github.skywalker.examples.journey.store.SlotScope;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -28,6 +28,14 @@ import org.jspecify.annotations.Nullable;
 final class SlotBroadcast {
 
   private record Part(@Nullable EncodedReply reply, BitSet slots) {}
+
+  private record Attempt(RoutedCommand command, CompletableFuture<Part> part)
+      implements RoutedBatcher.Receiver {
+    @Override
+    public void decided(@Nullable Outcome outcome, BitSet slots) {
+      part.complete(new Part(outcome == null ? null : outcome.reply(0), slots));
+    }
+  }
 
   private final GroupDirectory cluster;
   private final SlotAccess access;
@@ -133,18 +141,9 @@ final class SlotBroadcast {
 
   private CompletableFuture<Part> propose(int id) {
     CompletableFuture<Part> part = new CompletableFuture<>();
-    byte[] value =
-        access
-            .router()
-            .encode(call.caller() == null ? Proposal.ANONYMOUS : call.caller().id(), call, resp3);
-    access
-        .router()
-        .batcher(id)
-        .add(
-            new RoutedProposal.Part(isRead ? SlotScope.EACH_READ : SlotScope.EACH, 0, value),
-            1,
-            (outcome, slots) ->
-                part.complete(new Part(outcome == null ? null : outcome.reply(0), slots)));
+    long connection = call.caller() == null ? Proposal.ANONYMOUS : call.caller().id();
+    Attempt attempt = new Attempt(new RoutedCommand.Single(connection, call, resp3), part);
+    access.router().batcher(id).addAlone(isRead ? SlotScope.EACH_READ : SlotScope.EACH, 0, attempt);
     return part;
   }
 }

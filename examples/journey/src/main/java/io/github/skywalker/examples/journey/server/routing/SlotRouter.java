@@ -9,20 +9,24 @@ import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.Request;
 import io.github.skywalker.examples.journey.store.CommandReport;
 import io.github.skywalker.examples.journey.store.Proposal;
-import io.github.skywalker.examples.journey.store.RoutedProposal;
 import io.github.skywalker.examples.journey.store.SessionUpdate;
 import io.github.skywalker.examples.journey.store.SlotScope;
+import io.netty.util.collection.IntObjectHashMap;
+import io.netty.util.collection.IntObjectMap;
+import io.netty.util.collection.LongObjectHashMap;
+import io.netty.util.collection.LongObjectMap;
 import io.netty.util.concurrent.EventExecutor;
+import java.util.BitSet;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the commands of one event loop to the managed groups that serve their slots.
@@ -30,11 +34,13 @@ import java.util.function.Consumer;
  * <p>A group returns a command whose slot is frozen or has left. The router then waits for the
  * other commands of that connection, and sends the returned ones again in their order. All commands
  * of a connection that are on their way use the same {@link SlotMap}. So a later command for the
- * same slot goes to the same group with the same fence, and is returned too. Thread: the event
- * loop.
+ * same slot goes to the same group with the same condition, and is returned too.
+ *
+ * <p>While a group gives or gets slots, that condition is the slot of each command and the fence.
+ * At other times it is the version of the group's state, so many commands share one part of a
+ * proposal. Thread: the event loop.
  */
 final class SlotRouter implements CommandSink {
-
   /** The longest time for which a command waits until a group serves its slot. */
   static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -46,15 +52,45 @@ final class SlotRouter implements CommandSink {
   static final String JUST_SHARDED =
       "TRYAGAIN the keys have just been divided among groups; the command had no effect";
 
-  private record Command(
-      long number, int scope, byte[] value, int count, long deadline, Consumer<Outcome> receiver) {}
+  private final class Pending implements RoutedBatcher.Receiver {
+    private final long number = commands++;
+    private final Lane lane;
+    private final RoutedCommand command;
+    private final Consumer<Outcome> receiver;
+
+    /** Whether later commands without keys must wait for the present attempt. */
+    private boolean holdsKeys;
+
+    /** Set when the command waits for the first time. */
+    private OptionalLong deadline = OptionalLong.empty();
+
+    Pending(Lane lane, RoutedCommand command, Consumer<Outcome> receiver) {
+      this.lane = lane;
+      this.command = command;
+      this.receiver = receiver;
+    }
+
+    @Override
+    public RoutedCommand command() {
+      return command;
+    }
+
+    @Override
+    public void decided(@Nullable Outcome outcome, BitSet slots) {
+      lane.decided(this, outcome);
+    }
+  }
 
   /** The unanswered commands of one connection. */
   private final class Lane {
     private final long connection;
-    private final Queue<Command> waiting =
-        new PriorityQueue<>(Comparator.comparingLong(Command::number));
+    private final Queue<Pending> waiting =
+        new PriorityQueue<>(1, Comparator.comparingLong(each -> each.number));
     private SlotMap map = cluster.map();
+
+    /** Fixed while commands are on their way, like {@link #map}. */
+    private boolean checksVersions = hasFormat4();
+
     private int running;
     private int runningWithKeys;
     private boolean hasReturned;
@@ -63,58 +99,88 @@ final class SlotRouter implements CommandSink {
       this.connection = connection;
     }
 
+    void add(Pending next) {
+      if (hasReturned || !waiting.isEmpty() || !start(next)) {
+        postpone(next);
+        proceed();
+      } else if (running == 0) {
+        proceed(); // The command was refused.
+      }
+    }
+
+    private void postpone(Pending next) {
+      if (next.deadline.isEmpty()) {
+        next.deadline = OptionalLong.of(System.nanoTime() + PATIENCE_NANOS);
+      }
+      waiting.add(next);
+    }
+
+    void decided(Pending ended, @Nullable Outcome outcome) {
+      runningWithKeys -= ended.holdsKeys ? 1 : 0;
+      if (outcome == null) {
+        hasReturned = true;
+        postpone(ended);
+      } else {
+        ended.receiver.accept(outcome);
+      }
+      running--;
+      proceed();
+    }
+
     void proceed() {
       if (running == 0) {
         map = cluster.map();
+        checksVersions = hasFormat4();
         hasReturned = false;
       }
       while (!hasReturned && !waiting.isEmpty() && start(waiting.element())) {
         waiting.remove();
       }
       if (running == 0 && waiting.isEmpty()) {
-        lanes.remove(connection, this);
+        if (equals(lanes.get(connection))) {
+          lanes.remove(connection);
+        }
       } else if (running == 0) {
         retryLater(this);
       }
     }
 
-    private boolean start(Command command) {
-      int group = map.serverOf(command.scope());
-      if (System.nanoTime() - command.deadline() > 0) {
-        return refuse(command, NOT_SERVED);
+    private boolean start(Pending next) {
+      if (next.deadline.isPresent() && System.nanoTime() - next.deadline.getAsLong() > 0) {
+        return refuse(next, NOT_SERVED);
       }
+      boolean needsNoScope =
+          map.isUndivided() && versionOf(map.serverOf(SlotScope.ALL)) != SlotMap.MOVING;
+      int scope = needsNoScope ? SlotScope.ALL : next.command.scope();
+      int group = map.serverOf(scope);
       if (group == SlotMap.NO_GROUP) {
-        cluster.hurry(command.scope());
-        return command.scope() == SlotScope.ALL && map.isSharded() && refuse(command, JUST_SHARDED);
+        cluster.hurry(scope);
+        return scope == SlotScope.ALL && map.isSharded() && refuse(next, JUST_SHARDED);
       }
-      boolean hasKeys = command.scope() != SlotScope.NONE;
-      if (!hasKeys && runningWithKeys > 0 && map.isSharded()) {
+      next.holdsKeys = scope != SlotScope.NONE;
+      if (!next.holdsKeys && runningWithKeys > 0 && map.isSharded()) {
         return false; // The receiver of a PUBLISH must see the writes that were sent before it.
       }
       running++;
-      runningWithKeys += hasKeys ? 1 : 0;
-      RoutedProposal.Part part =
-          new RoutedProposal.Part(command.scope(), map.fence(group), command.value());
-      batcher(map.id(group))
-          .add(
-              part,
-              command.count(),
-              (outcome, slots) -> {
-                running--;
-                runningWithKeys -= hasKeys ? 1 : 0;
-                if (outcome == null) {
-                  hasReturned = true;
-                  waiting.add(command);
-                } else {
-                  command.receiver().accept(outcome);
-                }
-                proceed();
-              });
+      runningWithKeys += next.holdsKeys ? 1 : 0;
+      RoutedBatcher batcher = batcher(map.id(group));
+      long version = versionOf(group);
+      if (version == SlotMap.MOVING) {
+        batcher.addAlone(scope, map.fence(group), next);
+      } else if (next.command.canShare(map)) {
+        batcher.addShared(version, next);
+      } else {
+        batcher.addAlone(SlotScope.UNCHANGED, version, next);
+      }
       return true;
     }
 
-    private boolean refuse(Command command, String error) {
-      loop.execute(() -> command.receiver().accept(Outcome.error(error)));
+    private long versionOf(int group) {
+      return checksVersions ? map.restingVersion(group) : SlotMap.MOVING;
+    }
+
+    private boolean refuse(Pending next, String error) {
+      loop.execute(() -> next.receiver.accept(Outcome.error(error)));
       return true;
     }
   }
@@ -122,10 +188,11 @@ final class SlotRouter implements CommandSink {
   private final GroupDirectory cluster;
   private final EventExecutor loop;
   private final boolean isClusterMode;
-  private final Map<Long, Lane> lanes = new HashMap<>();
-  private final Map<Integer, RoutedBatcher> batchers = new HashMap<>();
+  private final LongObjectMap<Lane> lanes = new LongObjectHashMap<>();
+  private final IntObjectMap<RoutedBatcher> batchers = new IntObjectHashMap<>();
   private Set<Lane> stalled = new LinkedHashSet<>();
   private long commands;
+  private boolean hasFormat4;
 
   SlotRouter(GroupDirectory cluster, EventExecutor loop, boolean isClusterMode) {
     this.isClusterMode = isClusterMode;
@@ -133,19 +200,18 @@ final class SlotRouter implements CommandSink {
     this.loop = loop;
   }
 
+  private boolean hasFormat4() {
+    hasFormat4 = hasFormat4 || SessionUpdate.isEnabled(cluster.node().formats());
+    return hasFormat4;
+  }
+
   @Override
   public void add(long connection, Request.Call call, boolean resp3, Consumer<Outcome> receiver) {
-    byte[] value = encode(marked(connection), call, resp3);
-    String name = call.size() == 3 ? call.keyword(0) : "";
-    boolean publishes =
-        (name.equals("publish") || name.equals("spublish"))
-            && !SessionUpdate.isEnabled(cluster.node().formats());
+    String name = !hasFormat4() && call.size() == 3 ? call.keyword(0) : "";
     add(
         connection,
-        SlotScope.of(call.words()),
-        value,
-        1,
-        publishes
+        new RoutedCommand.Single(marked(connection), call, resp3),
+        name.equals("publish") || name.equals("spublish")
             ? outcome -> receiver.accept(counted(call, name.equals("spublish"), outcome))
             : receiver);
   }
@@ -158,14 +224,6 @@ final class SlotRouter implements CommandSink {
   /** Returns the id of a connection for a proposal. */
   private long marked(long connection) {
     return cluster.audience().tracks(connection) ? connection | CommandReport.TRACKED : connection;
-  }
-
-  byte[] encode(long connection, Request.Call call, boolean resp3) {
-    return new Proposal()
-        .from(connection, isClusterMode)
-        .in(call.database())
-        .add(call.words(), resp3)
-        .encode();
   }
 
   /**
@@ -181,25 +239,23 @@ final class SlotRouter implements CommandSink {
 
   @Override
   public void addAll(long connection, Proposal all, Consumer<Outcome> receiver) {
-    byte[] value =
-        new Proposal().from(marked(connection), isClusterMode).addTransaction(all, true).encode();
-    add(connection, SlotScope.ofProposal(value), value, all.count(), receiver);
+    add(connection, new RoutedCommand.Transaction(marked(connection), all, false), receiver);
   }
 
   @Override
   public void addWatching(long connection, Proposal all, Consumer<Outcome> receiver) {
-    addAll(connection, all, receiver);
+    add(connection, new RoutedCommand.Transaction(marked(connection), all, true), receiver);
   }
 
-  private void add(
-      long connection, int scope, byte[] value, int count, Consumer<Outcome> receiver) {
-    Lane lane =
-        connection == Proposal.ANONYMOUS
-            ? new Lane(connection)
-            : lanes.computeIfAbsent(connection, Lane::new);
-    lane.waiting.add(
-        new Command(commands++, scope, value, count, System.nanoTime() + PATIENCE_NANOS, receiver));
-    lane.proceed();
+  private void add(long connection, RoutedCommand command, Consumer<Outcome> receiver) {
+    Lane lane = lanes.get(connection);
+    if (lane == null) {
+      lane = new Lane(connection);
+      if (connection != Proposal.ANONYMOUS) {
+        lanes.put(connection, lane);
+      }
+    }
+    lane.add(new Pending(lane, command, receiver));
   }
 
   private void retryLater(Lane lane) {
@@ -216,12 +272,17 @@ final class SlotRouter implements CommandSink {
   }
 
   RoutedBatcher batcher(int id) {
-    return batchers.computeIfAbsent(id, added -> new RoutedBatcher(cluster, id, loop));
+    RoutedBatcher batcher = batchers.get(id);
+    if (batcher == null) {
+      batcher = new RoutedBatcher(cluster, id, loop, isClusterMode);
+      batchers.put(id, batcher);
+    }
+    return batcher;
   }
 
   /** Refuses the commands for groups without a majority, and forgets deleted groups. */
   void flush() {
     List.copyOf(batchers.values()).forEach(RoutedBatcher::flush);
-    batchers.values().removeIf(RoutedBatcher::hasEnded);
+    batchers.entrySet().removeIf(each -> each.getValue().hasEnded());
   }
 }

@@ -8,6 +8,7 @@ import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.FeedException;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
+import io.github.skywalker.examples.journey.keyspace.CommandClient;
 import io.github.skywalker.examples.journey.keyspace.Setting;
 import io.github.skywalker.examples.journey.store.CommandReport;
 import io.github.skywalker.examples.journey.store.DatabaseDirectory;
@@ -48,6 +49,7 @@ class GroupWatchTest {
 
   private final List<String> told = new ArrayList<>();
   private final List<String> counted = new ArrayList<>();
+  private final ManagedReplica.Shared shared = new ManagedReplica.Shared();
   private ManagedReplica replica;
   private FakeGroup group;
   private GroupWatch watch;
@@ -102,6 +104,11 @@ class GroupWatchTest {
     }
 
     @Override
+    public CommandClient caller(long id) {
+      return null;
+    }
+
+    @Override
     public void expired(long keys) {}
 
     @Override
@@ -144,12 +151,7 @@ class GroupWatchTest {
   @BeforeEach
   void open(@TempDir Path directory) throws IOException {
     replica =
-        ManagedReplica.open(
-            new DatabaseDirectory(directory, 1),
-            0,
-            OptionalInt.empty(),
-            1,
-            new ManagedReplica.Shared());
+        ManagedReplica.open(new DatabaseDirectory(directory, 1), 0, OptionalInt.empty(), 1, shared);
   }
 
   private void start(int version) throws IOException {
