@@ -85,6 +85,8 @@ public final class ManagedOptions {
    * cluster, before they found a new one. The nodes of a cluster call up to six times in this time.
    *
    * <p>Default: 4 s. Increase it if a node can be reached by the others much later than it starts.
+   * Zero founds the cluster as soon as these nodes answer. Use it only if no other node can exist,
+   * as on a developer's machine.
    */
   public Duration foundingDelay() {
     return values.foundingDelay;
@@ -240,10 +242,10 @@ public final class ManagedOptions {
       return this;
     }
 
-    /** Sets {@link ManagedOptions#foundingDelay}: 100 ms to 10 minutes. */
+    /** Sets {@link ManagedOptions#foundingDelay}: 0, or 100 ms to 10 minutes. */
     public Builder foundingDelay(Duration time) {
       this.foundingDelay =
-          Checks.between(
+          Duration.ZERO.equals(time) ? time : Checks.between(
               "ManagedOptions.foundingDelay", time, Duration.ofMillis(100), Duration.ofMinutes(10));
       return this;
     }

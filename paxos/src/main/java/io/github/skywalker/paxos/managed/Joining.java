@@ -55,6 +55,10 @@ final class Joining {
 
   private static final int CALLS_IN_FOUNDING_DELAY = 6;
   private static final long MAX_PERIOD_NANOS = 1_000_000_000;
+
+  /** The time between the calls of an empty node without a founding delay. */
+  private static final long EAGER_PERIOD_NANOS = 50_000_000;
+
   private static final long MAX_ROUND_NANOS = 2_000_000_000;
   private static final long REPORT_NANOS = 10_000_000_000L;
   private static final int MAX_CONTACTS = 8;
@@ -129,7 +133,7 @@ final class Joining {
     this.delayNanos = options.foundingDelay().toNanos();
     this.mayFound = options.mayFound();
     this.startedAt = clock.nanos();
-    this.reportedAt = startedAt - REPORT_NANOS + delayNanos / 2;
+    this.reportedAt = startedAt - REPORT_NANOS + (delayNanos == 0 ? MAX_ROUND_NANOS : delayNanos / 2);
   }
 
   PlacedNode self() {
@@ -186,6 +190,9 @@ final class Joining {
   }
 
   private long periodNanos() {
+    if (delayNanos == 0) {
+      return cluster.card() == null ? EAGER_PERIOD_NANOS : MAX_PERIOD_NANOS;
+    }
     return Math.max(1, Math.min(MAX_PERIOD_NANOS, delayNanos / CALLS_IN_FOUNDING_DELAY));
   }
 

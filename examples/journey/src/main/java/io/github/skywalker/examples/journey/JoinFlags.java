@@ -61,12 +61,22 @@ final class JoinFlags {
               + " cluster exists")
   private boolean joinsOnly;
 
+  @Option(
+      names = "--found-at-once",
+      description =
+          "with --join: do not wait 4 s for an existing cluster before a new one is founded; for"
+              + " a cluster without servers other than those in --join")
+  private boolean foundsAtOnce;
+
   /** Checks the options. Returns null without {@code --join}. */
   @Nullable JoinOptions options() {
     if (join == null) {
       if (zone != null || replicas != null || replaceAfter != null || joinsOnly) {
         throw new IllegalArgumentException(
             "--zone, --replicas, --replace-after and --join-only need --join");
+      }
+      if (foundsAtOnce) {
+        throw new IllegalArgumentException("--found-at-once needs --join");
       }
       return null;
     }
@@ -76,7 +86,8 @@ final class JoinFlags {
         requireNonNullElse(zone, "default"),
         requireNonNullElse(replicas, Math.min(REPLICAS, seeds.size())),
         Duration.ofSeconds(requireNonNullElse(replaceAfter, REPLACE_AFTER_SECONDS)),
-        !joinsOnly);
+        !joinsOnly,
+        foundsAtOnce);
   }
 
   /**

@@ -1,5 +1,16 @@
 package io.github.skywalker.examples.journey;
 
+import java.util.stream.IntStream;
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
+import io.github.skywalker.examples.journey.protocol.ServerCertificate;
+import io.github.skywalker.examples.journey.client.Answer;
+import io.github.skywalker.examples.journey.keyspace.Bytes;
+import io.github.skywalker.examples.journey.keyspace.Slots;
+import io.github.skywalker.examples.journey.keyspace.SlotPlan;
+import io.github.skywalker.api.TlsFiles;
+import io.github.skywalker.api.Catalog;
+import static java.util.stream.Collectors.joining;
 import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.examples.journey.client.Servers;
 import io.github.skywalker.examples.journey.protocol.Fields;
@@ -25,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 final class JourneyCluster implements ClusterService {
 
   private static final int BASE_PORT = 7001;
+  private static final int ANSWER_MILLIS = 5000;
+  private static final List<byte[]> CLUSTER_INFO = List.of(Bytes.of("CLUSTER"), Bytes.of("INFO"));
+  private static final Pattern SERVED_SLOTS = Pattern.compile("cluster_slots_ok:(\\d+)");
 
   private final ClusterPlan plan;
   private final @Nullable TlsOptions tls;
@@ -42,28 +56,53 @@ final class JourneyCluster implements ClusterService {
     this.connector = connector;
   }
 
-  /** Returns the stored plan of a data directory, or creates a plan. */
+  /**
+   * Returns the stored plan of a data directory, or creates a plan. A new cluster is managed,
+   * unless its certificate or its number of groups suits only a static one.
+   */
   static ClusterPlan plan(
-      Path data, OptionalInt nodes, OptionalInt groups, OptionalInt basePort, boolean redirect)
+      Path data,
+      OptionalInt nodes,
+      OptionalInt groups,
+      OptionalInt basePort,
+      boolean redirect,
+      @Nullable TlsFiles tls)
       throws IOException {
+    boolean isManaged =
+        groups.orElse(1) <= SlotPlan.MAX_GROUPS
+            && (tls == null || !ServerCertificate.isOnlyStatic(tls.certificate()));
     var defaults =
         new ClusterPlan.Defaults(
-            GroupCount.ofNewCluster(redirect), ServerOptions.MAX_GROUPS, BASE_PORT);
+            GroupCount.ofNewCluster(redirect), ServerOptions.MAX_GROUPS, BASE_PORT, isManaged);
     return ClusterPlan.of(data, nodes, groups, basePort, defaults);
   }
 
   /** Returns the arguments that every node of a plan needs. */
   static List<String> requiredArguments(ClusterPlan plan, int node) {
+    List<String> words = new ArrayList<>(List.of("server"));
+    words.addAll(
+        plan.isManaged()
+            ? joinArguments(plan, node)
+            : List.of("--id", Integer.toString(node), "--members", plan.members()));
+    words.addAll(
+        List.of(
+            "--data", plan.dataOf(node).toString(), "--groups", Integer.toString(plan.groups())));
+    return words;
+  }
+
+  /** Each founder holds all groups, so that the cluster survives the loss of any minority. */
+  private static List<String> joinArguments(ClusterPlan plan, int node) {
+    int founders = Math.min(plan.nodes(), Catalog.MAX_REPLICAS);
+    String join =
+        IntStream.rangeClosed(1, founders).mapToObj(plan::addressOf).collect(joining(","));
     return List.of(
-        "server",
-        "--id",
-        Integer.toString(node),
-        "--members",
-        plan.members(),
-        "--data",
-        plan.dataOf(node).toString(),
-        "--groups",
-        Integer.toString(plan.groups()));
+        "--join",
+        join,
+        "--address",
+        plan.addressOf(node),
+        "--found-at-once",
+        "--replicas",
+        Integer.toString(founders));
   }
 
   @Override
@@ -82,8 +121,27 @@ final class JourneyCluster implements ClusterService {
   @Override
   public int groupsWithMaster() {
     try (Servers servers = new Servers(plan.clientAddresses(), connector)) {
-      return countGroupsWithMaster(servers);
+      return plan.isManaged()
+          ? countServedSlots(servers) * plan.groups() / Slots.COUNT
+          : countGroupsWithMaster(servers);
     }
+  }
+
+  /** Counts the slots whose group has a master, because a resharding changes the groups. */
+  private int countServedSlots(Servers servers) {
+    int most = 0;
+    for (InetSocketAddress address : plan.clientAddresses()) {
+      try {
+        Answer info = servers.connection(address).call(CLUSTER_INFO, ANSWER_MILLIS);
+        if (info instanceof Answer.Bulk text) {
+          Matcher served = SERVED_SLOTS.matcher(Bytes.text(text.bytes()));
+          most = Math.max(most, served.find() ? Integer.parseInt(served.group(1)) : 0);
+        }
+      } catch (IOException unreachable) {
+        // The next round asks this server again.
+      }
+    }
+    return most;
   }
 
   /**

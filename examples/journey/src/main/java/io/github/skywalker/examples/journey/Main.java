@@ -105,17 +105,18 @@ final class Main {
       @Mixin TlsFlags tls)
       throws IOException, InterruptedException {
     ClientOptions clientOptions = clients.options(tls.options() != null, "", 0);
+    TlsOptions files = tls.options();
+    TlsFiles read = files == null ? null : TlsFiles.read(files);
     ClusterPlan plan =
         JourneyCluster.plan(
-            data, number(nodes), number(groups), number(basePort), clientOptions.redirect());
-    TlsOptions files = tls.options();
+            data, number(nodes), number(groups), number(basePort), clientOptions.redirect(), read);
     checkProtection(
         new InetSocketAddress(InetAddress.getLoopbackAddress(), plan.clientAddressOf(1).getPort()),
         clientOptions,
         files != null);
     var connector =
         RedisClient.connector(
-            files == null ? null : TlsFiles.read(files), clientOptions.password());
+            read, clientOptions.password());
     return new ClusterProcesses(
             plan, new JourneyCluster(plan, files, clients, connector), System.out)
         .run();
@@ -125,8 +126,8 @@ final class Main {
       mixinStandardHelpOptions = true,
       footer = {
         "Example:",
-        "  journey server --id 1 --members 1=a:7001,2=b:7001,3=c:7001 --data node-1",
-        "  journey server --join a:7001,b:7001,c:7001 --data node"
+        "  journey server --join a:7001,b:7001,c:7001 --data node",
+        "  journey server --id 1 --members 1=a:7001,2=b:7001,3=c:7001 --data node-1"
       },
       description = "Runs one node of a cluster.")
   int server(
@@ -329,10 +330,9 @@ final class Main {
       description = {
         "Runs commands on a cluster: the given command, or commands from the terminal or standard"
             + " input.",
-        "Commands: put KEY VALUE, get KEY, delete KEY..., master, move-master GROUP ID,"
-            + " members, report, health, check-stop ID, checkpoint, formats, finalize-upgrade,"
-            + " add-follower NODE, add-member NODE, remove-member ID, replace-member ID NODE,"
-            + " update-addresses, reset-time, help, exit, and the commands of Redis."
+        "Commands: put KEY VALUE, get KEY, delete KEY..., status, health, zones, placement,"
+            + " drain NODE, check-stop ID, report, checkpoint, formats, finalize-upgrade, and the"
+            + " commands of Redis. \"journey shell help\" lists all of them."
       })
   int shell(
       @Option(

@@ -41,7 +41,7 @@ final class AdminPagesTest {
 
   @Test
   void eachNodeOfALocalClusterHasAPageWithActions() throws Exception {
-    try (LocalCluster cluster = new LocalCluster(directory, null)) {
+    try (LocalCluster cluster = new LocalCluster(directory, null, true)) {
       cluster.start();
       String token = Files.readString(directory.resolve("admin-token")).strip();
       for (int node = 1; node <= 3; node++) {
@@ -63,7 +63,7 @@ final class AdminPagesTest {
     int base = FreePorts.findBase(0, 1, 1500, 1501);
     ClusterPlan plan =
         JourneyCluster.plan(
-            directory, OptionalInt.of(2), OptionalInt.empty(), OptionalInt.of(base), false);
+            directory, OptionalInt.of(2), OptionalInt.empty(), OptionalInt.of(base), false, null);
     try (ServerSocket other = new ServerSocket()) {
       other.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), base + 1500));
       AdminPages pages = new AdminPages(plan);

@@ -55,7 +55,7 @@ class BackupLoadTest {
 
   @Test
   void aBackupCostsLessThanAFifthOfTheThroughput() throws Exception {
-    try (LocalCluster cluster = new LocalCluster(directory.resolve("data"), null)) {
+    try (LocalCluster cluster = new LocalCluster(directory.resolve("data"), null, false)) {
       cluster.start();
       List<InetSocketAddress> servers = cluster.plan().clientAddresses();
       run(FILLING_CLIENTS, client -> fill(client, servers.get(client % servers.size())))

@@ -1,5 +1,7 @@
 package io.github.skywalker.examples.journey;
 
+import io.github.skywalker.api.TestAuthority;
+import io.github.skywalker.api.TlsFiles;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -45,8 +47,8 @@ class ClusterPlanTest {
       throws IOException {
     OptionalInt none = OptionalInt.empty();
 
-    assertEquals(groups, JourneyCluster.plan(directory, none, none, none, redirect).groups());
-    assertEquals(groups, JourneyCluster.plan(directory, none, none, none, !redirect).groups());
+    assertEquals(groups, JourneyCluster.plan(directory, none, none, none, redirect, null).groups());
+    assertEquals(groups, JourneyCluster.plan(directory, none, none, none, !redirect, null).groups());
   }
 
   @Test
@@ -60,7 +62,41 @@ class ClusterPlanTest {
   }
 
   @Test
-  void aPlanHasTheArgumentsThatStartANode() throws IOException {
+  void aNewClusterIsManagedAndEachFounderHoldsAllGroups() throws IOException {
+    ClusterPlan plan = plan(OptionalInt.of(2), OptionalInt.empty(), OptionalInt.empty());
+
+    assertEquals(
+        "server --join 127.0.0.1:7001,127.0.0.1:7002 --address 127.0.0.1:7002 --found-at-once"
+            + " --replicas 2 --data "
+            + directory.resolve("node-2")
+            + " --groups 1",
+        String.join(" ", JourneyCluster.requiredArguments(plan, 2)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "journey-managed/node, 256, true",
+    "journey-managed/node, 257, false",
+    "journey-3-groups/node/1, 1, false"
+  })
+  void aNewClusterIsStaticIfItsOptionsNeedThat(String name, int groups, boolean isManaged)
+      throws IOException {
+    TlsFiles files =
+        TlsFiles.read(
+            new TestAuthority("authority")
+                .issue(directory.resolve("tls"), List.of("skywalker://" + name)));
+    OptionalInt none = OptionalInt.empty();
+
+    ClusterPlan plan =
+        JourneyCluster.plan(directory, none, OptionalInt.of(groups), none, false, files);
+
+    assertEquals(isManaged, plan.isManaged());
+  }
+
+  @Test
+  void theDirectoryOfAReleaseStartsAsAStaticCluster() throws IOException {
+    Files.writeString(
+        directory.resolve("cluster.properties"), "nodes=3\ngroups=2\nbase-port=7001\n");
     List<String> words =
         JourneyCluster.requiredArguments(
             plan(OptionalInt.of(3), OptionalInt.of(2), OptionalInt.empty()), 2);
@@ -117,7 +153,7 @@ class ClusterPlanTest {
 
   private ClusterPlan plan(OptionalInt nodes, OptionalInt groups, OptionalInt basePort)
       throws IOException {
-    return JourneyCluster.plan(directory, nodes, groups, basePort, false);
+    return JourneyCluster.plan(directory, nodes, groups, basePort, false, null);
   }
 
   private ServerOptions server(int id, int groups, int clientPort) {

@@ -1,5 +1,7 @@
 package io.github.skywalker.examples.journey;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -20,15 +22,16 @@ class ClusterProcessesTest {
 
   @TempDir Path directory;
 
-  @Test
-  void aClusterWorksWithoutAKilledNodeWhichCatchesUpAfterARestart() throws Exception {
-    try (LocalCluster cluster = new LocalCluster(directory, null)) {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aClusterWorksWithoutAKilledNodeWhichCatchesUpAfterARestart(boolean isManaged) throws Exception {
+    try (LocalCluster cluster = new LocalCluster(directory, null, isManaged)) {
       Process process = cluster.start();
       Process back;
       try (Servers servers = cluster.servers()) {
         cluster.put(servers, "before");
 
-        int master = cluster.masterOf(servers, 0);
+        int master = cluster.masterOf(servers, 1);
         cluster.kill(master);
         cluster.put(servers, "without");
         cluster.expect(servers, "before");
@@ -70,7 +73,7 @@ class ClusterProcessesTest {
 
   @Test
   void nodesStopWhenTheProcessThatStartedThemIsKilled() throws Exception {
-    try (LocalCluster cluster = new LocalCluster(directory, null)) {
+    try (LocalCluster cluster = new LocalCluster(directory, null, true)) {
       cluster.start().destroyForcibly();
       for (ProcessHandle node : cluster.nodes().values()) {
         node.onExit().get(60, TimeUnit.SECONDS);

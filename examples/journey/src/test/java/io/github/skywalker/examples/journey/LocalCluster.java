@@ -1,5 +1,7 @@
 package io.github.skywalker.examples.journey;
 
+import io.github.skywalker.examples.journey.protocol.Fields;
+import io.github.skywalker.api.Member;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -51,14 +53,14 @@ final class LocalCluster implements AutoCloseable {
    *
    * @param tls the certificate files for the nodes and the shell; null for connections without TLS
    */
-  LocalCluster(Path directory, @Nullable TlsOptions tls) throws IOException {
+  LocalCluster(Path directory, @Nullable TlsOptions tls, boolean isManaged) throws IOException {
     this.plan =
-        JourneyCluster.plan(
+        ClusterPlan.of(
             directory,
             OptionalInt.of(NODES),
-            OptionalInt.of(3),
+            OptionalInt.empty(),
             OptionalInt.of(freeBasePort()),
-            false);
+            new ClusterPlan.Defaults(3, 3, 0, isManaged));
     this.tls = tls;
     this.processes = new ServiceProcesses(plan::logOf);
   }
@@ -84,10 +86,11 @@ final class LocalCluster implements AutoCloseable {
     }
   }
 
-  private static boolean knowsAllMasters(Servers servers, InetSocketAddress address) {
+  private boolean knowsAllMasters(Servers servers, InetSocketAddress address) {
     try {
       return servers.inspect(address, "MASTER").stream()
-          .allMatch(group -> group.number("master").isPresent());
+          .filter(group -> group.number("master").isPresent())
+          .count() == plan.groups() + (plan.isManaged() ? 1 : 0);
     } catch (IOException starting) {
       return false;
     }
@@ -146,13 +149,10 @@ final class LocalCluster implements AutoCloseable {
         plan.clientAddresses(), RedisClient.connector(tls == null ? null : TlsFiles.read(tls)));
   }
 
-  int masterOf(Servers servers, int group) throws IOException {
-    return servers
-        .inspect(plan.clientAddressOf(1), "MASTER")
-        .get(group)
-        .number("master")
-        .orElseThrow()
-        .intValue();
+  /** Returns the number of the process that leads the group in a line of the first server. */
+  int masterOf(Servers servers, int line) throws IOException {
+    Fields group = servers.inspect(plan.clientAddressOf(1), "MASTER").get(line);
+    return Member.parse(group.get("address").orElseThrow()).port() - plan.basePort() + 1;
   }
 
   /** Waits until a node has applied everything that the other nodes report as chosen. */
@@ -163,7 +163,7 @@ final class LocalCluster implements AutoCloseable {
   }
 
   private boolean isCaughtUp(Servers servers, int node) {
-    for (int group = 0; group < plan.groups(); group++) {
+    for (int group = 0; group < plan.groups() + (plan.isManaged() ? 1 : 0); group++) {
       long chosen = 0;
       for (InetSocketAddress address : plan.clientAddresses()) {
         chosen = Math.max(chosen, reported(servers, address, group, "chosenUpTo"));
@@ -177,7 +177,8 @@ final class LocalCluster implements AutoCloseable {
 
   private static long reported(Servers servers, InetSocketAddress address, int group, String name) {
     try {
-      return servers.inspect(address, "REPORT").get(group).number(name).orElseThrow();
+      List<Fields> groups = servers.inspect(address, "REPORT");
+      return group < groups.size() ? groups.get(group).number(name).orElse(-1L) : -1;
     } catch (IOException unreachable) {
       return -1;
     }

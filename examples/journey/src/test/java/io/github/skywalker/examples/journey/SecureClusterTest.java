@@ -57,7 +57,7 @@ class SecureClusterTest {
   @Test
   void onlyClientsWithACertificateAreServedAndNewFilesAreUsedWithoutARestart() throws Exception {
     TlsOptions files = first.issue(directory.resolve("tls"), NAMES);
-    try (LocalCluster cluster = new LocalCluster(directory.resolve("data"), files)) {
+    try (LocalCluster cluster = new LocalCluster(directory.resolve("data"), files, false)) {
       cluster.start();
       try (Servers servers = cluster.servers()) {
         cluster.put(servers, "before");
@@ -190,20 +190,12 @@ class SecureClusterTest {
             directory.resolve("key.pem"),
             directory.resolve("ca.pem"));
     assertEquals(
-        NAMES.stream().map(name -> name.replace("-3-", "-1-")).toList(),
+        List.of(TlsOptions.nodeUri(Server.MANAGED_NAME)),
         TlsFiles.uris(TlsFiles.read(files).certificate()));
     assertEquals("cluster --tls-cert cert.pem --tls-key key.pem --tls-ca ca.pem", command.trim());
-    ServerOptions options =
-        ServerOptions.of(
-                1,
-                List.of("1=127.0.0.1:7001"),
-                directory.resolve("data"),
-                1,
-                FreePorts.find(),
-                Duration.ofSeconds(2))
-            .withTls(files);
-    try (Server server = Server.start(options, FakeNode::start)) {
-      set(connector(files), server.clientAddress());
+    try (LocalCluster cluster = new LocalCluster(directory.resolve("data"), files, true)) {
+      cluster.start();
+      set(connector(files), cluster.plan().clientAddressOf(1));
     }
   }
 

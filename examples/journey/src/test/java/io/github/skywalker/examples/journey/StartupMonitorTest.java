@@ -41,9 +41,7 @@ class StartupMonitorTest {
 
   @Test
   void aGroupWhoseLogNamesAFormerMasterIsNotReady() throws Exception {
-    ClusterPlan plan =
-        JourneyCluster.plan(
-            directory, OptionalInt.of(1), OptionalInt.of(1), OptionalInt.empty(), false);
+    ClusterPlan plan = new ClusterPlan(directory, 1, 1, 7001, false);
     ByteArrayOutputStream said = new ByteArrayOutputStream();
     PrintStream out = new PrintStream(said, true, UTF_8);
     StartupMonitor monitor =

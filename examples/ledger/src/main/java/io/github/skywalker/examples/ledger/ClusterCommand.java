@@ -72,7 +72,7 @@ final class ClusterCommand implements Callable<Integer> {
           spec.commandLine(),
           "--size must be from " + FOUNDERS + " to " + MAX_NODES + "; got " + size);
     }
-    ClusterPlan plan = new ClusterPlan(data, MAX_NODES, 1, basePort);
+    ClusterPlan plan = new ClusterPlan(data, MAX_NODES, 1, basePort, true);
     DataLock lock = DataLock.take(data);
     try (lock;
         NodeProcesses nodes = new NodeProcesses(plan, rollout)) {

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
     footer = {"Example:", "  saber cluster"})
 final class ClusterCommand implements Callable<Integer> {
 
-  private static final ClusterPlan.Defaults DEFAULTS = new ClusterPlan.Defaults(1, 1, 1181);
+  private static final ClusterPlan.Defaults DEFAULTS = new ClusterPlan.Defaults(1, 1, 1181, false);
 
   @Option(names = "--nodes", paramLabel = "N", description = "number of servers; default 3")
   private @Nullable Integer nodes;

@@ -70,7 +70,7 @@ public final class OperationRunner {
   /** Returns a line for each operation, for the help of a shell. */
   public static String help() {
     return Operations.ALL.stream()
-            .map(each -> String.format("%-32s%s\n", each.usage(), each.help()))
+            .map(each -> String.format("%-31s %s\n", each.usage(), each.help()))
             .collect(Collectors.joining())
         + "MEMBER is id=host:port, with the port for other nodes. --node ID runs a command on one"
         + " node.\n";

@@ -28,6 +28,11 @@ record FollowerWait(Servers servers, Router.Pause pause, PrintWriter out, PrintW
   int awaitFollower(Member follower) throws ShellException, InterruptedException {
     servers.findNewServers(); // The follower may be a witness.
     List<Fields> goals = askFirst("REPORT", follower);
+    if (Servers.isManaged(goals)) {
+      throw new ShellException(
+          "This cluster needs no followers. Start the new server with --join, and it gets its"
+              + " share of the groups.");
+    }
     long before = -1;
     int idlePolls = 0;
     while (idlePolls < MAX_IDLE_POLLS) {

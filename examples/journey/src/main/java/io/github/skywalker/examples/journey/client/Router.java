@@ -188,7 +188,8 @@ public final class Router {
   }
 
   private static OptionalInt groupOf(byte[] key, List<Fields> groups) {
-    if (groups.isEmpty()) {
+    // A server of a managed cluster lists only its own groups, and not their slots.
+    if (groups.isEmpty() || Servers.isManaged(groups)) {
       return OptionalInt.empty();
     }
     boolean hasSlots =

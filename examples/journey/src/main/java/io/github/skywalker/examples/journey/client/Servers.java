@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.client;
 
+import io.github.skywalker.api.Catalog;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.skywalker.api.Member;
@@ -200,6 +201,11 @@ public final class Servers implements AutoCloseable {
         assumed.put(parsed.nodeId(), address);
       }
     }
+  }
+
+  /** Whether the lines that a server has answered for its groups include the catalog. */
+  static boolean isManaged(List<Fields> groups) {
+    return groups.stream().anyMatch(line -> line.number("group").orElse(0L) == Catalog.GROUP);
   }
 
   /** Sends a JOURNEY command to a server, and returns the lines of its answer. */

@@ -104,13 +104,13 @@ public final class SlotChanges {
     follow(0, plan.next(groups));
   }
 
-  /** Takes a plan, unless the group has a later one. */
+  /** Takes a plan, unless the group has a later one. The first plan also gives it its slots. */
   public void follow(int group, SlotPlan plan) {
     SlotState known = state.slots;
     if (known == null) {
       state.distribution = Distribution.SLOTS;
       keys.useFormat3();
-      state.slots = new SlotState(group, plan, new BitSet(), new TreeMap<>());
+      state.slots = new SlotState(group, plan, plan.number() == 0 ? plan.slotsOf(group) : new BitSet(), new TreeMap<>());
     } else if (plan.number() > known.plan.number()) {
       SlotState next = next();
       next.plan = plan;

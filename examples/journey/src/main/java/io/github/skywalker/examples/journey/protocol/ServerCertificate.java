@@ -12,6 +12,12 @@ public final class ServerCertificate {
 
   private ServerCertificate() {}
 
+  /** Whether a certificate names servers of a static cluster, and none of a managed cluster. */
+  public static boolean isOnlyStatic(X509Certificate certificate) {
+    return isServer(certificate)
+        && !TlsFiles.uris(certificate).contains("skywalker://journey-managed/node");
+  }
+
   /**
    * Whether a certificate belongs to a server. The authorities that the shell trusts also issue the
    * certificates of clients, and a client must not be able to act as a server.

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.server;
 
+import java.time.Duration;
 import com.google.common.io.Closer;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.GroupOptions;
@@ -142,17 +143,19 @@ public final class Server implements AutoCloseable {
               started);
       closer.register(replicas::close);
 
-      ManagedOptions managed =
+      ManagedOptions.Builder managed =
           ManagedOptions.builder()
               .address(Address.of(options.self()).toString())
               .zone(join.zone())
               .join(join.join().stream().map(Address::toString).toArray(String[]::new))
               .replaceAfter(join.replaceAfter())
               .mayFound(join.mayFound())
-              .groupType(HostedReplicas.TYPE, replicas)
-              .build();
+              .groupType(HostedReplicas.TYPE, replicas);
+      if (join.foundsAtOnce()) {
+        managed.foundingDelay(Duration.ZERO);
+      }
       NodeOptions.Builder builder =
-          commonOptions(options).managed(managed).maxFrameBytes(MANAGED_FRAME_BYTES);
+          commonOptions(options).managed(managed.build()).maxFrameBytes(MANAGED_FRAME_BYTES);
       if (former.isEmpty()) {
         builder.clusterName(MANAGED_NAME + (options.name().isEmpty() ? "" : "-" + options.name()));
       } else {

@@ -1,5 +1,9 @@
 package io.github.skywalker.examples.journey.libraries;
 
+import java.nio.file.Files;
+import java.util.regex.MatchResult;
+import java.util.Objects;
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.examples.journey.server.Conditions;
 import io.github.skywalker.examples.journey.server.RawClient;
 import io.github.skywalker.examples.service.cli.LaunchCommand;
@@ -24,6 +28,10 @@ final class RunningCluster implements AutoCloseable {
 
   static final String HOST = "127.0.0.1";
 
+  /** A group, and the port of its master if it has one. */
+  private static final Pattern MASTER =
+      Pattern.compile("group=(\\d+)(?: master=\\d+ address=\\S+:(\\d+))?");
+
   private final int basePort =
       FreePorts.findBase(
           IntStream.range(0, 3)
@@ -39,12 +47,23 @@ final class RunningCluster implements AutoCloseable {
    * @param javaOptions options for all its JVMs
    */
   RunningCluster(Path directory, String javaOptions, List<String> flags) throws IOException {
-    this(System.getProperty("java.class.path"), directory, javaOptions, flags);
+    this(System.getProperty("java.class.path"), directory, javaOptions, flags, false);
   }
 
-  /** Starts the cluster of any build. */
-  RunningCluster(String classPath, Path directory, String javaOptions, List<String> flags)
+  /** Makes {@code journey cluster} start static groups in a new directory, as releases did. */
+  private void makeStatic(Path directory) throws IOException {
+    Files.createDirectories(directory);
+    Files.writeString(
+        directory.resolve("cluster.properties"),
+        "nodes=3\ngroups=1\nbase-port=" + basePort + "\n");
+  }
+
+  /** Starts the cluster of any build. A static cluster of this build has one group. */
+  RunningCluster(String classPath, Path directory, String javaOptions, List<String> flags, boolean isStatic)
       throws IOException {
+    if (isStatic) {
+      makeStatic(directory);
+    }
     List<String> words =
         new ArrayList<>(
             List.of(
@@ -88,12 +107,20 @@ final class RunningCluster implements AutoCloseable {
           "hash slots and balanced masters",
           () -> {
             masters.clear();
-            Pattern.compile(" master=([123])")
-                .matcher(client.call("JOURNEY MASTER"))
-                .results()
-                .forEach(found -> masters.add(ports().get(Integer.parseInt(found.group(1)) - 1)));
-            int distinct = client.call("JOURNEY NODE").endsWith(" groups=1") ? 1 : ports().size();
+            List<MatchResult> groups =
+                MASTER
+                    .matcher(client.call("JOURNEY MASTER"))
+                    .results()
+                    .filter(group -> Integer.parseInt(group.group(1)) != Catalog.GROUP)
+                    .toList();
+            groups.stream()
+                .map(group -> group.group(2))
+                .filter(Objects::nonNull)
+                .forEach(port -> masters.add(Integer.parseInt(port) + Addresses.CLIENT_PORT_OFFSET));
+            int distinct = Math.min(groups.size(), ports().size());
             return client.call("CLUSTER INFO").startsWith("$")
+                && !masters.isEmpty()
+                && masters.size() == groups.size()
                 && Set.copyOf(masters).size() == distinct;
           });
     }

@@ -113,12 +113,25 @@ class SpeedComparison {
   void withTheLastRelease() throws Exception {
     List<Column> columns =
         List.of(
-            startJourney("last release", Releases.jar(), RELEASED_OPTIONS).get(0),
+            startJourney("last release", Releases.jar(), RELEASED_OPTIONS, false).get(0),
             startThisBuild("this build").get(0));
     for (int i = 0; i < WARM_UP_ROUNDS; i++) {
       round(columns);
     }
     compare(columns);
+  }
+
+  @Test
+  @Timeout(3600)
+  void withStaticGroups() throws Exception {
+    List<Column> fixed =
+        startJourney("static", System.getProperty("java.class.path"), launcherOptions(), true);
+    List<Column> managed = startThisBuild("managed");
+    for (int i = 0; i < WARM_UP_ROUNDS; i++) {
+      round(List.of(fixed.get(i % 2), managed.get(i % 2)));
+    }
+    compare(List.of(fixed.get(0), managed.get(0)));
+    compare(List.of(fixed.get(1), managed.get(1)));
   }
 
   /** Prints the rates, and their ratios to those of the first column. */
@@ -173,7 +186,7 @@ class SpeedComparison {
   }
 
   private List<Column> startThisBuild(String name) throws Exception {
-    return startJourney(name, System.getProperty("java.class.path"), launcherOptions());
+    return startJourney(name, System.getProperty("java.class.path"), launcherOptions(), false);
   }
 
   /** Returns the options of jvm.sh that affect the speed. */
@@ -184,10 +197,10 @@ class SpeedComparison {
         + (asksForHugePages ? " -XX:+UseTransparentHugePages" : "");
   }
 
-  private List<Column> startJourney(String name, String classPath, String options)
+  private List<Column> startJourney(String name, String classPath, String options, boolean isStatic)
       throws Exception {
     RunningCluster cluster =
-        new RunningCluster(classPath, directory.resolve(name), options, List.of());
+        new RunningCluster(classPath, directory.resolve(name), options, List.of(), isStatic);
     closer.register(cluster::close);
     List<Integer> masters = cluster.awaitMasters("");
     int group = Slots.groupOf(Slots.of("key:__rand_int__".getBytes(UTF_8)), masters.size());

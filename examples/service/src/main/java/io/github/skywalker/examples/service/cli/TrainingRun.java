@@ -34,6 +34,8 @@ final class TrainingRun {
               .replace("{id}", Integer.toString(id))
               .replace(
                   "{members}", "1=" + HOST + ":" + ports.get(0) + ",2=" + HOST + ":" + ports.get(1))
+              .replace("{addresses}", HOST + ":" + ports.get(0) + "," + HOST + ":" + ports.get(1))
+              .replace("{address}", HOST + ":" + ports.get(id - 1))
               .replace("{clientPort}", ports.get(id + 1).toString());
       CommandLine program = program();
       // The command returns only if the node cannot start.

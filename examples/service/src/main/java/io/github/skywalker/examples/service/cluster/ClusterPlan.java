@@ -23,8 +23,10 @@ import java.util.Properties;
  * @param groups the number of groups
  * @param basePort the port on which node 1 listens for other nodes; node 2 uses the next port, and
  *     so on
+ * @param isManaged whether the nodes form a managed cluster. Their ids are then random, and 1, 2, 3,
+ *     … only number the processes.
  */
-public record ClusterPlan(Path data, int nodes, int groups, int basePort) {
+public record ClusterPlan(Path data, int nodes, int groups, int basePort, boolean isManaged) {
 
   /**
    * A service's defaults and limits for a new cluster.
@@ -32,8 +34,9 @@ public record ClusterPlan(Path data, int nodes, int groups, int basePort) {
    * @param groups the number of groups if no other is requested
    * @param maxGroups the highest number of groups that the service supports
    * @param basePort the base port if no other is requested
+   * @param isManaged whether a new cluster is managed
    */
-  public record Defaults(int groups, int maxGroups, int basePort) {}
+  public record Defaults(int groups, int maxGroups, int basePort, boolean isManaged) {}
 
   private static final String FILE = "cluster.properties";
   private static final int DEFAULT_NODES = 3;
@@ -72,7 +75,8 @@ public record ClusterPlan(Path data, int nodes, int groups, int basePort) {
               data,
               nodes.orElse(DEFAULT_NODES),
               groups.orElse(defaults.groups()),
-              basePort.orElse(defaults.basePort()));
+              basePort.orElse(defaults.basePort()),
+defaults.isManaged());
       require("--groups", created.groups(), 1, defaults.maxGroups());
       created.store(file);
       return created;
@@ -85,7 +89,7 @@ public record ClusterPlan(Path data, int nodes, int groups, int basePort) {
     int storedGroups = storedValue(file, stored, "groups", groups);
     require("--groups", storedGroups, 1, defaults.maxGroups());
     return new ClusterPlan(
-        data, storedNodes, storedGroups, storedValue(file, stored, "base-port", basePort));
+        data, storedNodes, storedGroups, storedValue(file, stored, "base-port", basePort), Boolean.parseBoolean(stored.getProperty("managed")));
   }
 
   private static int storedValue(Path file, Properties stored, String name, OptionalInt requested) {
@@ -122,6 +126,7 @@ public record ClusterPlan(Path data, int nodes, int groups, int basePort) {
     stored.setProperty("nodes", Integer.toString(nodes));
     stored.setProperty("groups", Integer.toString(groups));
     stored.setProperty("base-port", Integer.toString(basePort));
+    stored.setProperty("managed", Boolean.toString(isManaged));
     try (OutputStream out = Files.newOutputStream(file)) {
       stored.store(out, "The size and the ports of this cluster. Do not change them.");
     }
@@ -135,6 +140,11 @@ public record ClusterPlan(Path data, int nodes, int groups, int basePort) {
   /** Returns the file for the output of a node. */
   public Path logOf(int node) {
     return data.resolve("node-" + node + ".log");
+  }
+
+  /** Returns the address at which other nodes reach a node, as {@code host:port}. */
+  public String addressOf(int node) {
+    return HOST + ":" + (basePort + node - 1);
   }
 
   public InetSocketAddress clientAddressOf(int node) {
@@ -154,7 +164,7 @@ public record ClusterPlan(Path data, int nodes, int groups, int basePort) {
   public String members() {
     List<String> members = new ArrayList<>();
     for (int node = 1; node <= nodes; node++) {
-      members.add(node + "=" + HOST + ":" + (basePort + node - 1));
+      members.add(node + "=" + addressOf(node));
     }
     return String.join(",", members);
   }

@@ -12,9 +12,16 @@ import java.util.List;
  * @param replicas the number of replicas of each group, if this server founds the cluster
  * @param replaceAfter the time after which the replicas of a server that is down are replaced
  * @param mayFound whether this server may take part in the founding of a cluster
+ * @param foundsAtOnce whether the founding omits the wait for calls of an existing cluster
  */
 public record JoinOptions(
-    List<Address> join, String zone, int replicas, Duration replaceAfter, boolean mayFound) {
+    List<Address> join, String zone, int replicas, Duration replaceAfter, boolean mayFound, boolean foundsAtOnce) {
+
+  /** Creates the options of a server that waits for an existing cluster before it founds one. */
+  public JoinOptions(
+      List<Address> join, String zone, int replicas, Duration replaceAfter, boolean mayFound) {
+    this(join, zone, replicas, replaceAfter, mayFound, false);
+  }
 
   /** Checks the options. The messages name the options of the command line. */
   public JoinOptions {

@@ -53,6 +53,9 @@ public final class Resharder {
   private static final long PAUSE_MILLIS = 50;
   private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  /** The first format of the library whose servers know a first plan with several groups. */
+  private static final int DIVIDED_FOUNDING_FORMAT = 4;
+
   /** A group is deleted this long after its end, when no server sends commands to it any more. */
   private static final long DELETION_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -170,7 +173,7 @@ public final class Resharder {
         int id =
             proposer.await(
                 catalog.createGroup(SlotPlan.FIRST_NAME, HostedReplicas.TYPE, foundingReplicas));
-        proposer.change(id, SlotSteps.found(foundingGroups, foundingReplicas));
+        proposer.change(id, foundingStep());
       }
     } else if (cluster.leads(map.id(0))) {
       if (plan.isDone()) {
@@ -180,6 +183,13 @@ public final class Resharder {
         log.info("{}", progress());
       }
     }
+  }
+
+  /** With servers of version 0.3.0, group 0 begins with all slots, and gives them away. */
+  private byte[] foundingStep() {
+    return foundingGroups > 1 && cluster.node().formats().enabled() >= DIVIDED_FOUNDING_FORMAT
+        ? SlotSteps.plan(0, SlotPlan.first(foundingGroups, foundingReplicas))
+        : SlotSteps.found(foundingGroups, foundingReplicas);
   }
 
   /** Gives the plan to the groups that lack it. Returns whether all groups have fulfilled it. */
