@@ -63,8 +63,8 @@ final class Survivors implements Closeable {
       if (isManaged && groups.isEmpty()) {
         throw new IOException(
             nodes.get(0).directory()
-                + " belongs to a managed cluster. Use \"skywalker recover-group\" or \"skywalker"
-                + " recover-catalog\".");
+                + " belongs to a managed cluster. Use the command \"recover-group\" while the catalog has"
+                + " a majority, and otherwise \"export-catalog\" and \"recover-catalog\" first.");
       }
     } catch (IOException | RuntimeException failed) {
       close();

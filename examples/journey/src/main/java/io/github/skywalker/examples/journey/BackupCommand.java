@@ -27,23 +27,12 @@ import picocli.CommandLine.Spec;
     })
 final class BackupCommand implements Callable<Integer> {
 
-  private static final int CONNECT_MILLIS = 2000;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Mixin private BackupFlags backup = new BackupFlags();
 
-  @Option(
-      names = "--servers",
-      paramLabel = "HOST:PORT",
-      split = ",",
-      defaultValue = "127.0.0.1:8001,127.0.0.1:8002,127.0.0.1:8003",
-      description =
-          "client addresses of servers; the backup is made from the first one that answers;"
-              + " default: ${DEFAULT-VALUE}")
-  private List<String> servers = List.of();
-
-  @Mixin private ConnectionFlags access = new ConnectionFlags();
+  @Mixin private AnyServer servers = new AnyServer();
 
   @Override
   public Integer call() throws IOException {
@@ -56,18 +45,10 @@ final class BackupCommand implements Callable<Integer> {
   }
 
   private Servers.Connection connect(PrintWriter out) throws IOException {
-    Servers.Connector connector = access.connector();
-    List<String> failures = new ArrayList<>();
-    for (String server : servers) {
-      try {
-        Servers.Connection connection = connector.connect(Addresses.parse(server), CONNECT_MILLIS);
-        out.println("Copying the groups of the server " + server);
-        out.flush();
-        return connection;
-      } catch (IOException unreachable) {
-        failures.add(server + ": " + unreachable.getMessage());
-      }
-    }
-    throw new IOException("No server answers (" + String.join("; ", failures) + ").");
+    return servers.connect(
+        server -> {
+          out.println("Copying the groups of the server " + server);
+          out.flush();
+        });
   }
 }

@@ -1,5 +1,7 @@
 package io.github.skywalker.examples.journey;
 
+import io.github.skywalker.paxos.tool.RecoverCatalogCommand;
+import io.github.skywalker.paxos.tool.ExportCatalogCommand;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.examples.journey.keyspace.SlotPlan;
 import io.github.skywalker.examples.journey.protocol.ClusterName;
@@ -70,6 +72,22 @@ final class JourneyLayout implements DataLayout {
   @Command(name = "recover")
   static final class FromSurvivors extends RecoverCommand {
     FromSurvivors() {
+      super(new JourneyLayout());
+    }
+  }
+
+  /** The command {@code journey export-catalog}. */
+  @Command(name = "export-catalog")
+  static final class CatalogExport extends ExportCatalogCommand {
+    CatalogExport() {
+      super(new JourneyLayout());
+    }
+  }
+
+  /** The command {@code journey recover-catalog}. */
+  @Command(name = "recover-catalog")
+  static final class FromCatalogs extends RecoverCatalogCommand {
+    FromCatalogs() {
       super(new JourneyLayout());
     }
   }

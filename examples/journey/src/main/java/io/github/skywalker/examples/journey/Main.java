@@ -56,6 +56,9 @@ import picocli.CommandLine.Spec;
       JourneyLayout.FromBackup.class,
       JourneyLayout.FromManagedBackup.class,
       JourneyLayout.FromSurvivors.class,
+      GroupRecoveryCommand.class,
+      JourneyLayout.CatalogExport.class,
+      JourneyLayout.FromCatalogs.class,
       ReshardCommand.class
     },
     description = "A replicated key-value store that speaks the protocol of Redis.")

@@ -15,9 +15,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "export-catalog",
     mixinStandardHelpOptions = true,
+    footer = {"Example:", "  ${ROOT-COMMAND-NAME} export-catalog --data /data --to db4.catalog"},
     description =
-        "Writes the catalog of a stopped node to a file, for \"skywalker recover-catalog\".")
-final class ExportCatalogCommand implements Callable<Integer> {
+        "Writes the catalog of a stopped node to a file, for \"${ROOT-COMMAND-NAME} recover-catalog\".")
+public class ExportCatalogCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -31,9 +32,16 @@ final class ExportCatalogCommand implements Callable<Integer> {
   @Option(names = "--to", paramLabel = "FILE", required = true, description = "a new file")
   private Path file = Path.of("");
 
+  private final DataLayout layout;
+
+  /** Creates the command for a service with this layout. */
+  public ExportCatalogCommand(DataLayout layout) {
+    this.layout = layout;
+  }
+
   @Override
   public Integer call() throws IOException {
-    int node = CatalogRecovery.export(LogTool.findNode(data), file);
+    int node = CatalogRecovery.export(layout.nodeDirectory(data), file);
     PrintWriter out = spec.commandLine().getOut();
     out.println(
         "The catalog of node "

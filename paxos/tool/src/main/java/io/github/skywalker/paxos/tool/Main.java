@@ -80,9 +80,9 @@ public final class Main {
         .addSubcommand(new RestoreCommand(plain))
         .addSubcommand(new RecoverCommand(plain))
         .addSubcommand(new RestoreManagedCommand(plain))
-        .addSubcommand(new RecoverGroupCommand())
-        .addSubcommand(new ExportCatalogCommand())
-        .addSubcommand(new RecoverCatalogCommand())
+        .addSubcommand(new AdminRecoveryCommand())
+        .addSubcommand(new ExportCatalogCommand(plain))
+        .addSubcommand(new RecoverCatalogCommand(plain))
         .addSubcommand(new LogCommand())
         .addSubcommand(new WitnessCommand())
         .addSubcommand(new CommandLine.HelpCommand());

@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     footer = {
       "Example:",
-      "  skywalker recover-catalog --from db4.catalog,db5.catalog --data /data"
+      "  ${ROOT-COMMAND-NAME} recover-catalog --from db4.catalog,db5.catalog --data /data"
     },
     description = {
       "Gives a stopped node of a managed cluster a new catalog, after the catalog has lost its"
@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
       "Run it on each remaining node, with the same files. All other nodes are excluded from the"
           + " cluster."
     })
-final class RecoverCatalogCommand implements Callable<Integer> {
+public class RecoverCatalogCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -35,7 +35,7 @@ final class RecoverCatalogCommand implements Callable<Integer> {
       paramLabel = "FILE",
       split = ",",
       required = true,
-      description = "the files of \"skywalker export-catalog\" of all remaining nodes")
+      description = "the files of \"${ROOT-COMMAND-NAME} export-catalog\" of all remaining nodes")
   private List<Path> exports = List.of();
 
   @Option(
@@ -50,10 +50,17 @@ final class RecoverCatalogCommand implements Callable<Integer> {
       description = "changes the directory; without this option, the command only shows the state")
   private boolean accepted;
 
+  private final DataLayout layout;
+
+  /** Creates the command for a service with this layout. */
+  public RecoverCatalogCommand(DataLayout layout) {
+    this.layout = layout;
+  }
+
   @Override
   public Integer call() throws IOException {
     PrintWriter out = spec.commandLine().getOut();
-    Path directory = LogTool.findNode(data);
+    Path directory = layout.nodeDirectory(data);
     CatalogRecovery recovery = CatalogRecovery.of(exports);
     show(recovery, out);
     if (!accepted) {
@@ -68,7 +75,7 @@ final class RecoverCatalogCommand implements Callable<Integer> {
     return 0;
   }
 
-  private static void show(CatalogRecovery recovery, PrintWriter out) {
+  private void show(CatalogRecovery recovery, PrintWriter out) {
     out.println("Remaining nodes: " + recovery.remainingNodes());
     out.println(
         "Lost nodes, which can return only with empty data directories: " + recovery.lostNodes());
@@ -83,7 +90,7 @@ final class RecoverCatalogCommand implements Callable<Integer> {
     }
     if (!recovery.groupsWithoutMajority().isEmpty()) {
       out.println(
-          "These groups will need \"skywalker recover-group\": "
+          "These groups will need \"" + spec.root().name() + " recover-group\": "
               + recovery.groupsWithoutMajority());
     }
     if (!recovery.unknownGroups().isEmpty()) {

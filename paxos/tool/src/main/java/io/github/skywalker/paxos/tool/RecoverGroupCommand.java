@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The command {@code recover-group}. */
+/** The command {@code recover-group}. A subclass reaches the cluster. */
 @Command(
     name = "recover-group",
     mixinStandardHelpOptions = true,
@@ -28,11 +28,10 @@ import picocli.CommandLine.Spec;
       "Use it only if a majority of their replicas is lost for good: acknowledged changes may be"
           + " lost."
     })
-final class RecoverGroupCommand implements Callable<Integer> {
+public abstract class RecoverGroupCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Mixin private AdminAccess access = new AdminAccess(Main.DEFAULT_ADDRESS);
 
   @Parameters(paramLabel = "NAME", description = "the names of the groups")
   private List<String> names = List.of();
@@ -45,27 +44,31 @@ final class RecoverGroupCommand implements Callable<Integer> {
       description = "recovers the groups; without this option, the command only shows their state")
   private boolean accepted;
 
-  @Option(
-      names = "--lost-messages",
-      description = "only lists the messages between groups that earlier recoveries have lost")
-  private boolean listsMessages;
+  /** Returns {@link Catalog#outages}. */
+  protected abstract List<Catalog.Outage> outages() throws IOException;
+
+  /** Returns {@link Catalog#recoverGroup}. The command continues with other groups if it fails. */
+  protected abstract int recover(int group) throws IOException;
+
+  /** Called after the attempts to recover the groups. Default: does nothing. */
+  protected void afterRecoveries(PrintWriter out) {}
+
+  final boolean hasArguments() {
+    return all || accepted || !names.isEmpty();
+  }
+
+  final PrintWriter out() {
+    return spec.commandLine().getOut();
+  }
 
   @Override
   public Integer call() throws IOException {
-    PrintWriter out = spec.commandLine().getOut();
-    if (listsMessages) {
-      if (all || accepted || !names.isEmpty()) {
-        throw new IllegalArgumentException(
-            "--lost-messages covers all groups and recovers none. Give no names, --all or"
-                + " --accept-data-loss with it.");
-      }
-      return LostMessagesReport.print(access.client(), out) ? 0 : 1;
-    }
+    PrintWriter out = out();
     if (all != names.isEmpty()) {
       throw new IllegalArgumentException("Give either the names of groups or --all.");
     }
 
-    List<Catalog.Outage> outages = outages();
+    List<Catalog.Outage> outages = selected();
     if (outages.isEmpty()) {
       out.println("All groups have a majority.");
       out.flush();
@@ -77,38 +80,17 @@ final class RecoverGroupCommand implements Callable<Integer> {
     }
     boolean areRecovered = true;
     for (Catalog.Outage outage : outages) {
-      areRecovered &= recover(outage, out);
+      areRecovered &= tryToRecover(outage, out);
     }
-    try {
-      var unused = LostMessagesReport.print(access.client(), out);
-    } catch (IOException failed) { // The recoveries have taken effect nevertheless.
-      out.println("The messages between groups were not compared: " + failed.getMessage());
-      out.println(LostMessagesReport.ADVICE);
-      out.flush();
-    }
+    afterRecoveries(out);
     return areRecovered ? 0 : 1;
   }
 
-  /** Returns the selected groups. */
-  private List<Catalog.Outage> outages() throws IOException {
-    HttpResponse<byte[]> answer =
-        access.client().send(true, "/backup/outages", Map.of(), AdminClient.READ_TIME);
-    access.client().stayWith(answer);
+  private List<Catalog.Outage> selected() throws IOException {
     Map<String, Catalog.Outage> found = new LinkedHashMap<>();
-    for (JsonElement each : AdminClient.json(answer, "outages").getAsJsonArray("outages")) {
-      JsonObject row = each.getAsJsonObject();
-      String name = row.get("name").getAsString();
-      if (all || names.contains(name)) {
-        found.put(
-            name,
-            new Catalog.Outage(
-                row.get("group").getAsInt(),
-                name,
-                row.get("survivor").getAsInt(),
-                row.get("chosenUpTo").getAsLong(),
-                row.get("reportedUpTo").getAsLong()));
-      }
-    }
+    outages().stream()
+        .filter(outage -> all || names.contains(outage.name()))
+        .forEach(outage -> found.put(outage.name(), outage));
     for (String name : names) {
       if (!found.containsKey(name)) {
         throw new IOException(
@@ -146,23 +128,17 @@ final class RecoverGroupCommand implements Callable<Integer> {
   }
 
   /** Returns whether the group was recovered. */
-  private boolean recover(Catalog.Outage outage, PrintWriter out) throws IOException {
-    HttpResponse<byte[]> answer =
-        access
-            .client()
-            .send(true, "/backup/recover", Map.of("group", outage.group()), AdminClient.READ_TIME);
-    if (answer.statusCode() != 200) {
+  private boolean tryToRecover(Catalog.Outage outage, PrintWriter out) {
+    int id;
+    try {
+      id = recover(outage.group());
+    } catch (IOException refused) {
       PrintWriter err = spec.commandLine().getErr();
-      err.println("Group \"" + outage.name() + "\": " + AdminClient.refusal(answer).getMessage());
+      err.println("Group \"" + outage.name() + "\": " + refused.getMessage());
       err.flush();
       return false;
     }
-    out.println(
-        "Group \""
-            + outage.name()
-            + "\" continues with the number "
-            + AdminClient.json(answer, "group").get("group")
-            + ".");
+    out.println("Group \"" + outage.name() + "\" continues with the number " + id + ".");
     out.flush();
     return true;
   }

@@ -201,16 +201,19 @@ public final class SlotChanges {
     SlotMove earlier = present().incoming(attempt.source());
     require(
         present().plan.number() == attempt.plan()
-            && (earlier == null || earlier.attempt() < attempt.number()),
+            && (earlier == null || earlier.attempt() < attempt.number())
+            // A recovered source may have forgotten that it has released the slots.
+            && present().owned.get(attempt.first(), attempt.last() + 1).isEmpty(),
         "the attempt to move the slots has ended");
     SlotState next = next();
-    if (earlier != null && earlier.phase() != SlotMove.Phase.ADOPTED) {
-      next.incoming.put(attempt.source(), earlier.in(SlotMove.Phase.DISCARDED));
-      if (!new HiddenKeys(keys).deleteSome(earlier, false)) {
-        return;
-      }
-      new HiddenKeys(keys)
-          .deleteParts(Parts.start(0), Parts.start(1L << Integer.SIZE), earlier.firstId());
+    if (earlier != null
+        && earlier.phase() == SlotMove.Phase.SEALED
+        && earlier.last() < attempt.first()) {
+      // The source has released these slots, so a recovery has lost their adoption.
+      next.owned.set(earlier.first(), earlier.last() + 1);
+      next.fence++;
+    } else if (earlier != null && earlier.phase() != SlotMove.Phase.ADOPTED && !deleteSome(earlier, next)) {
+      return;
     }
     next.incoming.put(
         attempt.source(),
@@ -221,6 +224,17 @@ public final class SlotChanges {
             attempt.source(),
             SlotMove.Phase.COPYING,
             RESERVED_IDS + (next.version << Integer.SIZE)));
+  }
+
+  /** Deletes some keys of a failed attempt. Returns whether none is left. */
+  private boolean deleteSome(SlotMove copy, SlotState next) {
+    next.incoming.put(copy.peer(), copy.in(SlotMove.Phase.DISCARDED));
+    if (!new HiddenKeys(keys).deleteSome(copy, false)) {
+      return false;
+    }
+    new HiddenKeys(keys)
+        .deleteParts(Parts.start(0), Parts.start(1L << Integer.SIZE), copy.firstId());
+    return true;
   }
 
   /** In the target, returns the receiver of the records of an open attempt. */
@@ -287,6 +301,44 @@ public final class SlotChanges {
       SlotState next = next();
       next.incoming.put(move.peer(), move.in(SlotMove.Phase.ADOPTED));
       next.owned.set(move.first(), move.last() + 1);
+    }
+  }
+
+  /* The repair after a recovery. Each step names the version of the state that needs it. */
+
+  private SlotState successorOf(long version) {
+    require(present().version == version, "the slots have changed");
+    return next();
+  }
+
+  /** Gives up slots that another group owns. {@link #purge} then deletes their keys. */
+  public void disown(long version, int first, int last) {
+    SlotState next = successorOf(version);
+    next.fence++; // The step may end a freeze of other slots.
+    next.owned.clear(first, last + 1);
+    next.outgoing = new SlotMove(next.version, first, last, next.group, SlotMove.Phase.RELEASED, 0);
+  }
+
+  /** Takes slots without an owner, with the keys of a released or sealed move of exactly these. */
+  public void claim(long version, int first, int last) {
+    SlotState next = successorOf(version);
+    next.fence++;
+    next.owned.set(first, last + 1);
+    if (next.outgoing != null && next.outgoing.phase() == SlotMove.Phase.RELEASED) {
+      next.outgoing = null;
+    }
+    next.incoming.replaceAll(
+        (source, move) ->
+            move.phase() == SlotMove.Phase.SEALED && move.first() == first && move.last() == last
+                ? move.in(SlotMove.Phase.ADOPTED)
+                : move);
+  }
+
+  /** Deletes some keys of an attempt that its source will not complete. */
+  public void discard(long version, int source) {
+    SlotState next = successorOf(version);
+    if (deleteSome(requireNonNull(next.incoming.get(source)), next)) {
+      next.incoming.remove(source);
     }
   }
 

@@ -83,6 +83,13 @@ public final class SlotState {
     return incoming.get(source);
   }
 
+  /** Returns the attempts whose keys this group stores, and has not adopted. */
+  public List<SlotMove> arriving() {
+    return incoming.values().stream()
+        .filter(move -> move.phase() != SlotMove.Phase.ADOPTED)
+        .toList();
+  }
+
   /** Returns a copy of the slots of this group, including frozen ones. */
   public BitSet owned() {
     return (BitSet) owned.clone();
@@ -155,8 +162,7 @@ public final class SlotState {
 
   /** Returns the moves whose keys may be stored in this group, although it does not own them. */
   List<SlotMove> hidden() {
-    List<SlotMove> moves = new ArrayList<>(incoming.values());
-    moves.removeIf(move -> move.phase() == SlotMove.Phase.ADOPTED);
+    List<SlotMove> moves = new ArrayList<>(arriving());
     if (outgoing != null && outgoing.phase() == SlotMove.Phase.RELEASED) {
       moves.add(outgoing);
     }

@@ -45,6 +45,11 @@ record EventClients(Services services) implements Audience, CommandReport.Receiv
   }
 
   @Override
+  public void rolledBack() {
+    services.clients.closeAllButOperators();
+  }
+
+  @Override
   public int receivers(byte[] channel, boolean isSharded) {
     return services.subscriptions.receivers(channel, isSharded);
   }

@@ -45,6 +45,10 @@ public final class SlotSteps {
   private static final byte RECEIVE_ROWS = 20;
   private static final byte RELEASE_ROWS = 21;
 
+  private static final byte DISOWN = 30;
+  private static final byte CLAIM = 31;
+  private static final byte DISCARD = 32;
+
   /** The steps of the following kinds come after this one. */
   private static final byte RECORDS = 11;
 
@@ -166,6 +170,18 @@ public final class SlotSteps {
     return encode(new Proposal().step(BEGIN, numbers(plan, first, last, target)));
   }
 
+  public static byte[] disown(long version, int first, int last) {
+    return encode(new Proposal().step(DISOWN, numbers(version, first, last)));
+  }
+
+  public static byte[] claim(long version, int first, int last) {
+    return encode(new Proposal().step(CLAIM, numbers(version, first, last)));
+  }
+
+  static byte[] discard(long version, int source) {
+    return encode(new Proposal().step(DISCARD, numbers(version, source)));
+  }
+
   private Proposal step(byte kind) {
     return new Proposal()
         .step(
@@ -233,6 +249,9 @@ public final class SlotSteps {
       case THAW -> changes.thaw(attempt(step));
       case RELEASE -> changes.release(attempt(step));
       case PURGE -> changes.purge(attempt(step));
+      case DISOWN -> changes.disown(version(step), number(step, 1), number(step, 2));
+      case CLAIM -> changes.claim(version(step), number(step, 1), number(step, 2));
+      case DISCARD -> changes.discard(version(step), number(step, 1));
       case OPEN -> changes.open(attempt(step));
       case ADOPT -> changes.adopt(attempt(step));
       case CONVERT -> changes.convert(number(step, 0));
@@ -262,6 +281,10 @@ public final class SlotSteps {
       case SEAL -> receiver.seal(words[0]);
       default -> throw Interpreter.unknown("kind " + step.kind());
     }
+  }
+
+  private static long version(Proposal.Step step) {
+    return Longs.fromByteArray(step.words()[0]);
   }
 
   private static int number(Proposal.Step step, int index) {

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.store;
 
+import java.util.ArrayList;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -22,6 +23,10 @@ final class SlotGroup implements AutoCloseable {
   private final Path directory;
   private final DatabaseDirectory files;
   final ManagedReplica[] replicas = new ManagedReplica[2];
+
+  /** All values that the group has executed. */
+  final List<byte[]> log = new ArrayList<>();
+
   long time = 1_000_000;
 
   SlotGroup(Path directory) throws IOException {
@@ -57,7 +62,8 @@ final class SlotGroup implements AutoCloseable {
     return replicas[0].slots();
   }
 
-  private byte[] execute(byte[] value) throws IOException {
+  byte[] execute(byte[] value) throws IOException {
+    log.add(value);
     byte[][] outputs = new byte[replicas.length][];
     EmittedEvents[] events = {new EmittedEvents(), new EmittedEvents()};
     for (int i = 0; i < outputs.length; i++) {

@@ -32,6 +32,12 @@ public interface Audience extends KeyChanges.Receiver {
   /** Called when no replica has messages any more that this server has not delivered. */
   void messagesLost();
 
+  /**
+   * Called when a group was recovered, and may have lost changes. The watched keys, cursors, caches
+   * and messages of the clients may then belong to a history that no longer exists.
+   */
+  void rolledBack();
+
   /** Returns the number of subscribers on this server that receive a message on a channel. */
   int receivers(byte[] channel, boolean isSharded);
 

@@ -135,6 +135,9 @@ public final class GroupDirectory implements AutoCloseable {
         }
       }
     }
+    if (hasRecoveredGroup(found.values())) {
+      audience().rolledBack();
+    }
     placed = found;
     if (!watches.keySet().equals(found.keySet())) {
       for (int id : List.copyOf(Sets.difference(watches.keySet(), found.keySet()))) {
@@ -147,6 +150,14 @@ public final class GroupDirectory implements AutoCloseable {
       }
       rebuildMap();
     }
+  }
+
+  /** Whether a group has another id than in the last layout. */
+  private boolean hasRecoveredGroup(Collection<Layout.Group> present) {
+    return present.stream()
+        .filter(group -> !placed.containsKey(group.id()))
+        .anyMatch(
+            added -> placed.values().stream().anyMatch(known -> known.name().equals(added.name())));
   }
 
   private synchronized void rebuildMap() {
@@ -327,6 +338,14 @@ public final class GroupDirectory implements AutoCloseable {
             && group.replicas().stream().anyMatch(replica -> replica.nodeId() == self)
             && group.move().filter(move -> move.from() == self).isEmpty();
     return stays ? replicas.get(id) : null;
+  }
+
+  /** Completes when {@link #state} is at least as new as the group was at the call. */
+  CompletableFuture<?> confirm(int id) {
+    GroupWatch watch = watches.get(id);
+    return watch == null
+        ? CompletableFuture.failedFuture(new IllegalStateException("group " + id + " has ended"))
+        : watch.ask(ReadConsistency.LINEARIZABLE);
   }
 
   /** Asks a majority of group 0 for the plan. Fails during a conversion. */

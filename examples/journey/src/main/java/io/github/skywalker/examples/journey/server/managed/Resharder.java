@@ -1,5 +1,7 @@
 package io.github.skywalker.examples.journey.server.managed;
 
+import io.github.skywalker.examples.journey.store.SlotRepair;
+import io.github.skywalker.api.Node;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Throwables;
@@ -53,8 +55,8 @@ public final class Resharder {
   private static final long PAUSE_MILLIS = 50;
   private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** The first format of the library whose servers know a first plan with several groups. */
-  private static final int DIVIDED_FOUNDING_FORMAT = 4;
+  /** The first format of the library that servers of version 0.3.0 lack. */
+  private static final int FORMAT_WITHOUT_OLD_SERVERS = 4;
 
   /** A group is deleted this long after its end, when no server sends commands to it any more. */
   private static final long DELETION_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -67,6 +69,7 @@ public final class Resharder {
   private final boolean wasStatic;
   private final Adoption adoption;
   private final RestoredGroups restored;
+  private final RepairWatch repair;
   private final ExecutorService threads =
       new ThreadPoolExecutor(
           0,
@@ -101,6 +104,7 @@ public final class Resharder {
     this.wasStatic = origin.wasStatic();
     this.adoption = new Adoption(cluster.node(), proposer, origin);
     this.restored = new RestoredGroups(cluster, proposer, origin.groups());
+    this.repair = new RepairWatch(cluster, proposer);
   }
 
   void start() {
@@ -182,12 +186,18 @@ public final class Resharder {
         proposer.change(map.id(0), SlotSteps.plan(0, plan.done()));
         log.info("{}", progress());
       }
+      repair.check(map, plan);
     }
+  }
+
+  /** Whether the groups may get steps that servers of version 0.3.0 cannot execute. */
+  static boolean lacksOldServers(Node node) {
+    return node.formats().enabled() >= FORMAT_WITHOUT_OLD_SERVERS;
   }
 
   /** With servers of version 0.3.0, group 0 begins with all slots, and gives them away. */
   private byte[] foundingStep() {
-    return foundingGroups > 1 && cluster.node().formats().enabled() >= DIVIDED_FOUNDING_FORMAT
+    return foundingGroups > 1 && lacksOldServers(cluster.node())
         ? SlotSteps.plan(0, SlotPlan.first(foundingGroups, foundingReplicas))
         : SlotSteps.found(foundingGroups, foundingReplicas);
   }
@@ -199,7 +209,7 @@ public final class Resharder {
     List<CompletableFuture<?>> results = new ArrayList<>();
     for (int group = 0; group < map.groups(); group++) {
       SlotState state = cluster.state(map.id(group));
-      if (state == null || state.plan().number() < plan.number()) {
+      if (state == null || SlotRepair.isReadyFor(state, plan)) {
         byte[] value = SlotSteps.plan(group, plan);
         CompletableFuture<Integer> created =
             map.id(group) == SlotMap.NO_GROUP
@@ -208,7 +218,7 @@ public final class Resharder {
         results.add(created.thenCompose(id -> proposer.propose(id, value)));
         isDone = false;
       } else {
-        isDone &= state.hasFulfilledPlan();
+        isDone &= state.plan().number() == plan.number() && state.hasFulfilledPlan();
       }
     }
     proposer.await(CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new)));
@@ -242,6 +252,13 @@ public final class Resharder {
           new IllegalStateException("group 0 " + Store.UNAVAILABLE + " yet"));
     } else if (isConverting()) {
       return CompletableFuture.completedFuture("Waiting, because " + CONVERTING);
+    }
+    // A recovered group 0 may have forgotten a plan that only the unavailable group knows.
+    if (map.plan().isDone()
+        && map.plan().groups() != groups
+        && cluster.placements().stream().anyMatch(group -> cluster.refusal(group.id()) != null)) {
+      return CompletableFuture.failedFuture(
+          new IllegalStateException("a group " + Store.UNAVAILABLE));
     }
     return proposer
         .propose(map.id(0), SlotSteps.request(groups))

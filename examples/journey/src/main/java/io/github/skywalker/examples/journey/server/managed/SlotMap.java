@@ -1,5 +1,7 @@
 package io.github.skywalker.examples.journey.server.managed;
 
+import java.util.stream.IntStream;
+import java.util.Comparator;
 import static java.util.Objects.requireNonNull;
 
 import io.github.skywalker.examples.journey.keyspace.SlotPlan;
@@ -54,9 +56,18 @@ public final class SlotMap {
     BitSet arrived = new BitSet();
     int all = NO_GROUP;
     boolean hasShards = plan != null;
-    for (int group = 0; group < ids.size(); group++) {
-      SlotState state = states.get(ids.get(group));
-      if (state != null) {
+    // A recovered group may claim slots of an old plan, so the claims of later plans replace them.
+    List<Integer> byPlan =
+        IntStream.range(0, ids.size())
+            .boxed()
+            .filter(group -> states.containsKey(ids.get(group)))
+            .sorted(
+                Comparator.comparingInt(
+                    group -> requireNonNull(states.get(ids.get(group))).plan().number()))
+            .toList();
+    for (int group : byPlan) {
+      SlotState state = requireNonNull(states.get(ids.get(group)));
+      boolean isCurrent = state.plan().number() == requireNonNull(plan).number();
         fences[group] = state.fence();
         restingVersions[group] = state.hasFulfilledPlan() ? state.version() : MOVING;
         all = state.servesAll() ? group : all;
@@ -66,9 +77,8 @@ public final class SlotMap {
         for (int slot = owned.nextSetBit(0); slot >= 0; slot = owned.nextSetBit(slot + 1)) {
           owners[slot] = group;
           servers[slot] = state.serves(slot) ? group : NO_GROUP;
-          arrived.set(slot, targets[slot] == group);
+          arrived.set(slot, isCurrent && targets[slot] == group);
         }
-      }
     }
     this.ranges = SlotPlan.rangesOf(owners);
     this.serverOfAll = all;

@@ -82,10 +82,14 @@ final class SlotMover {
         proposer.change(source.id(), new SlotSteps(state, move).abort());
         continue;
       }
+      if (move != null && move.peer() == state.group()) {
+        purge(new SlotSteps(state, move));
+        continue;
+      }
       int group =
           move != null ? move.peer() : state.plan().rangeOf(state.surplus().nextSetBit(0)).group();
       int target = idOf(state.plan(), group);
-      if (target == SlotMap.NO_GROUP || (move == null && !knowsSubscribers(group))) {
+      if (target == SlotMap.NO_GROUP || (move == null && (!knowsSubscribers(group) || awaitsRepair(state, target)))) {
         return;
       }
       if (state.servesAll() && !isAnnounced) {
@@ -98,11 +102,22 @@ final class SlotMover {
         logFreeze();
         limit.reset();
       }
-      SlotState after;
-      do {
-        after = proposer.change(source.id(), steps.purge());
-      } while (after.outgoing() != null);
+      purge(steps);
     }
+  }
+
+  private void purge(SlotSteps steps)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    SlotState after;
+    do {
+      after = proposer.change(source.id(), steps.purge());
+    } while (after.outgoing() != null);
+  }
+
+  /** Whether the source claims slots that the target has. The {@link RepairWatch} ends that. */
+  private boolean awaitsRepair(SlotState state, int target) {
+    SlotState other = cluster.state(target);
+    return other != null && other.owned().intersects(state.owned());
   }
 
   /** Whether a group has the sessions of the source, so that its scripts count all subscribers. */

@@ -83,6 +83,11 @@ public final class ClientState {
     return address instanceof InetSocketAddress known ? Addresses.show(known) : "?:0";
   }
 
+  /** Whether the last command is JOURNEY, which the commands for operators send. */
+  boolean isOperator() {
+    return lastCommand.startsWith("journey");
+  }
+
   /** Notes that a command has arrived. */
   public void began(String command) {
     if (!command.equals(lastCommand)) {

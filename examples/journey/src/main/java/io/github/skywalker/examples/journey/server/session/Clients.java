@@ -145,6 +145,11 @@ public final class Clients {
     all().forEach(ClientState::close);
   }
 
+  /** Closes all connections, except those whose last command is JOURNEY. */
+  public void closeAllButOperators() {
+    all().stream().filter(client -> !client.isOperator()).forEach(ClientState::close);
+  }
+
   synchronized long bufferBytes() {
     return bufferBytes;
   }

@@ -89,6 +89,11 @@ class GroupWatchTest {
     }
 
     @Override
+    public void rolledBack() {
+      throw new AssertionError("a watch cannot see a recovery");
+    }
+
+    @Override
     public int receivers(byte[] channel, boolean isSharded) {
       return 0;
     }
