@@ -98,6 +98,20 @@ class SlotMoveTest {
   }
 
   @Test
+  void aPartForManySlotsIsReturnedAfterAnyChangeOfTheState() throws IOException {
+    Proposal both =
+        new Proposal()
+            .add(Replica.words("INCR", MOVING), false)
+            .add(Replica.words("INCR", STAYING), false);
+    long version = first.state().version();
+    assertEquals(":1\r\n:1\r\n", first.route(SlotScope.UNCHANGED, version, both).toString());
+
+    request(2);
+    assertNull(first.route(SlotScope.UNCHANGED, version, both));
+    assertEquals("2", first.run("INCR " + STAYING));
+  }
+
+  @Test
   void aCommandCannotOvertakeOneThatAFailedAttemptHasReturned() throws IOException {
     Mover mover = grow();
     long fence = first.state().fence();

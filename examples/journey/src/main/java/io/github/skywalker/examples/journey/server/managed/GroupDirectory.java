@@ -1,4 +1,6 @@
 package io.github.skywalker.examples.journey.server.managed;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 
 import static java.util.Objects.requireNonNull;
 
@@ -38,6 +40,9 @@ public final class GroupDirectory implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(GroupDirectory.class);
 
   private static final long TICK_MILLIS = 10;
+
+  /** The pause while the replicas on this server supply the events and states of all groups. */
+  private static final long QUIET_TICK_MILLIS = 100;
   private static final long START_SECONDS = 15;
   private static final long LAYOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -63,7 +68,7 @@ public final class GroupDirectory implements AutoCloseable {
   private final Map<Integer, Long> outages = new ConcurrentHashMap<>();
 
   private final ScheduledExecutorService monitor =
-      Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("group-monitor", true));
+      new ScheduledThreadPoolExecutor(1, new DefaultThreadFactory("group-monitor", true), new ThreadPoolExecutor.DiscardPolicy());
   private final CompletableFuture<Void> started =
       new CompletableFuture<Void>().completeOnTimeout(null, START_SECONDS, TimeUnit.SECONDS);
   private volatile @Nullable Audience audience;
@@ -90,8 +95,21 @@ public final class GroupDirectory implements AutoCloseable {
   public void start(Audience clients) {
     audience = clients;
     replicas.listen(new OwnReplicas(watches, clients));
-    var unused = monitor.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    monitor.execute(this::tickAndRepeat);
     resharder.start();
+  }
+
+  private void tickAndRepeat() {
+    tick();
+    SlotPlan plan = map.plan();
+    boolean isQuiet =
+        plan != null
+            && plan.isDone()
+            && watches.entrySet().stream()
+                .allMatch(each -> each.getValue().hasFeed() && memberReplica(each.getKey()) != null);
+    var unused =
+        monitor.schedule(
+            this::tickAndRepeat, isQuiet ? QUIET_TICK_MILLIS : TICK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private void tick() {

@@ -87,6 +87,10 @@ final class GroupWatch {
     return state;
   }
 
+  boolean hasFeed() {
+    return polling.hasEnded();
+  }
+
   long confirmedNanos() {
     return confirmedNanos;
   }

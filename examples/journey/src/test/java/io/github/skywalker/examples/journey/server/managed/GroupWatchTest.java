@@ -1,4 +1,5 @@
 package io.github.skywalker.examples.journey.server.managed;
+import java.util.Map;
 
 import static io.github.skywalker.examples.journey.store.ManagedReplica.FEED_VERSION;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -522,4 +523,47 @@ class GroupWatchTest {
     }
     return group.questions;
   }
+
+  private void hearOwnReplica() {
+    shared.listen(new OwnReplicas(Map.of(0, watch), new Clients()));
+  }
+
+  @Test
+  void theOwnReplicaDeliversDuringTheExecutionAndTheFeedRepeatsNothing() throws Exception {
+    follow(EventTopic.values());
+    hearOwnReplica();
+    run(OTHER_SERVER, "PUBLISH news 1", "RPUSH jobs a");
+    List<String> expected = List.of("news 1", "ready jobs", "changed jobs");
+    assertEquals(Set.copyOf(expected), Set.copyOf(told));
+    assertEquals(1, watch.facts().usage().databases().get(0).keys());
+    deliver();
+
+    assertEquals(expected.size(), told.size(), told.toString());
+  }
+
+  @Test
+  void theOwnReplicaDoesNotOvertakeMessagesThatOnlyTheFeedHas() throws Exception {
+    follow(EventTopic.MESSAGES);
+    run(OTHER_SERVER, "PUBLISH news 1");
+    hearOwnReplica();
+    run(OTHER_SERVER, "PUBLISH news 2");
+    assertEquals(List.of(), told);
+    deliver();
+    run(OTHER_SERVER, "PUBLISH news 3");
+
+    assertEquals(List.of("news 1", "news 2", "news 3"), told);
+  }
+
+  @Test
+  void aReadBeforeChangesThatNobodyWantedIsInvalidated() throws Exception {
+    follow();
+    Runnable old = read("a");
+    run(OTHER_SERVER, "SET a 1");
+    deliver();
+    wanted = Set.of(EventTopic.CHANGED_KEYS);
+    old.run();
+
+    assertEquals(List.of("invalidate a"), told);
+  }
+
 }
