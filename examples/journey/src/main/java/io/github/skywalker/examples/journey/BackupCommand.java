@@ -2,17 +2,13 @@ package io.github.skywalker.examples.journey;
 
 import io.github.skywalker.examples.journey.client.RemoteNode;
 import io.github.skywalker.examples.journey.client.Servers;
-import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.paxos.tool.BackupFlags;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** The command {@code journey backup}. */
@@ -26,7 +22,6 @@ import picocli.CommandLine.Spec;
           + " restore-managed\" makes a new cluster from it."
     })
 final class BackupCommand implements Callable<Integer> {
-
 
   @Spec private CommandSpec spec = CommandSpec.create();
 

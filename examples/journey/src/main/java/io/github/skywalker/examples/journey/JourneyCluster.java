@@ -1,19 +1,17 @@
 package io.github.skywalker.examples.journey;
 
-import java.util.stream.IntStream;
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
-import io.github.skywalker.examples.journey.protocol.ServerCertificate;
-import io.github.skywalker.examples.journey.client.Answer;
-import io.github.skywalker.examples.journey.keyspace.Bytes;
-import io.github.skywalker.examples.journey.keyspace.Slots;
-import io.github.skywalker.examples.journey.keyspace.SlotPlan;
-import io.github.skywalker.api.TlsFiles;
-import io.github.skywalker.api.Catalog;
 import static java.util.stream.Collectors.joining;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.api.TlsOptions;
+import io.github.skywalker.examples.journey.client.Answer;
 import io.github.skywalker.examples.journey.client.Servers;
+import io.github.skywalker.examples.journey.keyspace.Bytes;
+import io.github.skywalker.examples.journey.keyspace.SlotPlan;
+import io.github.skywalker.examples.journey.keyspace.Slots;
 import io.github.skywalker.examples.journey.protocol.Fields;
+import io.github.skywalker.examples.journey.protocol.ServerCertificate;
 import io.github.skywalker.examples.journey.server.ServerOptions;
 import io.github.skywalker.examples.service.cli.LaunchCommand;
 import io.github.skywalker.examples.service.cluster.ClusterPlan;
@@ -30,6 +28,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The parts of {@code journey cluster} that are specific to journey. */

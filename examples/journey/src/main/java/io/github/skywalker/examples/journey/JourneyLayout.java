@@ -1,7 +1,5 @@
 package io.github.skywalker.examples.journey;
 
-import io.github.skywalker.paxos.tool.RecoverCatalogCommand;
-import io.github.skywalker.paxos.tool.ExportCatalogCommand;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.examples.journey.keyspace.SlotPlan;
 import io.github.skywalker.examples.journey.protocol.ClusterName;
@@ -12,7 +10,9 @@ import io.github.skywalker.paxos.DataPaths;
 import io.github.skywalker.paxos.backup.ManagedRestore;
 import io.github.skywalker.paxos.backup.Restore;
 import io.github.skywalker.paxos.tool.DataLayout;
+import io.github.skywalker.paxos.tool.ExportCatalogCommand;
 import io.github.skywalker.paxos.tool.NewNodeFlags;
+import io.github.skywalker.paxos.tool.RecoverCatalogCommand;
 import io.github.skywalker.paxos.tool.RecoverCommand;
 import io.github.skywalker.paxos.tool.RestoreCommand;
 import io.github.skywalker.paxos.tool.RestoreManagedCommand;

@@ -117,9 +117,7 @@ final class Main {
         new InetSocketAddress(InetAddress.getLoopbackAddress(), plan.clientAddressOf(1).getPort()),
         clientOptions,
         files != null);
-    var connector =
-        RedisClient.connector(
-            read, clientOptions.password());
+    var connector = RedisClient.connector(read, clientOptions.password());
     return new ClusterProcesses(
             plan, new JourneyCluster(plan, files, clients, connector), System.out)
         .run();

@@ -1,12 +1,12 @@
 package io.github.skywalker.examples.journey;
 
-import io.github.skywalker.api.TestAuthority;
-import io.github.skywalker.api.TlsFiles;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Member;
+import io.github.skywalker.api.TestAuthority;
+import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.examples.journey.server.ServerOptions;
 import io.github.skywalker.examples.service.cluster.ClusterPlan;
 import io.github.skywalker.examples.service.net.Addresses;
@@ -48,7 +48,8 @@ class ClusterPlanTest {
     OptionalInt none = OptionalInt.empty();
 
     assertEquals(groups, JourneyCluster.plan(directory, none, none, none, redirect, null).groups());
-    assertEquals(groups, JourneyCluster.plan(directory, none, none, none, !redirect, null).groups());
+    assertEquals(
+        groups, JourneyCluster.plan(directory, none, none, none, !redirect, null).groups());
   }
 
   @Test

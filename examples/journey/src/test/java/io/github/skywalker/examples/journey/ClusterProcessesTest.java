@@ -1,7 +1,5 @@
 package io.github.skywalker.examples.journey;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,6 +13,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a cluster of processes with the commands that a user has. */
 @Tag("extended")
@@ -24,7 +24,8 @@ class ClusterProcessesTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aClusterWorksWithoutAKilledNodeWhichCatchesUpAfterARestart(boolean isManaged) throws Exception {
+  void aClusterWorksWithoutAKilledNodeWhichCatchesUpAfterARestart(boolean isManaged)
+      throws Exception {
     try (LocalCluster cluster = new LocalCluster(directory, null, isManaged)) {
       Process process = cluster.start();
       Process back;

@@ -1,12 +1,12 @@
 package io.github.skywalker.examples.journey;
 
-import io.github.skywalker.examples.journey.keyspace.SlotState;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.examples.journey.keyspace.SlotState;
 import io.github.skywalker.examples.journey.server.Conditions;
 import io.github.skywalker.examples.journey.server.JoinedServers;
 import io.github.skywalker.examples.journey.server.RawClient;

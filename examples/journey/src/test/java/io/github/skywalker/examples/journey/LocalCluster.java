@@ -1,10 +1,9 @@
 package io.github.skywalker.examples.journey;
 
-import io.github.skywalker.examples.journey.protocol.Fields;
-import io.github.skywalker.api.Member;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.github.skywalker.api.Member;
 import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.examples.journey.client.RedisClient;
@@ -12,6 +11,7 @@ import io.github.skywalker.examples.journey.client.Router;
 import io.github.skywalker.examples.journey.client.Servers;
 import io.github.skywalker.examples.journey.client.Shell;
 import io.github.skywalker.examples.journey.client.ShellCommands;
+import io.github.skywalker.examples.journey.protocol.Fields;
 import io.github.skywalker.examples.service.cli.LaunchCommand;
 import io.github.skywalker.examples.service.cluster.AdminPages;
 import io.github.skywalker.examples.service.cluster.ClusterPlan;
@@ -89,8 +89,9 @@ final class LocalCluster implements AutoCloseable {
   private boolean knowsAllMasters(Servers servers, InetSocketAddress address) {
     try {
       return servers.inspect(address, "MASTER").stream()
-          .filter(group -> group.number("master").isPresent())
-          .count() == plan.groups() + (plan.isManaged() ? 1 : 0);
+              .filter(group -> group.number("master").isPresent())
+              .count()
+          == plan.groups() + (plan.isManaged() ? 1 : 0);
     } catch (IOException starting) {
       return false;
     }

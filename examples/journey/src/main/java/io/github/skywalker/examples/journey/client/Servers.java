@@ -1,8 +1,8 @@
 package io.github.skywalker.examples.journey.client;
 
-import io.github.skywalker.api.Catalog;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.examples.journey.protocol.Fields;
 import io.github.skywalker.examples.service.net.Addresses;

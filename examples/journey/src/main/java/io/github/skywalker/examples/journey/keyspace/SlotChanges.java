@@ -110,7 +110,12 @@ public final class SlotChanges {
     if (known == null) {
       state.distribution = Distribution.SLOTS;
       keys.useFormat3();
-      state.slots = new SlotState(group, plan, plan.number() == 0 ? plan.slotsOf(group) : new BitSet(), new TreeMap<>());
+      state.slots =
+          new SlotState(
+              group,
+              plan,
+              plan.number() == 0 ? plan.slotsOf(group) : new BitSet(),
+              new TreeMap<>());
     } else if (plan.number() > known.plan.number()) {
       SlotState next = next();
       next.plan = plan;
@@ -212,7 +217,9 @@ public final class SlotChanges {
       // The source has released these slots, so a recovery has lost their adoption.
       next.owned.set(earlier.first(), earlier.last() + 1);
       next.fence++;
-    } else if (earlier != null && earlier.phase() != SlotMove.Phase.ADOPTED && !deleteSome(earlier, next)) {
+    } else if (earlier != null
+        && earlier.phase() != SlotMove.Phase.ADOPTED
+        && !deleteSome(earlier, next)) {
       return;
     }
     next.incoming.put(

@@ -7,8 +7,8 @@ import com.google.common.io.ByteArrayDataOutput;
  * One attempt to move a range of slots to another group, as the source or the target records it.
  *
  * @param attempt rises with each attempt of the source
- * @param peer the target in the record of the source, and the source in the record of the target
- *     A group that only deletes the keys of some slots names itself.
+ * @param peer the target in the record of the source, and the source in the record of the target A
+ *     group that only deletes the keys of some slots names itself.
  * @param firstId in the target, the first of the ids that are reserved for the arriving containers
  */
 public record SlotMove(long attempt, int first, int last, int peer, Phase phase, long firstId) {

@@ -1,6 +1,5 @@
 package io.github.skywalker.examples.journey.keyspace;
 
-import java.util.Collections;
 import com.google.common.io.ByteArrayDataInput;
 import com.google.common.io.ByteArrayDataOutput;
 import java.util.ArrayList;

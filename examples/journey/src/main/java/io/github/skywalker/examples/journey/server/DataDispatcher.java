@@ -49,7 +49,7 @@ final class DataDispatcher {
   /** Begins a command; returns false if it must wait for earlier ones. */
   boolean start(CommandSpec spec, Request.Call sent) {
     Request.Call call = sent.in(client.database());
-    if (groups.store().isLoading()) {
+    if (groups.isLoading()) {
       return refuse(Store.LOADING);
     }
     String refusal =
@@ -72,7 +72,7 @@ final class DataDispatcher {
           ? pipeline.runAlone(() -> fanOut(spec, call).split())
           : refuse(services.router.crossSlot());
     }
-    int group = groups.store().groupOf(keys.get(0));
+    int group = groups.groupOf(keys.get(0));
     String moved =
         spec.isReadOnly() && client.isReadOnly() ? null : services.router.redirection(keys.get(0));
     return moved == null ? startIn(group, spec, call) : refuse(moved);

@@ -6,6 +6,7 @@ import io.github.skywalker.api.NodeException;
 import io.github.skywalker.examples.journey.commands.CommandSpec;
 import io.github.skywalker.examples.journey.server.cluster.Sentinel;
 import io.github.skywalker.examples.journey.server.groups.GroupAccess;
+import io.github.skywalker.examples.journey.server.groups.Groups;
 import io.github.skywalker.examples.journey.server.groups.ReplicaWait;
 import io.github.skywalker.examples.journey.server.pubsub.Subscriber;
 import io.github.skywalker.examples.journey.server.session.ClientCommands;
@@ -18,7 +19,6 @@ import io.github.skywalker.examples.journey.server.wire.ErrorMessages;
 import io.github.skywalker.examples.journey.server.wire.Limits;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.Request;
-import io.github.skywalker.examples.journey.store.Store;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -176,12 +176,12 @@ final class Dispatcher {
     if (refusal != null) {
       return refuse(refusal);
     }
-    Store store = services.groups.store();
-    if (store.isStarting() && !WHILE_STARTING.contains(name)) {
-      pipeline.runAlone(() -> store.started().thenApply(started -> Reply.NONE));
+    Groups groups = services.groups;
+    if (groups.isStarting() && !WHILE_STARTING.contains(name)) {
+      pipeline.runAlone(() -> groups.started().thenApply(started -> Reply.NONE));
       return false;
     }
-    if (!store.hasFormat3() && !Limits.fitsFormat2(call)) {
+    if (!groups.hasFormat3() && !Limits.fitsFormat2(call)) {
       return refuse(ErrorMessages.tooLongBeforeUpgrade("command", Limits.FORMAT_2_REQUEST_BYTES));
     }
     if (services.pause.mode() != ClientPause.Mode.NONE && isPaused(entry, call)) {
@@ -389,7 +389,7 @@ final class Dispatcher {
       // A barrier would wait for the election whose result the client must not miss.
       return confirm(subscriber.subscribe(name, names));
     }
-    int own = isSharded ? services.groups.store().groupOf(names.get(0)) : 0;
+    int own = isSharded ? services.groups.groupOf(names.get(0)) : 0;
     CompletableFuture<Optional<String>> passed =
         CompletableFuture.completedFuture(Optional.empty());
     for (int group : services.hasReplayed ? List.of(own) : services.groups.all()) {

@@ -10,7 +10,6 @@ import io.github.skywalker.examples.journey.protocol.Fields;
 import io.github.skywalker.examples.journey.protocol.OperationWords;
 import io.github.skywalker.examples.journey.server.groups.Groups;
 import io.github.skywalker.examples.journey.server.wire.Reply;
-import io.github.skywalker.examples.journey.store.Store;
 import io.github.skywalker.paxos.operations.Operation;
 import io.github.skywalker.paxos.operations.Operations;
 import io.github.skywalker.paxos.operations.Request;
@@ -28,12 +27,11 @@ import java.util.stream.Collectors;
 final class JourneyCommands {
 
   private final Node node;
-  private final Store store;
   private final Groups groups;
   private final BackupCommands backup;
 
   JourneyCommands(Groups groups) {
-    this.store = groups.store();
+
     this.node = groups.node();
     this.groups = groups;
     this.backup = new BackupCommands(groups);
@@ -106,7 +104,7 @@ final class JourneyCommands {
   private String line(Operation operation, Row row) {
     Fields fields = Fields.of(row);
     boolean showsMasters = OperationWords.of(operation).equals("MASTER");
-    return (showsMasters ? fields.with("distribution", store.distribution()) : fields).toString();
+    return (showsMasters ? fields.with("distribution", groups.distribution()) : fields).toString();
   }
 
   private static IllegalArgumentException unknown() {

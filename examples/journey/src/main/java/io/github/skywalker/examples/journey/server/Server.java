@@ -1,6 +1,5 @@
 package io.github.skywalker.examples.journey.server;
 
-import java.time.Duration;
 import com.google.common.io.Closer;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.GroupOptions;
@@ -28,6 +27,7 @@ import io.github.skywalker.paxos.DataPaths;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

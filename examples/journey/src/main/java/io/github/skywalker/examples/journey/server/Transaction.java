@@ -153,7 +153,7 @@ final class Transaction {
     if (heldBytes() + bytes > MAX_BYTES || words + call.size() > Limits.REQUEST_WORDS) {
       return TOO_LONG;
     }
-    if (!services.groups.store().hasFormat3() && heldBytes() + bytes > FORMAT_2_BYTES) {
+    if (!services.groups.hasFormat3() && heldBytes() + bytes > FORMAT_2_BYTES) {
       return ErrorMessages.tooLongBeforeUpgrade("transaction", FORMAT_2_BYTES);
     }
     if (!services.router.areTogether(ownKeys)) {
@@ -163,11 +163,11 @@ final class Transaction {
   }
 
   private String format1Error() {
-    return services.groups.store().isLoading() ? Store.LOADING : Format1Commands.NOT_FINALIZED;
+    return services.groups.isLoading() ? Store.LOADING : Format1Commands.NOT_FINALIZED;
   }
 
   private int groupOf(List<byte[]> together) {
-    return together.isEmpty() ? 0 : services.groups.store().groupOf(together.get(0));
+    return together.isEmpty() ? 0 : services.groups.groupOf(together.get(0));
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.journey.store;
 
 import static java.util.Objects.requireNonNull;
+
 import io.github.skywalker.examples.journey.keyspace.SlotMove;
 import io.github.skywalker.examples.journey.keyspace.SlotPlan;
 import io.github.skywalker.examples.journey.keyspace.SlotState;

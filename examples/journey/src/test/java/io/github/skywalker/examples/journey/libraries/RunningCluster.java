@@ -1,8 +1,5 @@
 package io.github.skywalker.examples.journey.libraries;
 
-import java.nio.file.Files;
-import java.util.regex.MatchResult;
-import java.util.Objects;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.examples.journey.server.Conditions;
 import io.github.skywalker.examples.journey.server.RawClient;
@@ -16,10 +13,13 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -54,12 +54,12 @@ final class RunningCluster implements AutoCloseable {
   private void makeStatic(Path directory) throws IOException {
     Files.createDirectories(directory);
     Files.writeString(
-        directory.resolve("cluster.properties"),
-        "nodes=3\ngroups=1\nbase-port=" + basePort + "\n");
+        directory.resolve("cluster.properties"), "nodes=3\ngroups=1\nbase-port=" + basePort + "\n");
   }
 
   /** Starts the cluster of any build. A static cluster of this build has one group. */
-  RunningCluster(String classPath, Path directory, String javaOptions, List<String> flags, boolean isStatic)
+  RunningCluster(
+      String classPath, Path directory, String javaOptions, List<String> flags, boolean isStatic)
       throws IOException {
     if (isStatic) {
       makeStatic(directory);
@@ -116,7 +116,8 @@ final class RunningCluster implements AutoCloseable {
             groups.stream()
                 .map(group -> group.group(2))
                 .filter(Objects::nonNull)
-                .forEach(port -> masters.add(Integer.parseInt(port) + Addresses.CLIENT_PORT_OFFSET));
+                .forEach(
+                    port -> masters.add(Integer.parseInt(port) + Addresses.CLIENT_PORT_OFFSET));
             int distinct = Math.min(groups.size(), ports().size());
             return client.call("CLUSTER INFO").startsWith("$")
                 && !masters.isEmpty()

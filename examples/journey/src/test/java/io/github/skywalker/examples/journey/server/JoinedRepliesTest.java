@@ -1,16 +1,17 @@
 package io.github.skywalker.examples.journey.server;
-import org.junit.jupiter.api.AfterEach;
-import com.google.common.io.Closer;
-import java.io.IOException;
-import java.util.List;
-import io.github.skywalker.examples.journey.store.ManagedReplica;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
 
+import com.google.common.io.Closer;
+import io.github.skywalker.examples.journey.store.ManagedReplica;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the servers of a managed cluster answer as those with {@code --members} do. */
 @Tag("extended")
@@ -36,7 +37,10 @@ class JoinedRepliesTest {
   private void awaitDirectEvents(RawClient client) throws Exception {
     Conditions.await(
         "the newest version of the machine",
-        () -> client.call("JOURNEY VERSIONS").contains("groupVersion=" + ManagedReplica.FEED_VERSION));
+        () ->
+            client
+                .call("JOURNEY VERSIONS")
+                .contains("groupVersion=" + ManagedReplica.FEED_VERSION));
     assertEquals("+OK", client.call("SET first 1"));
     assertEquals("+OK", client.call("CLIENT TRACKING off")); // Asks the group for its status.
   }

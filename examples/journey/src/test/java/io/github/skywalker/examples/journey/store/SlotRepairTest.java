@@ -132,7 +132,9 @@ class SlotRepairTest {
     SlotMove move = state.outgoing();
     SlotGroup target =
         groups.get(
-            move != null ? move.peer() : state.plan().rangeOf(state.surplus().nextSetBit(0)).group());
+            move != null
+                ? move.peer()
+                : state.plan().rangeOf(state.surplus().nextSetBit(0)).group());
     if (move != null && move.phase() != SlotMove.Phase.RELEASED) {
       step(source, new SlotSteps(state, move).abort());
     } else if (target.state() == null || target.state().plan().number() != state.plan().number()) {

@@ -38,7 +38,7 @@ public final class KeyRouter {
     if (keys.size() < 2 || (!groups.isDivided() && !redirects())) {
       return true;
     }
-    ToIntFunction<byte[]> place = groups.hasSlots() ? Slots::of : groups.store()::groupOf;
+    ToIntFunction<byte[]> place = groups.hasSlots() ? Slots::of : groups::groupOf;
     int first = place.applyAsInt(keys.get(0));
     return keys.stream().allMatch(key -> place.applyAsInt(key) == first);
   }

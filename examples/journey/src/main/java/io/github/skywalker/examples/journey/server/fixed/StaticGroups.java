@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.examples.journey.keyspace.Distribution;
 import io.github.skywalker.examples.journey.keyspace.Settings;
 import io.github.skywalker.examples.journey.keyspace.Usage;
 import io.github.skywalker.examples.journey.server.groups.BackupSource;
@@ -26,19 +27,25 @@ import org.jspecify.annotations.Nullable;
 /** The groups 0, 1, 2, … of a server that holds all of them. Thread: any. */
 public final class StaticGroups extends Groups {
   private final List<Database> databases;
+  private final Store store;
   private final Availability availability;
   private final DiskReaders readers = new DiskReaders();
 
   /** Starts the background work for the databases, which are in the order of their groups. */
   public StaticGroups(
       Node node, DatabaseDirectory files, List<Database> databases, boolean wantsRedirect) {
-    super(node, Store.start(node, files, databases), wantsRedirect, files.wasConverted());
+    super(node, wantsRedirect, files.wasConverted());
+    this.store = Store.start(node, files, databases);
     this.databases = List.copyOf(databases);
     this.availability = new Availability(node);
   }
 
   Database database(int group) {
     return databases.get(group);
+  }
+
+  Store store() {
+    return store;
   }
 
   Availability availability() {
@@ -48,6 +55,36 @@ public final class StaticGroups extends Groups {
   @Override
   public int count() {
     return databases.size();
+  }
+
+  @Override
+  public Distribution distribution() {
+    return store.distribution();
+  }
+
+  @Override
+  public int groupOf(byte[] key) {
+    return store.groupOf(key);
+  }
+
+  @Override
+  public boolean hasFormat3() {
+    return store.hasFormat3();
+  }
+
+  @Override
+  public boolean isStarting() {
+    return store.isStarting();
+  }
+
+  @Override
+  public CompletableFuture<Void> started() {
+    return store.started();
+  }
+
+  @Override
+  public boolean isLoading() {
+    return store.isLoading();
   }
 
   @Override
@@ -83,7 +120,7 @@ public final class StaticGroups extends Groups {
 
   @Override
   public BackupSource backups() {
-    return new StaticBackups(node(), store());
+    return new StaticBackups(node(), store);
   }
 
   @Override
@@ -92,7 +129,7 @@ public final class StaticGroups extends Groups {
       throw new IllegalArgumentException(
           "the number of groups is fixed, because the servers were not started with --join");
     }
-    return store().reshard();
+    return store.reshard();
   }
 
   @Override
@@ -120,5 +157,10 @@ public final class StaticGroups extends Groups {
   @Override
   public CompletableFuture<Long> acknowledgedUpTo(int id) {
     return completedFuture(database(id).executedUpTo());
+  }
+
+  @Override
+  public void close() {
+    store.close();
   }
 }

@@ -241,8 +241,7 @@ public final class BlockedCommand {
 
   private void attempt(Request.Call attempt) {
     isProposed = true;
-    int group =
-        keys.isEmpty() ? 0 : access.groups().store().groupOf(keys().iterator().next().array());
+    int group = keys.isEmpty() ? 0 : access.groups().groupOf(keys().iterator().next().array());
     access.proposals(group).add(attempt, resp3, this::attempted);
   }
 

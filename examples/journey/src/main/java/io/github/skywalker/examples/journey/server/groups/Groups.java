@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class Groups implements AutoCloseable {
   private final Node node;
-  private final Store store;
   private final boolean wantsRedirect;
   private final boolean wasConverted;
 
@@ -37,15 +36,33 @@ public abstract class Groups implements AutoCloseable {
    * @param wasConverted whether the data directory is from a version that always reported cluster
    *     mode
    */
-  protected Groups(Node node, Store store, boolean wantsRedirect, boolean wasConverted) {
+  protected Groups(Node node, boolean wantsRedirect, boolean wasConverted) {
     this.node = node;
-    this.store = store;
+
     this.wantsRedirect = wantsRedirect;
     this.wasConverted = wasConverted;
   }
 
   /** The number of groups that a connection distinguishes. */
   public abstract int count();
+
+  /** Returns the rule that assigns keys to the groups. */
+  public abstract Distribution distribution();
+
+  /** Returns the group of a key. */
+  public abstract int groupOf(byte[] key);
+
+  /** Whether all servers understand format 3, so that its limits apply. */
+  public abstract boolean hasFormat3();
+
+  /** Whether {@link #started} is incomplete. */
+  public abstract boolean isStarting();
+
+  /** Completes when this server knows how keys are assigned, or after some seconds. */
+  public abstract CompletableFuture<Void> started();
+
+  /** See {@link Store#isLoading}. */
+  public abstract boolean isLoading();
 
   /** Whether several groups share the keys. */
   public abstract boolean isDivided();
@@ -95,17 +112,10 @@ public abstract class Groups implements AutoCloseable {
 
   /** Ends the background work. Call it before the node is closed. */
   @Override
-  public void close() {
-    store.close();
-  }
+  public abstract void close();
 
   public Node node() {
     return node;
-  }
-
-  /** Assigns keys to the groups, and knows the formats. */
-  public Store store() {
-    return store;
   }
 
   /** Whether the server was started with {@code --redirect}. */
@@ -120,7 +130,7 @@ public abstract class Groups implements AutoCloseable {
 
   /** Whether keys are assigned to groups by their hash slots, which cluster mode requires. */
   public boolean hasSlots() {
-    return store.distribution() == Distribution.SLOTS;
+    return distribution() == Distribution.SLOTS;
   }
 
   /** Whether the server acts as a node of Redis Cluster, and not as a single Redis. */
@@ -147,7 +157,7 @@ public abstract class Groups implements AutoCloseable {
   }
 
   private @Nullable String refusalOfFormat3(String command) {
-    return store.hasFormat3()
+    return hasFormat3()
         ? null
         : "ERR "
             + command
@@ -162,6 +172,6 @@ public abstract class Groups implements AutoCloseable {
 
   /** Whether the logs must stay readable for version 0.1.0. */
   public boolean usesFormat1() {
-    return store.distribution() == Distribution.FORMAT_1;
+    return distribution() == Distribution.FORMAT_1;
   }
 }

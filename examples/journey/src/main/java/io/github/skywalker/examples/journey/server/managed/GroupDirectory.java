@@ -1,6 +1,4 @@
 package io.github.skywalker.examples.journey.server.managed;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 
 import static java.util.Objects.requireNonNull;
 
@@ -26,8 +24,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +42,7 @@ public final class GroupDirectory implements AutoCloseable {
 
   /** The pause while the replicas on this server supply the events and states of all groups. */
   private static final long QUIET_TICK_MILLIS = 100;
+
   private static final long START_SECONDS = 15;
   private static final long LAYOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -68,7 +68,10 @@ public final class GroupDirectory implements AutoCloseable {
   private final Map<Integer, Long> outages = new ConcurrentHashMap<>();
 
   private final ScheduledExecutorService monitor =
-      new ScheduledThreadPoolExecutor(1, new DefaultThreadFactory("group-monitor", true), new ThreadPoolExecutor.DiscardPolicy());
+      new ScheduledThreadPoolExecutor(
+          1,
+          new DefaultThreadFactory("group-monitor", true),
+          new ThreadPoolExecutor.DiscardPolicy());
   private final CompletableFuture<Void> started =
       new CompletableFuture<Void>().completeOnTimeout(null, START_SECONDS, TimeUnit.SECONDS);
   private volatile @Nullable Audience audience;
@@ -106,7 +109,8 @@ public final class GroupDirectory implements AutoCloseable {
         plan != null
             && plan.isDone()
             && watches.entrySet().stream()
-                .allMatch(each -> each.getValue().hasFeed() && memberReplica(each.getKey()) != null);
+                .allMatch(
+                    each -> each.getValue().hasFeed() && memberReplica(each.getKey()) != null);
     var unused =
         monitor.schedule(
             this::tickAndRepeat, isQuiet ? QUIET_TICK_MILLIS : TICK_MILLIS, TimeUnit.MILLISECONDS);

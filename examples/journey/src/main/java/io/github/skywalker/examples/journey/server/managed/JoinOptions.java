@@ -15,7 +15,12 @@ import java.util.List;
  * @param foundsAtOnce whether the founding omits the wait for calls of an existing cluster
  */
 public record JoinOptions(
-    List<Address> join, String zone, int replicas, Duration replaceAfter, boolean mayFound, boolean foundsAtOnce) {
+    List<Address> join,
+    String zone,
+    int replicas,
+    Duration replaceAfter,
+    boolean mayFound,
+    boolean foundsAtOnce) {
 
   /** Creates the options of a server that waits for an existing cluster before it founds one. */
   public JoinOptions(

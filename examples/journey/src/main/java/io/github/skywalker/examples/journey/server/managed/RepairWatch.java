@@ -62,7 +62,8 @@ final class RepairWatch {
   }
 
   /** Finds a step in the known states, and adds the versions of these states to a list. */
-  private Optional<SlotRepair.Step> nextStep(SlotPlan plan, List<Integer> ids, List<Long> versions) {
+  private Optional<SlotRepair.Step> nextStep(
+      SlotPlan plan, List<Integer> ids, List<Long> versions) {
     List<SlotState> states = new ArrayList<>();
     int empty = -1;
     for (int group = 0; group < ids.size(); group++) {

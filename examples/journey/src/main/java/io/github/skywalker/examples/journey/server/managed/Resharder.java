@@ -1,17 +1,17 @@
 package io.github.skywalker.examples.journey.server.managed;
 
-import io.github.skywalker.examples.journey.store.SlotRepair;
-import io.github.skywalker.api.Node;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.Node;
 import io.github.skywalker.examples.journey.keyspace.SlotPlan;
 import io.github.skywalker.examples.journey.keyspace.SlotState;
 import io.github.skywalker.examples.journey.keyspace.Slots;
 import io.github.skywalker.examples.journey.store.ManagedReplica;
+import io.github.skywalker.examples.journey.store.SlotRepair;
 import io.github.skywalker.examples.journey.store.SlotSteps;
 import io.github.skywalker.examples.journey.store.Store;
 import io.netty.util.concurrent.DefaultThreadFactory;

@@ -1,7 +1,5 @@
 package io.github.skywalker.examples.journey.server.managed;
 
-import java.util.stream.IntStream;
-import java.util.Comparator;
 import static java.util.Objects.requireNonNull;
 
 import io.github.skywalker.examples.journey.keyspace.SlotPlan;
@@ -10,8 +8,10 @@ import io.github.skywalker.examples.journey.keyspace.Slots;
 import io.github.skywalker.examples.journey.store.SlotScope;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The groups that serve the slots, as one server knows them at one moment. Immutable. */
@@ -68,17 +68,17 @@ public final class SlotMap {
     for (int group : byPlan) {
       SlotState state = requireNonNull(states.get(ids.get(group)));
       boolean isCurrent = state.plan().number() == requireNonNull(plan).number();
-        fences[group] = state.fence();
-        restingVersions[group] = state.hasFulfilledPlan() ? state.version() : MOVING;
-        all = state.servesAll() ? group : all;
-        hasShards &= state.isSharded() || requireNonNull(plan).groups() > 1;
-        BitSet owned = state.owned();
-        owned.andNot(arrived); // A group whose state is old still claims slots that have left.
-        for (int slot = owned.nextSetBit(0); slot >= 0; slot = owned.nextSetBit(slot + 1)) {
-          owners[slot] = group;
-          servers[slot] = state.serves(slot) ? group : NO_GROUP;
-          arrived.set(slot, isCurrent && targets[slot] == group);
-        }
+      fences[group] = state.fence();
+      restingVersions[group] = state.hasFulfilledPlan() ? state.version() : MOVING;
+      all = state.servesAll() ? group : all;
+      hasShards &= state.isSharded() || requireNonNull(plan).groups() > 1;
+      BitSet owned = state.owned();
+      owned.andNot(arrived); // A group whose state is old still claims slots that have left.
+      for (int slot = owned.nextSetBit(0); slot >= 0; slot = owned.nextSetBit(slot + 1)) {
+        owners[slot] = group;
+        servers[slot] = state.serves(slot) ? group : NO_GROUP;
+        arrived.set(slot, isCurrent && targets[slot] == group);
+      }
     }
     this.ranges = SlotPlan.rangesOf(owners);
     this.serverOfAll = all;

@@ -89,7 +89,8 @@ final class SlotMover {
       int group =
           move != null ? move.peer() : state.plan().rangeOf(state.surplus().nextSetBit(0)).group();
       int target = idOf(state.plan(), group);
-      if (target == SlotMap.NO_GROUP || (move == null && (!knowsSubscribers(group) || awaitsRepair(state, target)))) {
+      if (target == SlotMap.NO_GROUP
+          || (move == null && (!knowsSubscribers(group) || awaitsRepair(state, target)))) {
         return;
       }
       if (state.servesAll() && !isAnnounced) {

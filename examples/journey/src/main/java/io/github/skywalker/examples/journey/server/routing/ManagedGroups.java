@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.journey.server.routing;
 
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.examples.journey.keyspace.Distribution;
 import io.github.skywalker.examples.journey.keyspace.Settings;
 import io.github.skywalker.examples.journey.keyspace.Usage;
 import io.github.skywalker.examples.journey.protocol.OperationWords;
@@ -12,7 +13,7 @@ import io.github.skywalker.examples.journey.server.groups.SlotPlacement;
 import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
 import io.github.skywalker.examples.journey.server.managed.SlotMap;
 import io.github.skywalker.examples.journey.store.DatabaseDirectory;
-import io.github.skywalker.examples.journey.store.Store;
+import io.github.skywalker.examples.journey.store.Upkeep;
 import io.github.skywalker.paxos.operations.Operation;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.BitSet;
@@ -26,26 +27,49 @@ import org.jspecify.annotations.Nullable;
 /** The groups of a managed cluster, of which this server may hold any. Thread: any. */
 public final class ManagedGroups extends Groups {
   private final GroupDirectory cluster;
+  private final Upkeep upkeep;
   private final DiskReaders readers = new DiskReaders();
 
   /** Starts the background work for the replicas on this server. */
   public ManagedGroups(GroupDirectory cluster, DatabaseDirectory files, boolean wantsRedirect) {
-    super(
-        cluster.node(),
-        Store.start(
-            cluster.node(),
-            files,
-            cluster.replicas().databases(),
-            cluster::leads,
-            cluster.started()),
-        wantsRedirect,
-        files.wasConverted());
+    super(cluster.node(), wantsRedirect, files.wasConverted());
+    this.upkeep = Upkeep.start(cluster.node(), cluster.replicas().databases(), cluster::leads);
     this.cluster = cluster;
   }
 
   @Override
   public int count() {
     return 1;
+  }
+
+  @Override
+  public Distribution distribution() {
+    return Distribution.SLOTS;
+  }
+
+  @Override
+  public int groupOf(byte[] key) {
+    return 0;
+  }
+
+  @Override
+  public boolean hasFormat3() {
+    return true;
+  }
+
+  @Override
+  public boolean isStarting() {
+    return !cluster.started().isDone();
+  }
+
+  @Override
+  public CompletableFuture<Void> started() {
+    return cluster.started();
+  }
+
+  @Override
+  public boolean isLoading() {
+    return false;
   }
 
   @Override
@@ -129,7 +153,7 @@ public final class ManagedGroups extends Groups {
 
   @Override
   public void close() {
-    super.close();
+    upkeep.close();
     cluster.close();
   }
 }

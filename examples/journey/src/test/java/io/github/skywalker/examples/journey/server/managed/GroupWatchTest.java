@@ -1,5 +1,4 @@
 package io.github.skywalker.examples.journey.server.managed;
-import java.util.Map;
 
 import static io.github.skywalker.examples.journey.store.ManagedReplica.FEED_VERSION;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -9,7 +8,6 @@ import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.FeedException;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
-import io.github.skywalker.examples.journey.keyspace.CommandClient;
 import io.github.skywalker.examples.journey.keyspace.Setting;
 import io.github.skywalker.examples.journey.store.CommandReport;
 import io.github.skywalker.examples.journey.store.DatabaseDirectory;
@@ -22,9 +20,9 @@ import io.github.skywalker.examples.journey.store.SlotScope;
 import io.github.skywalker.examples.journey.store.SlotSteps;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -43,116 +41,20 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class GroupWatchTest {
 
-  private static final long CLIENT = (5L << CommandReport.CLIENT_BITS) + 1;
+  private static final long CLIENT = FakeAudience.CLIENT;
   private static final long OTHER_SERVER = (6L << CommandReport.CLIENT_BITS) + 1;
 
   private static final long PAUSE_NANOS = 250_000_000;
 
-  private final List<String> told = new ArrayList<>();
-  private final List<String> counted = new ArrayList<>();
+  private final FakeAudience clients = new FakeAudience();
+  private final List<String> told = clients.told;
+  private final List<String> counted = clients.counted;
   private final ManagedReplica.Shared shared = new ManagedReplica.Shared();
   private ManagedReplica replica;
   private FakeGroup group;
   private GroupWatch watch;
-  private Set<EventTopic> wanted = Set.of(EventTopic.CHANGED_KEYS);
+
   private long now;
-
-  private final class Clients implements Audience, CommandReport.Receiver {
-    @Override
-    public boolean wants(EventTopic topic) {
-      return wanted.contains(topic);
-    }
-
-    @Override
-    public void published(byte[] channel, byte[] message, boolean isSharded) {
-      told.add((isSharded ? "shard " : "") + Bytes.text(channel) + " " + Bytes.text(message));
-    }
-
-    @Override
-    public void keyReady(byte[] key) {
-      told.add("ready " + Bytes.text(key));
-    }
-
-    @Override
-    public void allKeysReady() {
-      tell(EventTopic.READY_KEYS, "all ready");
-    }
-
-    @Override
-    public void messagesLost() {
-      tell(EventTopic.MESSAGES, "lost");
-    }
-
-    private void tell(EventTopic topic, String text) {
-      if (wants(topic)) {
-        told.add(text);
-      }
-    }
-
-    @Override
-    public void rolledBack() {
-      throw new AssertionError("a watch cannot see a recovery");
-    }
-
-    @Override
-    public int receivers(byte[] channel, boolean isSharded) {
-      return 0;
-    }
-
-    @Override
-    public long server() {
-      return CommandReport.serverOf(CLIENT);
-    }
-
-    @Override
-    public CommandReport.Receiver statistics() {
-      return this;
-    }
-
-    @Override
-    public CommandClient caller(long id) {
-      return null;
-    }
-
-    @Override
-    public void expired(long keys) {}
-
-    @Override
-    public boolean tracks(long client) {
-      return true;
-    }
-
-    @Override
-    public void invalidate(byte[] key, long reader) {
-      told.add("invalidate " + Bytes.text(key));
-    }
-
-    @Override
-    public void changed(byte[] key, long writer) {
-      told.add("changed " + Bytes.text(key));
-    }
-
-    @Override
-    public void read(byte[] key, long reader) {
-      told.add("read " + Bytes.text(key));
-    }
-
-    @Override
-    public void invalidateAll() {
-      tell(EventTopic.CHANGED_KEYS, "all");
-    }
-
-    @Override
-    public void lookedUp(int hits, int misses) {}
-
-    @Override
-    public void executed(String name, byte[][] words, long nanos, boolean hasFailed) {
-      counted.add(name);
-    }
-
-    @Override
-    public void wasSlow(long client, byte[][] words, long nanos) {}
-  }
 
   @BeforeEach
   void open(@TempDir Path directory) throws IOException {
@@ -162,7 +64,7 @@ class GroupWatchTest {
 
   private void start(int version) throws IOException {
     group = new FakeGroup(replica, version);
-    watch = new GroupWatch(group.node(), 0, new Clients(), () -> {});
+    watch = new GroupWatch(group.node(), 0, clients, () -> {});
     now = System.nanoTime();
     group.execute(SlotSteps.found(1, 1));
   }
@@ -296,7 +198,7 @@ class GroupWatchTest {
   }
 
   private void follow(EventTopic... topics) throws Exception {
-    wanted = Set.of(topics);
+    clients.wanted = Set.of(topics);
     start(FEED_VERSION);
     deliver();
   }
@@ -327,13 +229,13 @@ class GroupWatchTest {
     deliver();
     assertEquals(0, group.subscriptions());
 
-    wanted = Set.of(EventTopic.MESSAGES);
+    clients.wanted = Set.of(EventTopic.MESSAGES);
     run(OTHER_SERVER, "PUBLISH news new");
     deliver();
     assertEquals(List.of("news new"), told);
     assertEquals(1, group.subscriptions());
 
-    wanted = Set.of();
+    clients.wanted = Set.of();
     tick(TopicFollower.LINGER_NANOS + 1);
     assertEquals(0, group.subscriptions());
   }
@@ -341,9 +243,9 @@ class GroupWatchTest {
   @Test
   void aClosedSubscriptionRepeatsNoMessage() throws Exception {
     follow(EventTopic.MESSAGES);
-    wanted = Set.of();
+    clients.wanted = Set.of();
     tick(TopicFollower.LINGER_NANOS + 1);
-    wanted = Set.of(EventTopic.MESSAGES);
+    clients.wanted = Set.of(EventTopic.MESSAGES);
     run(OTHER_SERVER, "PUBLISH news 1");
     deliver();
     group.pushLate();
@@ -369,9 +271,9 @@ class GroupWatchTest {
     follow();
     run(OTHER_SERVER, "PUBLISH news old");
     reload(checkpoint);
-    watch = new GroupWatch(group.node(), 0, new Clients(), () -> {});
+    watch = new GroupWatch(group.node(), 0, clients, () -> {});
     watch.catchUp().join();
-    wanted = Set.of(EventTopic.MESSAGES);
+    clients.wanted = Set.of(EventTopic.MESSAGES);
     run(OTHER_SERVER, "PUBLISH news new");
     deliver();
 
@@ -420,7 +322,7 @@ class GroupWatchTest {
 
   @Test
   void theFeedContinuesAfterTheLastPolledEvent() throws Exception {
-    wanted = Set.of(EventTopic.MESSAGES);
+    clients.wanted = Set.of(EventTopic.MESSAGES);
     start(0);
     List<String> messages = List.of("news " + "x".repeat(1 << 20), "news 2", "news 3");
     run(OTHER_SERVER, "PUBLISH " + messages.get(0)); // Fills an answer.
@@ -435,7 +337,7 @@ class GroupWatchTest {
 
   @Test
   void thePollingEndsAfterAnUpgradeEvenWithoutWrites() throws Exception {
-    wanted = Set.of(EventTopic.MESSAGES, EventTopic.READY_KEYS);
+    clients.wanted = Set.of(EventTopic.MESSAGES, EventTopic.READY_KEYS);
     start(0);
     questionsInASecond();
     assertEquals(50, questionsInASecond());
@@ -448,7 +350,7 @@ class GroupWatchTest {
 
   @Test
   void aGroupWithoutAFeedIsPolledOnlyForWaitingClients() throws Exception {
-    wanted = Set.of();
+    clients.wanted = Set.of();
     start(0);
     questionsInASecond();
 
@@ -525,7 +427,7 @@ class GroupWatchTest {
   }
 
   private void hearOwnReplica() {
-    shared.listen(new OwnReplicas(Map.of(0, watch), new Clients()));
+    shared.listen(new OwnReplicas(Map.of(0, watch), clients));
   }
 
   @Test
@@ -560,10 +462,9 @@ class GroupWatchTest {
     Runnable old = read("a");
     run(OTHER_SERVER, "SET a 1");
     deliver();
-    wanted = Set.of(EventTopic.CHANGED_KEYS);
+    clients.wanted = Set.of(EventTopic.CHANGED_KEYS);
     old.run();
 
     assertEquals(List.of("invalidate a"), told);
   }
-
 }
