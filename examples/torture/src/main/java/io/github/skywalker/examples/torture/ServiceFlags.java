@@ -24,6 +24,14 @@ final class ServiceFlags {
   private @Nullable Path jar;
 
   @Option(
+      names = "--convert-from",
+      paramLabel = "FILE",
+      description =
+          "with growth: a jar of journey that begins the run with --members; the cluster is then"
+              + " upgraded and converted")
+  private @Nullable Path formerJar;
+
+  @Option(
       names = "--heap-mb",
       paramLabel = "MIB",
       description =
@@ -42,6 +50,6 @@ final class ServiceFlags {
     }
     int heap = Objects.requireNonNullElse(heapMebibytes, kind.heapMebibytes);
     int data = Objects.requireNonNullElse(dataMebibytes, ServiceSettings.HEAPS_OF_DATA * heap);
-    return new ServiceSettings(kind, Optional.ofNullable(jar), heap, data);
+    return new ServiceSettings(kind, Optional.ofNullable(jar), heap, data, Optional.ofNullable(formerJar));
   }
 }

@@ -193,12 +193,10 @@ final class Torture {
     long faultsBegan = System.nanoTime();
     Thread progressThread = startProgress(workload, injector, faultsBegan);
     try {
-      if (cluster.service instanceof GrowthService) {
-        for (int added = 0; added < settings.nodes(); added++) {
-          recovery.start(cluster.make());
-        }
+      if (cluster.service instanceof GrowthService growing) {
+        new Growth(cluster, recovery, injector, out).run(growing);
       }
-      injector.run(faultsBegan + TimeUnit.SECONDS.toNanos(settings.seconds()));
+      injector.run(System.nanoTime() + TimeUnit.SECONDS.toNanos(settings.seconds()));
       heal(recovery, checks);
       workload.stop();
     } finally {

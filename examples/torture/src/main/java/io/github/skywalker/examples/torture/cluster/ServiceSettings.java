@@ -11,8 +11,9 @@ import java.util.Optional;
  * @param jar the jar of the servers; empty for the one that this checkout has built
  * @param heapMebibytes the heap of a node
  * @param dataMebibytes the size of the data that journey gets before the first fault
+ * @param formerJar the jar with which a run of growth begins, as a cluster with {@code --members}
  */
-public record ServiceSettings(Kind kind, Optional<Path> jar, int heapMebibytes, int dataMebibytes) {
+public record ServiceSettings(Kind kind, Optional<Path> jar, int heapMebibytes, int dataMebibytes, Optional<Path> formerJar) {
 
   /** The default size of journey's data, as a multiple of the heap. */
   public static final int HEAPS_OF_DATA = 3;
@@ -67,11 +68,14 @@ public record ServiceSettings(Kind kind, Optional<Path> jar, int heapMebibytes, 
     if ((kind == Kind.LIBRARY || kind == Kind.MANAGED) && jar.isPresent()) {
       throw new IllegalArgumentException("--jar needs --service journey, growth, saber or ledger");
     }
+    if (kind != Kind.GROWTH && formerJar.isPresent()) {
+      throw new IllegalArgumentException("--convert-from needs --service growth");
+    }
   }
 
   /** Returns the default options of a service. */
   public static ServiceSettings of(Kind kind) {
     return new ServiceSettings(
-        kind, Optional.empty(), kind.heapMebibytes, HEAPS_OF_DATA * kind.heapMebibytes);
+        kind, Optional.empty(), kind.heapMebibytes, HEAPS_OF_DATA * kind.heapMebibytes, Optional.empty());
   }
 }

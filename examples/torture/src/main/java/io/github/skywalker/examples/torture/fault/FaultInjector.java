@@ -83,22 +83,31 @@ public final class FaultInjector {
       settings.faults().stream().filter(cluster::canHave).forEach(first::add);
     }
     while (!first.isEmpty() || System.nanoTime() < untilNanos) {
-      Fault fault =
-          first.isEmpty()
-              ? weightedFaults.get(random.nextInt(weightedFaults.size()))
-              : first.remove();
-      now = fault.words();
-      boolean slowLinks = random.nextInt(4) == 0;
-      if (slowLinks) {
-        disturbAll(new Disturbance(false, 5, 20, 0, 0, 0));
-      }
-      cause(fault);
-      results.happened(fault);
-      now = "nothing";
-      cluster.proxy.clear();
-      recovery.restart(cluster.nodes());
-      sleep(500, 3000);
+      causeAndRepair(first.isEmpty() ? anyFault() : first.remove());
     }
+  }
+
+  /** Causes one of the selected faults, and ends it. */
+  public void causeAny() throws IOException, InterruptedException {
+    causeAndRepair(anyFault());
+  }
+
+  private Fault anyFault() {
+    return weightedFaults.get(random.nextInt(weightedFaults.size()));
+  }
+
+  private void causeAndRepair(Fault fault) throws IOException, InterruptedException {
+    now = fault.words();
+    boolean slowLinks = random.nextInt(4) == 0;
+    if (slowLinks) {
+      disturbAll(new Disturbance(false, 5, 20, 0, 0, 0));
+    }
+    cause(fault);
+    results.happened(fault);
+    now = "nothing";
+    cluster.proxy.clear();
+    recovery.restart(cluster.nodes());
+    sleep(500, 3000);
   }
 
   private void cause(Fault fault) throws IOException, InterruptedException {

@@ -38,21 +38,29 @@ public final class ServerJar {
 
   /** Copies the jar into the directory of the run. */
   public ServerJar(RunSettings settings) throws IOException {
+    this(settings, jarOf(settings.service()), "--jar", settings.service().kind() + ".jar");
+  }
+
+  /** Copies the jar that an option of the command line names. */
+  public ServerJar(RunSettings settings, Path jar, String option, String nameOfCopy)
+      throws IOException {
     ServiceSettings.Kind kind = settings.service().kind();
-    Optional<Path> given = settings.service().jar();
-    Path jar = given.isPresent() ? given.get() : builtJar(kind);
     if (!Files.isRegularFile(jar)) {
       throw new IOException(
           jar
-              + " does not exist. Build it with \"mvn package -DskipTests\", or give another"
-              + " --jar.");
+              + " does not exist. Build it with \"mvn package -DskipTests\", or give another "
+              + option + ".");
     }
-    String mainClass = mainClass(jar);
+    String mainClass = mainClass(jar, option);
     if (!mainClass.contains("." + kind.program() + ".")) {
-      throw new IOException("--jar: " + jar + " is not a jar of " + kind.program());
+      throw new IOException(option + ": " + jar + " is not a jar of " + kind.program());
     }
-    Path copy = Files.copy(jar, settings.directory().resolve(kind + ".jar"));
+    Path copy = Files.copy(jar, settings.directory().resolve(nameOfCopy));
     this.program = List.of("-cp", settings.classPath(copy.toString()), mainClass);
+  }
+
+  private static Path jarOf(ServiceSettings service) throws IOException {
+    return service.jar().isPresent() ? service.jar().get() : builtJar(service.kind());
   }
 
   /** Returns the place of a service's jar in the checkout that has built this program. */
@@ -67,13 +75,13 @@ public final class ServerJar {
     }
   }
 
-  private static String mainClass(Path jar) throws IOException {
+  private static String mainClass(Path jar, String option) throws IOException {
     try (JarFile file = new JarFile(jar.toFile())) {
       Manifest manifest = Objects.requireNonNullElseGet(file.getManifest(), Manifest::new);
       return Objects.requireNonNullElse(
           manifest.getMainAttributes().getValue(Attributes.Name.MAIN_CLASS), "");
     } catch (IOException unreadable) {
-      throw new IOException("--jar: " + jar + ": " + unreadable.getMessage(), unreadable);
+      throw new IOException(option + ": " + jar + ": " + unreadable.getMessage(), unreadable);
     }
   }
 

@@ -1,5 +1,8 @@
 package io.github.skywalker.examples.torture.service.journey;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.util.Collections;
 import io.github.skywalker.examples.torture.cluster.Addresses;
 import io.github.skywalker.examples.torture.cluster.Background;
 import io.github.skywalker.examples.torture.cluster.Cluster;
@@ -23,7 +26,7 @@ import java.util.stream.IntStream;
 /**
  * The servers of {@code journey server --join}. The cluster begins with one group, gets twice its
  * servers, and changes its number of groups all the time. The first change, and the last one, lead
- * to the number of groups of the run.
+ * to the number of groups of the run. With a {@link Conversion}, it begins as a static cluster.
  */
 public final class GrowthService implements ServerService {
 
@@ -36,6 +39,7 @@ public final class GrowthService implements ServerService {
   private final HashTags tags;
   private final LongAdder redirections = new LongAdder();
   private final Reshards reshards;
+  private final @Nullable Conversion conversion;
 
   public GrowthService(RunSettings settings, Addresses addresses) throws IOException {
     this.settings = settings;
@@ -43,6 +47,14 @@ public final class GrowthService implements ServerService {
     this.jar = new ServerJar(settings);
     this.tags = new HashTags(settings.groups());
     this.reshards = new Reshards(settings);
+    Optional<Path> formerJar = settings.service().formerJar();
+    this.conversion =
+        formerJar.isPresent() ? new Conversion(settings, addresses, formerJar.get()) : null;
+  }
+
+  /** Returns the conversion, if the cluster begins with {@code --members}. */
+  public Optional<Conversion> conversion() {
+    return Optional.ofNullable(conversion);
   }
 
   private String address(int node) {
@@ -51,15 +63,13 @@ public final class GrowthService implements ServerService {
 
   @Override
   public List<String> command(int node, Path data, List<Integer> contacts, boolean hasOwnDisk) {
-    return jar.command(
-        "server",
-        "--join="
-            + IntStream.rangeClosed(1, settings.nodes())
-                .mapToObj(this::address)
-                .collect(Collectors.joining(",")),
-        "--address=" + address(node),
+    List<String> command =
+        conversion != null && conversion.usesMembers(node)
+            ? conversion.staticCommand(node, jar)
+            : joinCommand(node);
+    Collections.addAll(
+        command,
         "--data=" + data,
-        "--groups=1",
         "--redirect",
         "--client-port=" + addresses.clientPort(),
         "--admin-port=" + Addresses.words(addresses.admin(node)),
@@ -68,6 +78,27 @@ public final class GrowthService implements ServerService {
         "--kept-instances=" + settings.keptInstances(),
         "--digest-instances=" + settings.checkpointInstances(),
         ServerJar.STOP_AT_END_OF_INPUT);
+    return command;
+  }
+
+  private List<String> joinCommand(int node) {
+    String join =
+        IntStream.rangeClosed(1, settings.nodes())
+            .mapToObj(this::address)
+            .collect(Collectors.joining(","));
+    List<String> command =
+        jar.command("server", "--join=" + join, "--address=" + address(node), "--groups=1");
+    if (conversion != null && node > settings.nodes()) {
+      command.add("--cluster=" + conversion.clusterName());
+    }
+    return command;
+  }
+
+  private void reshard(Clients clients) throws IOException, InterruptedException {
+    if (conversion != null && !conversion.isComplete()) {
+      throw new IOException("a server still runs with --members");
+    }
+    reshards.proceed(clients);
   }
 
   @Override
@@ -160,12 +191,15 @@ public final class GrowthService implements ServerService {
     return new Background() {
       @Override
       public void prepare() throws IOException, InterruptedException {
+        if (conversion != null) {
+          conversion.awaitSlots();
+        }
         data.write();
       }
 
       @Override
       public List<Activity> activities() {
-        return List.of(() -> reshards.proceed(clients), data::change);
+        return List.of(() -> reshard(clients), data::change);
       }
 
       @Override
