@@ -4,6 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.TestAuthority;
+import io.github.skywalker.paxos.PaxosNode;
+import io.github.skywalker.api.TlsOptions;
+import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClusterControl.GroupSelection;
 import io.github.skywalker.api.Layout;
@@ -156,6 +161,43 @@ class ConversionTest {
 
       servers.startWithMembers(1, 2);
       assertHoldsAllKeys(servers, 1);
+    }
+  }
+
+  @Test
+  void aClusterWithAWitnessIsRefused() throws Exception {
+    try (ConvertedServers servers = new ConvertedServers(directory, 2, 2);
+        Node witness =
+            PaxosNode.start(
+                NodeOptions.builder()
+                    .witness(true)
+                    .self(Member.parse("2=" + servers.address(2)))
+                    .seeds(List.of(Member.parse("1=" + servers.address(1))))
+                    .clusterName("journey-1-groups")
+                    .dataDirectory(servers.data(2))
+                    .build())) {
+      startWithKeys(servers, 1, 1);
+
+      assertRefused(witness.self() + " is a witness", () -> servers.join(1));
+    }
+  }
+
+  /** The certificate has the default name of version 0.2.0, which differs from the cluster's. */
+  @Test
+  void aServerKeepsItsCertificateAndANewOneLearnsTheName() throws Exception {
+    TestAuthority authority = new TestAuthority("ca");
+    try (ConvertedServers servers = new ConvertedServers(directory, 1, 2)) {
+      startWithKeys(servers, 1, 1);
+      servers.tls = authority.issueNode(directory.resolve("old"), "journey-3-groups", 1);
+      servers.join(1);
+
+      servers.tls =
+          authority.issue(
+              directory.resolve("new"), List.of(TlsOptions.nodeUri("journey-3-groups")));
+      servers.join(2);
+
+      assertEquals("journey-1-groups", servers.node(2).clusterName());
+      Conditions.await("the group", () -> layout(servers.node(2)).group("journey-0.0").isPresent());
     }
   }
 

@@ -43,8 +43,11 @@ final class ConvertedServers implements AutoCloseable {
   private final int basePort;
   private final SortedMap<Integer, Server> running = new TreeMap<>();
 
-  /** The certificate of all servers, or null. */
+  /** The certificate for the next starts, or null. */
   TlsOptions tls;
+
+  /** The option {@code --cluster} of servers with {@code --members}. */
+  String name = "";
 
   ConvertedServers(Path directory, int founders, int servers) {
     this.directory = directory;
@@ -79,7 +82,7 @@ final class ConvertedServers implements AutoCloseable {
 
   private void start(int id, ServerOptions options) throws IOException {
     stop(id);
-    running.put(id, Server.start(options.withRetention(RETENTION).withTls(tls), PaxosNode::start));
+    running.put(id, Server.start(options.withRetention(RETENTION).withTls(tls).withName(name), PaxosNode::start));
   }
 
   /** Starts or restarts a server with the founders in {@code --join}. */

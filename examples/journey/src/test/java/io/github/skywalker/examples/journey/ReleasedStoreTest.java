@@ -4,6 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Tag;
+import io.github.skywalker.examples.journey.server.session.ClientOptions;
+import io.github.skywalker.examples.journey.server.managed.JoinOptions;
+import io.github.skywalker.examples.journey.server.Conditions;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Address;
 import com.google.common.io.MoreFiles;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
@@ -112,6 +118,55 @@ class ReleasedStoreTest {
     }
     MoreFiles.deleteRecursively(directory.resolve("journey"));
     assertEveryKeyIsThere(directory, "");
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void theConversionIsRefusedBeforeTheUpgradeIsFinalized(Path release) throws IOException {
+    Releases.unpack(release, directory);
+    Address own = Address.of(Member.parse(ReleasedStoreWriter.MEMBER));
+    ServerOptions options =
+        ServerOptions.joining(own, directory, 1, FreePorts.find(), Duration.ofSeconds(2))
+            .withListen("127.0.0.1:" + FreePorts.find());
+    JoinOptions join = new JoinOptions(List.of(own), "default", 1, Duration.ofMinutes(5), true);
+
+    ConversionTest.assertRefused(
+        "finalize-upgrade",
+        () -> Server.join(options, join, ClientOptions.DEFAULT, PaxosNode::start).close());
+
+    assertEveryKeyIsThere(directory, "");
+  }
+
+  /** The converted groups execute their logs again, with the move of the keys to their slots. */
+  @ParameterizedTest
+  @MethodSource("releases")
+  @Tag("extended")
+  void theConversionNeedsHashSlotsAndKeepsEveryKey(Path release) throws Exception {
+    Path old = directory.resolve("old");
+    Releases.unpack(release, old);
+    Files.copy(old.resolve(ReleasedStoreWriter.KEYS), directory.resolve(ReleasedStoreWriter.KEYS));
+    try (ConvertedServers servers = new ConvertedServers(directory, 1, 1)) {
+      servers.name = "new";
+      ConvertedServers.run(
+          "recover --accept-data-loss --cluster new --id 1 --from %s --members 1=%s --data %s"
+              .formatted(old, servers.address(1), servers.data(1)));
+      servers.startWithMembers(1, ReleasedStoreWriter.GROUPS);
+      Conditions.await("the newest format", () -> servers.node(1).formats().enabled() >= 4);
+
+      ConversionTest.assertRefused("journey reshard", () -> servers.join(1));
+      servers.startWithMembers(1, ReleasedStoreWriter.GROUPS);
+      servers.connect(1).close();
+      ConvertedServers.run("reshard --servers 127.0.0.1:" + servers.clientAddress(1).getPort());
+      servers.join(1);
+      servers.stop(1);
+      MoreFiles.deleteRecursively(servers.data(1).resolve("journey"));
+      servers.join(1);
+
+      servers.connect(1).close();
+      try (RedisClient client = RedisClient.connect(servers.clientAddress(1), MILLIS)) {
+        assertEveryKeyIsThere(client);
+      }
+    }
   }
 
   private static String reshard(Server server, int exitCode) {
