@@ -306,7 +306,7 @@ final class Main {
                   ? GroupCount.of(options, clientOptions)
                   : clientOptions.redirect() ? ClusterName.SHARDS : 1);
     }
-    if (join != null) {
+    if (join != null && !join.foundsAtOnce()) {
       options = ConvertedName.addTo(options, join.join(), clientOptions);
     }
     Server server =

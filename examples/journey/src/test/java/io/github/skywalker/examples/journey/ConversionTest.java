@@ -4,18 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.github.skywalker.api.TestAuthority;
-import io.github.skywalker.paxos.PaxosNode;
-import io.github.skywalker.api.TlsOptions;
-import io.github.skywalker.api.NodeOptions;
-import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClusterControl.GroupSelection;
 import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.api.TestAuthority;
+import io.github.skywalker.api.TlsOptions;
 import io.github.skywalker.examples.journey.server.Conditions;
 import io.github.skywalker.examples.journey.server.RawClient;
 import io.github.skywalker.examples.journey.server.Resp;
+import io.github.skywalker.paxos.PaxosNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,6 +39,11 @@ class ConversionTest {
   void aClusterIsConvertedWhileItServesAndThenGrows() throws Exception {
     try (ConvertedServers servers = new ConvertedServers(directory, 3, 4)) {
       startWithKeys(servers, 3, 3);
+      servers.join(1);
+      servers.connect(1).close();
+      servers.node(1).control().local().checkpoint(0).get();
+      servers.startWithMembers(1, 3); // The conversion is not final yet.
+      assertHoldsAllKeys(servers, 1);
       servers.join(1);
       try (RawClient subscriber = servers.connect(1)) {
         assertEquals("*3 $9 subscribe $4 news :1", subscriber.call("SUBSCRIBE news"));
@@ -135,6 +141,30 @@ class ConversionTest {
   }
 
   @Test
+  void aMemberThatIsLostDuringTheConversionIsRemoved() throws Exception {
+    try (ConvertedServers servers = new ConvertedServers(directory, 3, 3)) {
+      startWithKeys(servers, 3, 1);
+      servers.join(1);
+      servers.stop(3);
+
+      try (RawClient client = servers.connect(1)) {
+        Conditions.await(
+            "the removal",
+            () -> {
+              client.call("JOURNEY REMOVE 3");
+              return !servers.node(1).membership(0).contains(3);
+            });
+      }
+      List<Address> remaining = List.of(servers.address(1), servers.address(2));
+      servers.join(1, remaining);
+      servers.join(2, remaining);
+
+      servers.reshard(1, 1);
+      assertHoldsAllKeys(servers, 2);
+    }
+  }
+
+  @Test
   void aFollowerIsConvertedToo() throws Exception {
     try (ConvertedServers servers = new ConvertedServers(directory, 1, 2)) {
       startWithKeys(servers, 1, 1);
@@ -161,6 +191,20 @@ class ConversionTest {
 
       servers.startWithMembers(1, 2);
       assertHoldsAllKeys(servers, 1);
+    }
+  }
+
+  @Test
+  void theBackupOfAStaticClusterIsRestoredAsAManagedOne() throws Exception {
+    try (ConvertedServers servers = new ConvertedServers(directory, 1, 1)) {
+      startWithKeys(servers, 1, 2);
+      ConvertedServers.run("backup --to " + directory.resolve("backup") + at(servers, 1));
+    }
+    try (ConvertedServers restored = new ConvertedServers(directory.resolve("new"), 1, 1)) {
+      restored.restore(directory.resolve("backup"), 1);
+      restored.reshard(1, 1);
+
+      assertHoldsAllKeys(restored, 1);
     }
   }
 

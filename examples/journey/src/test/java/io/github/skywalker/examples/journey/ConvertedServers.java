@@ -17,10 +17,12 @@ import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.paxos.PaxosNode;
 import io.github.skywalker.util.Await;
 import io.github.skywalker.util.FreePorts;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetSocketAddress;
+import java.net.SocketException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -33,6 +35,7 @@ import java.util.stream.IntStream;
 final class ConvertedServers implements AutoCloseable {
 
   private static final Duration LEASE = Duration.ofSeconds(2);
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   /** The whole log stays, so that new replicas execute it. Digests are frequent. */
   private static final ServerOptions.LogRetention RETENTION =
@@ -82,7 +85,10 @@ final class ConvertedServers implements AutoCloseable {
 
   private void start(int id, ServerOptions options) throws IOException {
     stop(id);
-    running.put(id, Server.start(options.withRetention(RETENTION).withTls(tls).withName(name), PaxosNode::start));
+    running.put(
+        id,
+        Server.start(
+            options.withRetention(RETENTION).withTls(tls).withName(name), PaxosNode::start));
   }
 
   /** Starts or restarts a server with the founders in {@code --join}. */
@@ -150,9 +156,16 @@ final class ConvertedServers implements AutoCloseable {
 
   /** Connects to a server when all groups answer it. */
   RawClient connect(int id) throws Exception {
-    RawClient client = new RawClient(clientAddress(id), Duration.ofSeconds(60));
-    Conditions.await("server " + id, () -> client.call("DBSIZE").startsWith(":"));
-    return client;
+    Conditions.await("server " + id, () -> serves(id));
+    return new RawClient(clientAddress(id), PATIENCE);
+  }
+
+  private boolean serves(int id) throws IOException {
+    try (RawClient client = new RawClient(clientAddress(id), PATIENCE)) {
+      return client.call("DBSIZE").startsWith(":");
+    } catch (EOFException | SocketException closed) {
+      return false; // A server closes all connections when it learns of a recovery.
+    }
   }
 
   /** Waits for the end of the conversion, and of the change to a number of groups. */

@@ -50,6 +50,7 @@ final class ServiceFlags {
     }
     int heap = Objects.requireNonNullElse(heapMebibytes, kind.heapMebibytes);
     int data = Objects.requireNonNullElse(dataMebibytes, ServiceSettings.HEAPS_OF_DATA * heap);
-    return new ServiceSettings(kind, Optional.ofNullable(jar), heap, data, Optional.ofNullable(formerJar));
+    return new ServiceSettings(
+        kind, Optional.ofNullable(jar), heap, data, Optional.ofNullable(formerJar));
   }
 }

@@ -16,6 +16,7 @@ import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -35,6 +36,7 @@ final class ConversionStart {
   private static final int FORMAT = 4;
 
   private static final int JOIN_ADDRESSES = 3;
+  private static final long SHORT_REPLAY_INSTANCES = 500;
   private static final long PAUSE_MILLIS = 50;
   private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -77,6 +79,24 @@ final class ConversionStart {
           () ->
               node.propose(id, SlotSteps.convert(members.size()))
                   .thenAccept(ConversionStart::requireExecuted));
+    }
+    for (int group = 0; group < databases.size(); group++) {
+      shortenReplay(group);
+    }
+  }
+
+  /** A replica with a feed begins at the newest checkpoint, and executes the log after it. */
+  private void shortenReplay(int group) {
+    if (databases.get(group).executedUpTo() - node.report(group).checkpointInstance()
+        > SHORT_REPLAY_INSTANCES) {
+      try {
+        node.control().local().checkpoint(group).join();
+      } catch (CompletionException failure) {
+        log.warn(
+            "Group {} takes no checkpoint, so its start takes longer: {}",
+            group,
+            Throwables.getRootCause(failure).getMessage());
+      }
     }
   }
 

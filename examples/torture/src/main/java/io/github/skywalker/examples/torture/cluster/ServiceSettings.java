@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param dataMebibytes the size of the data that journey gets before the first fault
  * @param formerJar the jar with which a run of growth begins, as a cluster with {@code --members}
  */
-public record ServiceSettings(Kind kind, Optional<Path> jar, int heapMebibytes, int dataMebibytes, Optional<Path> formerJar) {
+public record ServiceSettings(
+    Kind kind, Optional<Path> jar, int heapMebibytes, int dataMebibytes, Optional<Path> formerJar) {
 
   /** The default size of journey's data, as a multiple of the heap. */
   public static final int HEAPS_OF_DATA = 3;
@@ -76,6 +77,10 @@ public record ServiceSettings(Kind kind, Optional<Path> jar, int heapMebibytes, 
   /** Returns the default options of a service. */
   public static ServiceSettings of(Kind kind) {
     return new ServiceSettings(
-        kind, Optional.empty(), kind.heapMebibytes, HEAPS_OF_DATA * kind.heapMebibytes, Optional.empty());
+        kind,
+        Optional.empty(),
+        kind.heapMebibytes,
+        HEAPS_OF_DATA * kind.heapMebibytes,
+        Optional.empty());
   }
 }

@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
@@ -49,7 +48,8 @@ public final class ServerJar {
       throw new IOException(
           jar
               + " does not exist. Build it with \"mvn package -DskipTests\", or give another "
-              + option + ".");
+              + option
+              + ".");
     }
     String mainClass = mainClass(jar, option);
     if (!mainClass.contains("." + kind.program() + ".")) {

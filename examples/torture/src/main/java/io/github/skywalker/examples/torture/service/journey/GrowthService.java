@@ -1,8 +1,5 @@
 package io.github.skywalker.examples.torture.service.journey;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import java.util.Collections;
 import io.github.skywalker.examples.torture.cluster.Addresses;
 import io.github.skywalker.examples.torture.cluster.Background;
 import io.github.skywalker.examples.torture.cluster.Cluster;
@@ -15,13 +12,16 @@ import io.github.skywalker.examples.torture.service.ServerJar;
 import io.github.skywalker.examples.torture.service.ServerService;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The servers of {@code journey server --join}. The cluster begins with one group, gets twice its
