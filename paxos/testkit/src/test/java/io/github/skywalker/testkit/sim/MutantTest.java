@@ -28,7 +28,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>With {@code -Dmutants=full}, each variant runs with new seeds from several starting seeds
  * until the error is found, and the medians are reported and checked. With {@code -Dmutants=noted},
  * known seeds that no longer find the error are replaced in the sources. {@code -Dmutant=grant}
- * runs only the variants with this text in their names.
+ * runs only the variants with this text in their names. {@code -Dmutants.parts=4} runs a quarter of
+ * them, which {@code -Dmutants.part} selects.
  */
 @Tag("extended")
 @ExtendWith(SilencedLogs.class)
@@ -37,6 +38,8 @@ class MutantTest {
   private static final boolean FULL = "full".equals(System.getProperty("mutants"));
   private static final boolean NOTED = "noted".equals(System.getProperty("mutants"));
   private static final String NAME_FILTER = System.getProperty("mutant", "");
+  private static final int PARTS = Integer.getInteger("mutants.parts", 1);
+  private static final long PART = Long.getLong("mutants.part", 0) % PARTS;
   private static final int TRIALS = 5;
   private static final int MAX_SEEDS = 600;
   private static final int MAX_MEDIAN_SEEDS = 200;
@@ -60,6 +63,7 @@ class MutantTest {
   static List<Mutant> mutants() throws IOException {
     return Mutants.all().stream()
         .filter(mutant -> mutant.name().contains(NAME_FILTER))
+        .filter(mutant -> Math.floorMod(mutant.name().hashCode(), PARTS) == PART)
         .filter(mutant -> FULL || !mutant.seeds().isEmpty())
         .toList();
   }
