@@ -249,11 +249,15 @@ public final class NodeOptions {
    * and clients. Each connection belongs to one of them. A node sends to each other node on one
    * connection and receives on another, so a cluster of three keeps four threads busy.
    *
-   * <p>Default: 0, so that one thread serves all connections. That gives the lowest latency under
-   * light load. Increase it if that thread is busy all the time.
+   * <p>Default: as many as {@link #groupLoops}, up to 16. With fewer than four group loops, or with
+   * {@link #polling}, the default is 0: one thread serves all connections. That gives the lowest
+   * latency under light load.
    */
   public int connectionLoops() {
-    return values.connectionLoops;
+    if (values.connectionLoops != null) {
+      return values.connectionLoops;
+    }
+    return groupLoops() < 4 || !polling().isZero() ? 0 : Math.min(groupLoops(), 16);
   }
 
   /**
@@ -571,7 +575,7 @@ public final class NodeOptions {
     private int maxClockDriftPpm = 200_000;
     private int masterPriority;
     private int groupLoops = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-    private int connectionLoops;
+    private @Nullable Integer connectionLoops;
     private int applyLoops = 2;
     private Duration polling = Duration.ZERO;
     private int backgroundThreads = 2;

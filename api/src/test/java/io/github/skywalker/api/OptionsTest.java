@@ -1,5 +1,6 @@
 package io.github.skywalker.api;
 
+import java.time.Duration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -33,6 +34,17 @@ class OptionsTest {
     assertEquals(groups, node.build().groups());
     node.groups(groups.subList(0, 1));
     assertThrows(IllegalArgumentException.class, node::build);
+  }
+
+  @Test
+  void connectionLoopsFollowTheGroupLoopsOfALargeMachine() {
+    NodeOptions.Builder node =
+        NodeOptions.builder().self(MEMBERS.get(0)).dataDirectory(Path.of("unused"));
+    assertEquals(0, node.groupLoops(3).build().connectionLoops());
+    assertEquals(4, node.groupLoops(4).build().connectionLoops());
+    assertEquals(16, node.groupLoops(64).build().connectionLoops());
+    assertEquals(0, node.polling(Duration.ofMillis(1)).build().connectionLoops());
+    assertEquals(2, node.connectionLoops(2).build().connectionLoops());
   }
 
   @Test
