@@ -22,7 +22,8 @@ public final class Tuning {
       names = "--connection-loops",
       paramLabel = "N",
       description =
-          "number of further threads for the connections of each node; default: that of the library")
+          "number of further threads for the connections of each node; default: that of the"
+              + " library")
   public @Nullable Integer connectionLoops;
 
   @Option(names = "--fast-failover", description = "turn on fast failover in all groups")
