@@ -119,7 +119,7 @@ public final class StoredResults {
 
   /** Returns the memory that counts for each sequence number with a result. */
   private static long memoryOf(SessionResult result) {
-    return OVERHEAD_BYTES + outputBytes(result);
+    return (long) OVERHEAD_BYTES + outputBytes(result);
   }
 
   private static int outputBytes(SessionResult result) {
