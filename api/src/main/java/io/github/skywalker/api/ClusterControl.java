@@ -327,6 +327,11 @@ public interface ClusterControl {
     return Collections.emptySortedMap();
   }
 
+  /** Returns the answer of {@link NodeOptions#backupGuard}. A witness asks a full node. */
+  default CompletableFuture<String> backupStamp() {
+    return BackupGuard.NONE.stamp();
+  }
+
   /**
    * @deprecated Use {@link #moveMaster}.
    */

@@ -1,5 +1,6 @@
 package io.github.skywalker.api;
 
+import java.util.Objects;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -477,6 +478,16 @@ public final class NodeOptions {
   }
 
   /**
+   * Decides whether the groups of the service can be backed up together. Give all full nodes the
+   * same guard. A witness asks a full node.
+   *
+   * <p>Default: {@link BackupGuard#NONE}.
+   */
+  public BackupGuard backupGuard() {
+    return values.backupGuard;
+  }
+
+  /**
    * The name of the cluster in the URIs of certificates. Another name lets a new cluster use the
    * certificates of an earlier one. It must be the same on all nodes.
    *
@@ -596,6 +607,7 @@ public final class NodeOptions {
     private @Nullable TlsOptions tls;
     private @Nullable TlsProvider tlsProvider;
     private @Nullable String tlsClusterName;
+    private BackupGuard backupGuard = BackupGuard.NONE;
     private Duration reconnectPeriod = Duration.ofMillis(50);
     private long catchUpBytesPerSecond = 64L << 20;
     private Duration fileCheckPause = Duration.ofDays(1);
@@ -844,6 +856,12 @@ public final class NodeOptions {
     /** Sets {@link NodeOptions#tlsProvider}. Either all nodes of a cluster use TLS, or none. */
     public Builder tlsProvider(TlsProvider provider) {
       this.tlsProvider = provider;
+      return this;
+    }
+
+    /** Sets {@link NodeOptions#backupGuard}. */
+    public Builder backupGuard(BackupGuard guard) {
+      this.backupGuard = Objects.requireNonNull(guard, "NodeOptions.backupGuard");
       return this;
     }
 

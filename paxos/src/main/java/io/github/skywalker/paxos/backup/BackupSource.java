@@ -33,6 +33,16 @@ public interface BackupSource {
    */
   byte[] read(int group, long instance, int file, long offset, int length) throws IOException;
 
+  /**
+   * Returns {@link io.github.skywalker.api.ClusterControl#backupStamp}, at a time after the last
+   * {@link #checkpoint}. Default: an empty text, so the service's guard is not asked.
+   *
+   * @throws IOException if the service refuses a backup
+   */
+  default String stamp() throws IOException {
+    return "";
+  }
+
   /** Returns the groups that are open on connected nodes but not on this one. Default: none. */
   default SortedSet<Integer> otherGroups() throws IOException {
     return Collections.emptySortedSet();

@@ -57,6 +57,14 @@ final class NodeSource implements BackupSource {
   }
 
   @Override
+  public String stamp() throws IOException {
+    // A witness of static groups is refused with a better reason.
+    return ClusterBackup.whyNoSource(node).isPresent()
+        ? ""
+        : await(node.control().backupStamp(), READ_SECONDS);
+  }
+
+  @Override
   public long checkpoint(int group) throws IOException {
     if (!isManaged()) {
       return await(ClusterBackup.checkpoint(node, group), CHECKPOINT_SECONDS);

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.control;
 
+import io.github.skywalker.api.BackupGuard;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.github.skywalker.api.Catalog;
@@ -91,6 +92,16 @@ public final class LocalControl implements NodeControl {
     return new Request(Operations.named(operation), arguments, options.self().nodeId())
         .runOn(node)
         .thenApply(rows -> rows.stream().map(Row::fields).toList());
+  }
+
+  CompletableFuture<String> backupStamp() {
+    if (options.witness()) {
+      return new Request(Operations.named("check-backup"), List.of(), 0)
+          .runThrough(node)
+          .thenApply(report -> report.rows().get(0).text("stamp"));
+    }
+    // A guard that throws refuses the backup too.
+    return CompletableFuture.completedFuture(options.backupGuard()).thenCompose(BackupGuard::stamp);
   }
 
   /** The size of the largest answer that can be sent to another node. */

@@ -110,6 +110,11 @@ final class RemoteControl implements ClusterControl {
   }
 
   @Override
+  public CompletableFuture<String> backupStamp() {
+    return local.backupStamp();
+  }
+
+  @Override
   public NodeControl on(int nodeId) {
     return nodeId == 0 || nodeId == self ? local : new PeerControl(channel, nodeId);
   }

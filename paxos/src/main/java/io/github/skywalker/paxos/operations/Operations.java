@@ -128,6 +128,16 @@ public final class Operations {
             .runsOn(EACH_NODE)
             .shows("node", "format", "newest", "finalized"),
         new Operation(
+                "check-backup",
+                true,
+                "Fails if the service refuses a backup at present.",
+                (node, request) ->
+                    node.control()
+                        .backupStamp()
+                        .thenApply(stamp -> List.of(new Row().with("stamp", stamp))))
+            .onFullNodes()
+            .says("The service allows a backup."),
+        new Operation(
                 "check-stop",
                 true,
                 "Fails if a group could not continue without this node.",

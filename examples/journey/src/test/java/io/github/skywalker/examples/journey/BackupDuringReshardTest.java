@@ -106,6 +106,28 @@ class BackupDuringReshardTest {
     assertRefused(
         assertThrows(
             IOException.class, () -> ClusterBackup.of(new RemoteNode(connection)).writeTo(backup)));
+    assertRefused(
+        assertThrows(IOException.class, () -> ClusterBackup.of(server.node()).writeTo(backup)));
+  }
+
+  @Test
+  void aBackupOfTheLibraryFailsOnlyIfKeysMove() throws Exception {
+    ClusterBackup.of(server.node()).writeTo(directory.resolve("before"));
+
+    ClusterBackup interrupted =
+        ClusterBackup.of(server.node())
+            .onProgress(
+                progress -> {
+                  if (progress.doneGroups() == 1) {
+                    reshard();
+                  }
+                });
+    String reason = assertThrows(IOException.class, () -> interrupted.writeTo(backup)).getMessage();
+    assertTrue(reason.contains("has moved data"), reason);
+    assertFalse(Files.exists(backup));
+
+    ClusterBackup.of(server.node()).writeTo(backup);
+    assertBackupHasEveryKey();
   }
 
   @Test
@@ -200,6 +222,7 @@ class BackupDuringReshardTest {
             .listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.find()))
             .dataDirectory(given.dataDirectory())
             .clusterName(given.clusterName())
+            .backupGuard(given.backupGuard())
             .lease(given.lease());
     given.groups().forEach(options::group);
     Node node = PaxosNode.start(options.build());

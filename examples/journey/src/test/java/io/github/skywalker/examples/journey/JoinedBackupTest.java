@@ -64,6 +64,7 @@ class JoinedBackupTest {
       client.call("CONFIG SET maxmemory-policy allkeys-lru");
 
       failsIfSlotsMoveAfterItsFirstGroup(servers);
+      aBackupOfTheLibraryFailsToo(servers);
       client.send("JOURNEY RESHARD 3\r\nJOURNEY BACKUP\r\n");
       assertTrue(client.read().contains("Moving"));
       assertTrue(client.read().contains("the number of groups is changing"));
@@ -107,6 +108,22 @@ class JoinedBackupTest {
       assertTrue(failure.getMessage().contains(BackupRules.KEYS_MOVE), failure.getMessage());
       assertFalse(Files.exists(target.resolve(BackupManifest.FILE)));
     }
+  }
+
+  private void aBackupOfTheLibraryFailsToo(JoinedServers servers) throws Exception {
+    ClusterBackup.of(servers.node(1)).writeTo(directory.resolve("undisturbed"));
+    ClusterBackup backup =
+        ClusterBackup.of(servers.node(1))
+            .onProgress(
+                progress -> {
+                  if (progress.doneGroups() == 1) {
+                    assertDoesNotThrow(() -> servers.reshard(2));
+                  }
+                });
+    Path target = directory.resolve("disturbed");
+    IOException failure = assertThrows(IOException.class, () -> backup.writeTo(target));
+    assertTrue(failure.getMessage().contains("has moved data"), failure.getMessage());
+    assertFalse(Files.exists(target.resolve(BackupManifest.FILE)));
   }
 
   private void hasAllKeys(Address address) throws Exception {

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.admin;
 
+import java.util.HashMap;
 import static io.netty.handler.codec.http.HttpResponseStatus.CONFLICT;
 import static io.netty.handler.codec.http.HttpResponseStatus.OK;
 
@@ -21,22 +22,23 @@ record BackupRoutes(Node node) {
   private static final int MAX_PIECE_BYTES = 1 << 20;
 
   /** Returns the name of the cluster, and the groups that this node has and lacks. */
-  Response content() {
+  CompletableFuture<Response> content() {
     Optional<String> refusal = ClusterBackup.whyNoSource(node);
     if (refusal.isPresent()) {
-      return Response.error(CONFLICT, refusal.get());
+      return CompletableFuture.completedFuture(Response.error(CONFLICT, refusal.get()));
     }
-    return Response.json(
-        OK,
-        Map.of(
-            "cluster",
-            node.clusterName(),
-            "managed",
-            ClusterBackup.isManaged(node),
-            "groups",
-            node.groups(),
-            "otherGroups",
-            node.control().otherGroups().keySet()));
+    return orRefusal(
+        () ->
+            withStamp(
+                Map.of(
+                    "cluster",
+                    node.clusterName(),
+                    "managed",
+                    ClusterBackup.isManaged(node),
+                    "groups",
+                    node.groups(),
+                    "otherGroups",
+                    node.control().otherGroups().keySet())));
   }
 
   CompletableFuture<Response> checkpoint(Parameters given) {
@@ -47,12 +49,25 @@ record BackupRoutes(Node node) {
                 ? node.control()
                     .catalog()
                     .checkpoint(group)
-                    .thenApply(
+                    .thenCompose(
                         taken ->
-                            Response.json(
-                                OK, Map.of("instance", taken.instance(), NODE, taken.nodeId())))
+                            withStamp(Map.of("instance", taken.instance(), NODE, taken.nodeId())))
                 : ClusterBackup.checkpoint(node, group)
-                    .thenApply(instance -> Response.json(OK, Map.of("instance", instance))));
+                    .thenCompose(instance -> withStamp(Map.of("instance", instance))));
+  }
+
+  /** Asks the guard of the service, whose refusal also stops a tool that ignores the stamp. */
+  private CompletableFuture<Response> withStamp(Map<String, Object> fields) {
+    return node.control()
+        .backupStamp()
+        .thenApply(
+            stamp -> {
+              Map<String, Object> all = new HashMap<>(fields);
+              if (!stamp.isEmpty()) {
+                all.put("stamp", stamp);
+              }
+              return Response.json(OK, all);
+            });
   }
 
   CompletableFuture<Response> piece(Parameters given) {

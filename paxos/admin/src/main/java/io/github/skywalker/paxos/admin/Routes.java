@@ -240,7 +240,7 @@ final class Routes {
       case "/actions/checkpoint" ->
           operations.action("checkpoint", given.node(), given.text("group"));
       case EVENTS -> events.next(given);
-      case "/backup/content" -> done(backups.content());
+      case "/backup/content" -> backups.content();
       case "/backup/checkpoint" -> backups.checkpoint(given);
       case "/backup/piece" -> backups.piece(given);
       case "/backup/outages" -> backups.outages();

@@ -22,6 +22,9 @@ final class AdminBackupSource implements BackupSource {
   /** The node of a managed cluster that has taken the last checkpoint of each group. */
   private final Map<Integer, Integer> holders = new HashMap<>();
 
+  /** The stamp in the last answer of the node. */
+  private String stamp;
+
   /**
    * Asks the first node that answers for its groups. The whole backup comes through this node. The
    * witness of a static cluster refuses, and is passed over.
@@ -32,6 +35,7 @@ final class AdminBackupSource implements BackupSource {
       answer = client.send(true, "/backup/content", Map.of(), AdminClient.READ_TIME);
     } while (answer.statusCode() == HttpURLConnection.HTTP_CONFLICT && client.avoid(answer));
     this.content = AdminClient.json(answer, "groups");
+    this.stamp = stampIn(content);
     this.client = client;
     this.out = out;
     client.stayWith(answer);
@@ -69,6 +73,15 @@ final class AdminBackupSource implements BackupSource {
     return ids;
   }
 
+  private static String stampIn(JsonObject answer) {
+    return answer.has("stamp") ? answer.get("stamp").getAsString() : "";
+  }
+
+  @Override
+  public String stamp() {
+    return stamp;
+  }
+
   @Override
   public long checkpoint(int group) throws IOException {
     HttpResponse<byte[]> answer =
@@ -79,6 +92,7 @@ final class AdminBackupSource implements BackupSource {
                 client.send(
                     true, "/backup/checkpoint", Map.of("group", group), AdminClient.CHANGE_TIME));
     JsonObject taken = AdminClient.json(answer, "instance");
+    stamp = stampIn(taken);
     if (taken.has("node")) {
       holders.put(group, taken.get("node").getAsInt());
     }

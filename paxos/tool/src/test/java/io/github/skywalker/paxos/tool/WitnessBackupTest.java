@@ -1,5 +1,11 @@
 package io.github.skywalker.paxos.tool;
 
+import java.util.function.UnaryOperator;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.CompletableFuture;
+import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.api.BackupGuard;
 import static io.github.skywalker.paxos.tool.WitnessCluster.await;
 import static io.github.skywalker.paxos.tool.WitnessCluster.expect;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -154,6 +160,33 @@ class WitnessBackupTest {
       cluster.start(WITNESS_PLACE);
       int group = write(cluster, "new");
       assertEquals(LARGE + ",new", read(cluster.node(0), group));
+    }
+  }
+
+  @Test
+  void theGuardOfTheFullNodesAlsoStopsABackupThroughAWitness() throws Exception {
+    AtomicReference<BackupGuard> guard = new AtomicReference<>();
+    ManagedCluster guarded = managed("guarded", 3);
+    UnaryOperator<NodeOptions.Builder> usual = guarded.nodeOptions;
+    guarded.nodeOptions = node -> usual.apply(node).backupGuard(() -> guard.get().stamp());
+    try (ManagedCluster cluster = guarded.startFirst(3);
+        AdminServer server = WitnessCluster.serve(cluster.node(WITNESS_PLACE))) {
+      String access = WitnessCluster.access(directory, List.of(server));
+      String backup = "backup --to " + directory.resolve("backup") + access;
+      await(0, "create-group shop list 3" + access, "has the number");
+
+      guard.set(() -> CompletableFuture.failedFuture(new IOException("tenants are moving")));
+      await(1, "check-backup" + access, "tenants are moving");
+      await(1, backup, "tenants are moving");
+
+      AtomicInteger moves = new AtomicInteger();
+      guard.set(() -> CompletableFuture.completedFuture("move " + moves.incrementAndGet()));
+      await(1, backup, "has moved data between its groups");
+      assertFalse(Files.exists(directory.resolve("backup")));
+
+      guard.set(() -> CompletableFuture.completedFuture("move 7"));
+      await(0, "check-backup" + access, "allows a backup");
+      await(0, backup, "2 groups");
     }
   }
 

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.server;
 
+import io.github.skywalker.api.BackupGuard;
 import com.google.common.io.Closer;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.GroupOptions;
@@ -62,6 +63,16 @@ public final class Server implements AutoCloseable {
     this.clients = clients;
   }
 
+  /** The guard in the options of the node. It needs the services, which need the node. */
+  private static final class LateGuard implements BackupGuard {
+    final CompletableFuture<Services> services = new CompletableFuture<>();
+
+    @Override
+    public CompletableFuture<String> stamp() {
+      return services.thenCompose(started -> started.groups.backups().stamp());
+    }
+  }
+
   /** Starts the Paxos node. */
   public interface NodeStarter {
     Node start(NodeOptions options) throws IOException;
@@ -92,9 +103,11 @@ public final class Server implements AutoCloseable {
                 + " --id, --members and --follow.");
       }
       List<Database> databases = openAll(files, options.groups(), closer);
-      Node node = starter.start(nodeOptions(options, databases));
+      LateGuard guard = new LateGuard();
+      Node node = starter.start(nodeOptions(options, databases).backupGuard(guard).build());
       Services services =
           Services.start(node, files, databases, clientOptions, options.clientPort());
+      guard.services.complete(services);
       return new Server(closer, node, openPort(closer, node, services, options, clientOptions));
     } catch (IOException | RuntimeException failure) {
       closer.close();
@@ -169,10 +182,12 @@ public final class Server implements AutoCloseable {
           builder.group(group.build());
         }
       }
-      Node node = starter.start(builder.build());
+      LateGuard guard = new LateGuard();
+      Node node = starter.start(builder.backupGuard(guard).build());
       started.complete(node);
       GroupDirectory cluster = new GroupDirectory(node, replicas, join, options.groups(), origin);
       Services services = Services.start(cluster, files, clientOptions, options.clientPort());
+      guard.services.complete(services);
       return new Server(closer, node, openPort(closer, node, services, options, clientOptions));
     } catch (IOException | RuntimeException failure) {
       started.completeExceptionally(failure);
@@ -293,7 +308,7 @@ public final class Server implements AutoCloseable {
         .digestInstances(options.retention().digestInstances());
   }
 
-  private static NodeOptions nodeOptions(ServerOptions options, List<Database> databases)
+  private static NodeOptions.Builder nodeOptions(ServerOptions options, List<Database> databases)
       throws IOException {
     NodeOptions.Builder builder = commonOptions(options).self(options.self());
     name(builder, options, new ClusterName(options.groups(), options.name()));
@@ -306,7 +321,7 @@ public final class Server implements AutoCloseable {
       }
       builder.group(each.build());
     }
-    return builder.build();
+    return builder;
   }
 
   private static void name(NodeOptions.Builder builder, ServerOptions options, ClusterName name)

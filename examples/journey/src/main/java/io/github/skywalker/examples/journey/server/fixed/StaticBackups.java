@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.server.fixed;
 
+import io.github.skywalker.api.BackupGuard;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.github.skywalker.api.Node;
@@ -48,6 +49,24 @@ final class StaticBackups implements BackupSource {
         .thenCompose(nothing -> requireNoMove())
         .thenCompose(nothing -> ClusterBackup.checkpoint(node, id))
         .thenCompose(instance -> requireNoMove().thenApply(nothing -> instance));
+  }
+
+  @Override
+  public CompletableFuture<String> stamp() {
+    if (node.groups().size() == 1) {
+      return BackupGuard.NONE.stamp();
+    }
+    return store
+        .started()
+        .thenCompose(nothing -> node.readBarrier(0, ReadConsistency.LINEARIZABLE))
+        .exceptionallyCompose(failure -> BackupSource.ifHalted(failure, () -> 0L))
+        .thenApply(
+            applied ->
+                switch (store.distribution()) {
+                  case MOVING -> throw new IllegalStateException(BackupRules.KEYS_MOVE);
+                  case SLOTS -> "hash slots";
+                  default -> "checksums";
+                });
   }
 
   private CompletableFuture<Void> requireNoMove() {

@@ -1,5 +1,7 @@
 package io.github.skywalker.examples.journey.server.routing;
 
+import static java.util.Objects.requireNonNull;
+import io.github.skywalker.examples.journey.keyspace.SlotPlan;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.examples.journey.protocol.BackupRules;
 import io.github.skywalker.examples.journey.protocol.Fields;
@@ -26,20 +28,29 @@ final class ManagedBackups implements BackupSource {
   public CompletableFuture<Fields> begin(Fields description) {
     // A client that knows only static clusters asks for this group, and gets an error.
     description.with("group", Catalog.GROUP);
-    return cluster
-        .started()
-        .thenCompose(nothing -> cluster.latestPlan())
-        .thenApply(
-            plan -> {
-              if (!plan.isDone()) {
-                throw new IllegalStateException(
-                    "the number of groups is changing. Repeat the backup when \"journey reshard"
-                        + " --groups "
-                        + plan.groups()
-                        + "\" has ended.");
-              }
-              return description.with(BackupRules.PLAN, plan.number());
-            });
+    return latestPlan().thenApply(plan -> description.with(BackupRules.PLAN, numberIfDone(plan)));
+  }
+
+  @Override
+  public CompletableFuture<String> stamp() {
+    return latestPlan()
+        .exceptionallyCompose(
+            failure -> BackupSource.ifHalted(failure, () -> requireNonNull(cluster.map().plan())))
+        .thenApply(plan -> "plan " + numberIfDone(plan));
+  }
+
+  private CompletableFuture<SlotPlan> latestPlan() {
+    return cluster.started().thenCompose(nothing -> cluster.latestPlan());
+  }
+
+  private static int numberIfDone(SlotPlan plan) {
+    if (!plan.isDone()) {
+      throw new IllegalStateException(
+          "the number of groups is changing. Repeat the backup when \"journey reshard --groups "
+              + plan.groups()
+              + "\" has ended.");
+    }
+    return plan.number();
   }
 
   @Override
