@@ -439,6 +439,28 @@ public final class Applier {
     }
   }
 
+  /**
+   * Lets a machine with a feed continue from its stored state, if {@link #keepFeed} has written the
+   * feed of the same instance. Must be called before the first value is added. Rule O2.
+   *
+   * @param isTrusted whether the stored state may be used
+   */
+  public void resumeFeed(boolean isTrusted) {
+    machines.resumeFeed(isTrusted);
+  }
+
+  /** Writes the feed for the next start, after the last value. Thread: apply loop. */
+  public void keepFeed() throws IOException {
+    loading = true; // Keeps the data directory locked, as in load().
+    try {
+      if (!closed) {
+        machines.keepFeed();
+      }
+    } finally {
+      loading = false;
+    }
+  }
+
   /** Reports an entry as covered by the checkpoint of the last {@link #restore} call. */
   public void covered(Caller caller) {
     queue.addTask(

@@ -10,6 +10,7 @@ import io.github.skywalker.proto.MessageResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,13 @@ final class FeedPass {
         admit(i);
       }
     }
+  }
+
+  /** Returns the verdicts for a value whose steps the tables and the machine already contain. */
+  static List<Verdict> withoutSteps(List<Entry> chosen, List<Verdict> judged) {
+    return IntStream.range(0, chosen.size())
+        .mapToObj(i -> chosen.get(i).machine() == Entry.FEED ? Verdict.SKIP : judged.get(i))
+        .toList();
   }
 
   private void admit(int i) {

@@ -7,10 +7,13 @@ import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.StateMachines.ExecutionFailedException;
 import io.github.skywalker.machine.feed.FeedState;
+import io.github.skywalker.storage.checkpoint.KeptFeed;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Connects the machine of a group that has a feed, if there is one, with the {@link FeedState}.
@@ -44,6 +47,8 @@ public final class MachineFeed {
         }
       };
 
+  private static final Logger log = LoggerFactory.getLogger(MachineFeed.class);
+
   final FeedState state;
   private final MachineCalls calls;
   private final @Nullable StateMachine machine;
@@ -52,6 +57,21 @@ public final class MachineFeed {
 
   /** Whether the machine may hold a state that an earlier process has stored. Rule O2. */
   private boolean hasStoredState;
+
+  /** The instance of that state. */
+  private final long storedUpTo;
+
+  /** The values up to this instance are in a feed that the last process has kept. Rule O2. */
+  private long resumedAt;
+
+  /** The present or last instance. */
+  private long instance;
+
+  /** Whether the feed is exactly at {@link #instance}. */
+  private boolean isComplete;
+
+  /** The last instance that may have changed the machine. */
+  private long lastCall;
 
   private volatile boolean isActive;
   private Effects effects = Effects.NONE;
@@ -64,6 +84,7 @@ public final class MachineFeed {
     this.id = machine == null ? Entry.TOMBSTONE : machine.machineId();
     this.options = machine == null ? FeedOptions.DEFAULT : machine.feedOptions().orElseThrow();
     this.hasStoredState = machine != null && machine.storesOwnState();
+    this.storedUpTo = machine != null && hasStoredState ? machine.executedUpTo() : 0;
     this.isActive = !hasStoredState && isActiveIn(MachineVersions.NONE);
   }
 
@@ -85,16 +106,70 @@ public final class MachineFeed {
     return isActive;
   }
 
+  /**
+   * Continues with the feed that the last process has kept, if the stored state of the machine
+   * belongs to the same instance. Must be called before the first value.
+   *
+   * @param isAllowed if false, the kept feed is only deleted
+   * @return that instance; 0 if the machine must load a checkpoint, or become empty
+   */
+  long resume(boolean isAllowed) {
+    if (machine == null) {
+      return 0;
+    }
+    KeptFeed.Point kept;
+    try {
+      kept =
+          state.resume(
+              point ->
+                  isAllowed
+                      && hasStoredState
+                      && point.lastCall() <= storedUpTo
+                      && storedUpTo <= point.instance());
+    } catch (IOException failed) {
+      log.warn("The feed is built from a checkpoint and the log: {}", failed.toString());
+      state.clear();
+      return 0;
+    }
+    if (kept != null) {
+      resumedAt = kept.instance();
+      instance = kept.instance();
+      lastCall = kept.lastCall();
+      isComplete = true;
+      hasStoredState = false;
+    }
+    return resumedAt;
+  }
+
+  /** Writes the feed for the next {@link #resume}, unless a value or a load is incomplete. */
+  void keep() throws IOException {
+    if (machine != null && isComplete && machine.storesOwnState()) {
+      state.keep(new KeptFeed.Point(instance, lastCall));
+    }
+  }
+
+  /** Whether the feed has the effects of a value from the last process. */
+  boolean contains(long value) {
+    return resumedAt > 0 && value <= resumedAt;
+  }
+
   /** Begins a value. */
-  void begin(ExecutedVersions versions, Marks marks) throws ExecutionFailedException {
-    if (machine != null) {
+  void begin(long value, ExecutedVersions versions, Marks marks) throws ExecutionFailedException {
+    if (machine != null && !contains(value)) {
+      instance = value;
+      isComplete = false;
       reached(versions);
       effects = isActive ? state.begin(marks.fullTargets()) : Effects.NONE;
     }
   }
 
+  /** Returns the effects for a call of a machine. */
   Effects effectsOf(int called) {
-    return called == id ? effects : ABSENT;
+    if (called != id) {
+      return ABSENT;
+    }
+    lastCall = instance > resumedAt ? instance : lastCall;
+    return effects;
   }
 
   /**
@@ -104,7 +179,9 @@ public final class MachineFeed {
    */
   void end(long instance, long millis, ExecutedVersions versions, Set<Integer> used)
       throws ExecutionFailedException {
-    if (machine != null) {
+    if (contains(instance)) {
+      reached(versions);
+    } else if (machine != null) {
       try {
         state.end(instance, millis, options);
       } catch (IOException failed) {
@@ -114,16 +191,30 @@ public final class MachineFeed {
         state.events().beginLate();
       }
       reached(versions);
+      isComplete = true;
     }
   }
 
-  /** Loads the feed of a checkpoint, before the machines load their states. */
-  void restore(CheckpointSource checkpoint, ExecutedVersions versions)
+  /**
+   * Loads the feed of a checkpoint, before the machines load their states.
+   *
+   * @param trusted whether a machine that is beyond the checkpoint keeps its state
+   */
+  void restore(long at, CheckpointSource checkpoint, ExecutedVersions versions, boolean trusted)
       throws IOException, ExecutionFailedException {
+    if (trusted && contains(at)) {
+      reached(versions);
+      return;
+    }
+    isComplete = false;
+    resumedAt = 0;
+    instance = at;
     checkpoint.restoreFeed(state);
     if (machine != null) {
       hasStoredState &= !checkpoint.contains(id);
+      lastCall = checkpoint.contains(id) ? at : lastCall;
       reached(versions);
+      isComplete = true; // If the machine does not load its part, its instance shows that.
     }
   }
 

@@ -130,6 +130,22 @@ final class StateMachines {
     this.timed = this.machines.values().stream().filter(StateMachine::usesTime).toList();
   }
 
+  /** See {@link Applier#resumeFeed}. Other machines would need the messages of earlier values. */
+  void resumeFeed(boolean isTrusted) {
+    long instance = feed.resume(isTrusted && machines.size() == 1);
+    if (instance > 0) {
+      executedUpTo.put(feed.machineId(), instance);
+      heldUpTo = instance;
+    }
+  }
+
+  /** See {@link Applier#keepFeed}. */
+  void keepFeed() throws IOException {
+    if (machines.size() == 1) {
+      feed.keep();
+    }
+  }
+
   /** Returns whether all machines support checkpoints. */
   boolean hasCheckpoints() {
     return machines.values().stream().allMatch(machine -> machine.checkpoint().isPresent());
@@ -177,7 +193,7 @@ final class StateMachines {
       requests.timeWasReset(time);
     }
     Instant now = Instant.ofEpochMilli(time);
-    feed.begin(versions, marks);
+    feed.begin(instance, versions, marks);
     if (time >= wakeUpAt && time != 0) {
       wakeUp(instance, now);
     }
@@ -259,6 +275,11 @@ final class StateMachines {
 
   private @Nullable Object[] executeWithMessages(long instance, Instant now, Commands commands)
       throws ExecutionFailedException {
+    if (feed.contains(instance)) {
+      List<Verdict> others = FeedPass.withoutSteps(commands.entries(), commands.verdicts());
+      return executeInSessions(
+          instance, now, new Commands(commands.entries(), others, commands.spans()));
+    }
     FeedPass pass = new FeedPass(feed.state, commands.entries(), commands.verdicts());
     messages = pass;
     @Nullable Object[] outputs =
@@ -539,7 +560,7 @@ final class StateMachines {
     long time = Timestamp.millis(timestamp);
     era = Timestamp.era(timestamp);
     sessions.restore(requests.restore(checkpoint.requests()));
-    feed.restore(checkpoint, versions);
+    feed.restore(instance, checkpoint, versions, trusted);
     List<StateMachine> behind = new ArrayList<>();
     for (StateMachine machine : machines.values()) {
       int id = machine.machineId();

@@ -10,12 +10,14 @@ import io.github.skywalker.proto.ConsumerPosition;
 import io.github.skywalker.proto.EventPosition;
 import io.github.skywalker.proto.FeedImage;
 import io.github.skywalker.proto.MessageImage;
+import io.github.skywalker.storage.checkpoint.KeptFeed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class FeedState {
   private static final int MAX_SHOWN_TARGETS = 100;
 
+  private final @Nullable FeedFiles files;
   private final EventLog events;
   private final SentTable sent;
   private final ReceivedTable received = new ReceivedTable();
@@ -49,6 +52,7 @@ public final class FeedState {
   public FeedState(@Nullable FeedFiles files, LongConsumer onSent) {
     this.sent = new SentTable(onSent);
     this.effects = new PendingEffects(sent);
+    this.files = files;
     this.events = new EventLog(files);
   }
 
@@ -174,6 +178,37 @@ public final class FeedState {
   public void restore(FeedImage image, @Nullable Path checkpoint) throws IOException {
     events.restore(image, checkpoint);
     restoreTables(image);
+  }
+
+  /** Writes the state for {@link #resume} in the next process. */
+  public void keep(KeptFeed.Point point) throws IOException {
+    if (files != null) {
+      KeptFeed kept = files.directory().kept();
+      kept.begin();
+      try (Checkpoint.Snapshot snapshot = capture()) {
+        snapshot.writeTo(kept.directory());
+      }
+      kept.seal(point);
+    }
+  }
+
+  /**
+   * Loads the state that the last process has kept, and deletes its files.
+   *
+   * @return its place; null if there is no intact state that fits
+   */
+  public KeptFeed.@Nullable Point resume(Predicate<KeptFeed.Point> fits) throws IOException {
+    if (files == null) {
+      return null;
+    }
+    KeptFeed kept = files.directory().kept();
+    KeptFeed.Point point = kept.verify();
+    boolean isLoaded = point != null && fits.test(point);
+    if (isLoaded) {
+      restore(FeedFiles.imageOf(files.disk(), kept.directory()), kept.directory());
+    }
+    kept.delete();
+    return isLoaded ? point : null;
   }
 
   /** Returns to the state before the first instance. */

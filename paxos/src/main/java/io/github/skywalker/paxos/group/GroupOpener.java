@@ -142,6 +142,7 @@ public final class GroupOpener {
     if (kept != null) {
       opened.applier().skip(StoredSkips.read(kept));
       StoredSkips.deleteOutdated(kept, opened.applier().skips());
+      opened.applier().resumeFeed(!kept.isLoading() && !kept.isDamaged() && !returns);
     }
     long hint = state == null ? 0 : state.hint();
     String fault =

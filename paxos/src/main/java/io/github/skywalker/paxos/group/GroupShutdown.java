@@ -1,5 +1,8 @@
 package io.github.skywalker.paxos.group;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import java.io.IOException;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
@@ -18,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: any.
  */
 public final class GroupShutdown {
+  private static final Logger log = LoggerFactory.getLogger(GroupShutdown.class);
+
   private final Group group;
   private final GroupLoop groupLoop;
   private final Applier applier;
@@ -27,6 +32,9 @@ public final class GroupShutdown {
   private final StateComparison comparison;
   private final Lanes.Lane lane;
   private volatile MachineLife life;
+
+  /** Whether the node closes, so that its next start opens the group again. */
+  private volatile boolean keepsFeed;
 
   /** Completes when the last replacement of the machines has ended. Guarded by this object. */
   private CompletableFuture<Void> replacement = CompletableFuture.completedFuture(null);
@@ -72,6 +80,7 @@ public final class GroupShutdown {
 
   /** Releases the ballot, and answers all requests that wait. */
   public CompletableFuture<Void> stop() {
+    keepsFeed = true;
     return stop("the node was closed");
   }
 
@@ -184,7 +193,24 @@ public final class GroupShutdown {
    */
   private CompletableFuture<Void> stopMachines() {
     applier.abandon();
-    return whenUnused(applier::close);
+    return whenUnused(
+        () -> {
+          if (keepsFeed) {
+            keepFeed();
+          }
+          applier.close();
+        });
+  }
+
+  private void keepFeed() {
+    try {
+      applier.keepFeed();
+    } catch (IOException | RuntimeException failed) {
+      log.warn(
+          "Group {}: its feed cannot be written, so the next start loads a checkpoint: {}",
+          group.id(),
+          failed.toString());
+    }
   }
 
   private CompletableFuture<Void> whenUnused(Runnable lastTask) {

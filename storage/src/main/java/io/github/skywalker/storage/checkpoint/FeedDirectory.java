@@ -37,6 +37,11 @@ public final class FeedDirectory {
     return disk;
   }
 
+  /** The place for the feed between a close of the node and its next start. */
+  public KeptFeed kept() {
+    return new KeptFeed(disk, DurableFiles.parent(directory));
+  }
+
   /** Returns the name of a new file. The first call deletes the files of earlier processes. */
   public synchronized Path newFile() throws IOException {
     if (created == 0) {

@@ -1,0 +1,100 @@
+package io.github.skywalker.storage.checkpoint;
+
+import io.github.skywalker.storage.disk.Disk;
+import io.github.skywalker.storage.disk.DurableFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The feed of a replica at the moment when its node was closed, with the layout of a checkpoint.
+ * The files are not synced: a checksum shows whether they are complete, and a start can do without
+ * them. Not thread-safe.
+ */
+public final class KeptFeed {
+
+  private static final String NAME = "kept-feed";
+  private static final String INDEX = "index";
+  private static final int INDEX_BYTES = 2 * Long.BYTES + Integer.BYTES;
+  private static final int PIECE_BYTES = 64 << 10;
+
+  /**
+   * The place of a feed in the log.
+   *
+   * @param instance the last instance whose effects the feed contains
+   * @param lastCall the last instance up to it at which the machine of the feed was called
+   */
+  public record Point(long instance, long lastCall) {}
+
+  private final Disk disk;
+  private final Path directory;
+
+  KeptFeed(Disk disk, Path group) {
+    this.disk = disk;
+    this.directory = group.resolve(NAME);
+  }
+
+  public Path directory() {
+    return directory;
+  }
+
+  /** Makes the directory empty, for the files of a feed. */
+  public void begin() throws IOException {
+    delete();
+    disk.createDirectories(directory);
+  }
+
+  /** Completes the kept feed, after its files are written. */
+  public void seal(Point point) throws IOException {
+    try (Disk.DiskFile file = disk.open(directory.resolve(INDEX))) {
+      file.write(indexOf(point), 0);
+    }
+  }
+
+  /** Returns the place of the kept feed; null if there is none, or it is incomplete or damaged. */
+  public @Nullable Point verify() throws IOException {
+    byte[] stored = DurableFiles.read(disk, directory.resolve(INDEX));
+    if (stored == null || stored.length != INDEX_BYTES) {
+      return null;
+    }
+    ByteBuffer index = ByteBuffer.wrap(stored);
+    Point point = new Point(index.getLong(0), index.getLong(Long.BYTES));
+    return index.equals(indexOf(point)) ? point : null;
+  }
+
+  private ByteBuffer indexOf(Point point) throws IOException {
+    ByteBuffer index = ByteBuffer.allocate(INDEX_BYTES);
+    index.putLong(point.instance()).putLong(point.lastCall());
+    CRC32C checksum = new CRC32C();
+    checksum.update(index.array());
+    Path files = DurableFiles.parent(directory.resolve(FeedDirectory.STATE));
+    if (disk.exists(files)) {
+      for (String name : disk.list(files).stream().sorted().toList()) {
+        checksum.update(name.getBytes(StandardCharsets.UTF_8));
+        add(files.resolve(name), checksum);
+      }
+    }
+    return index.putInt((int) checksum.getValue()).flip();
+  }
+
+  private void add(Path path, CRC32C checksum) throws IOException {
+    try (Disk.DiskFile file = disk.open(path)) {
+      long size = file.size();
+      for (long at = 0; at < size; at += PIECE_BYTES) {
+        ByteBuffer piece = ByteBuffer.allocate((int) Math.min(PIECE_BYTES, size - at));
+        file.read(piece, at);
+        checksum.update(piece.array());
+      }
+    }
+  }
+
+  /** Deletes the files, if there are any. */
+  public void delete() throws IOException {
+    if (disk.exists(directory)) {
+      DurableFiles.deleteTree(disk, directory);
+    }
+  }
+}
