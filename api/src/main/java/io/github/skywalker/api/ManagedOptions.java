@@ -245,8 +245,13 @@ public final class ManagedOptions {
     /** Sets {@link ManagedOptions#foundingDelay}: 0, or 100 ms to 10 minutes. */
     public Builder foundingDelay(Duration time) {
       this.foundingDelay =
-          Duration.ZERO.equals(time) ? time : Checks.between(
-              "ManagedOptions.foundingDelay", time, Duration.ofMillis(100), Duration.ofMinutes(10));
+          Duration.ZERO.equals(time)
+              ? time
+              : Checks.between(
+                  "ManagedOptions.foundingDelay",
+                  time,
+                  Duration.ofMillis(100),
+                  Duration.ofMinutes(10));
       return this;
     }
 

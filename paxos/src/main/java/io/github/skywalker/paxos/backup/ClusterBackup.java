@@ -206,7 +206,8 @@ public final class ClusterBackup {
       boolean isManaged = source.isManaged();
       SortedMap<Integer, BackupManifest.Group> groups = new TreeMap<>();
       SortedMap<Integer, String> omitted = new TreeMap<>();
-      GroupCopier copier = new GroupCopier(GuardedSource.of(source), target, base, bytesPerSecond, progress);
+      GroupCopier copier =
+          new GroupCopier(GuardedSource.of(source), target, base, bytesPerSecond, progress);
       IntPredicate isStatic = group -> true;
       if (isManaged) {
         ManagedCopy managed = new ManagedCopy(copier, groups, omitted);

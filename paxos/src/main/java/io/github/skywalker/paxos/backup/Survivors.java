@@ -63,8 +63,9 @@ final class Survivors implements Closeable {
       if (isManaged && groups.isEmpty()) {
         throw new IOException(
             nodes.get(0).directory()
-                + " belongs to a managed cluster. Use the command \"recover-group\" while the catalog has"
-                + " a majority, and otherwise \"export-catalog\" and \"recover-catalog\" first.");
+                + " belongs to a managed cluster. Use the command \"recover-group\" while the"
+                + " catalog has a majority, and otherwise \"export-catalog\" and"
+                + " \"recover-catalog\" first.");
       }
     } catch (IOException | RuntimeException failed) {
       close();

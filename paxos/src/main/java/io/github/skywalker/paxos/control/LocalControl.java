@@ -1,8 +1,8 @@
 package io.github.skywalker.paxos.control;
 
-import io.github.skywalker.api.BackupGuard;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.github.skywalker.api.BackupGuard;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.ControlResult;

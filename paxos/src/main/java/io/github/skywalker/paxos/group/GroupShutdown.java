@@ -1,8 +1,5 @@
 package io.github.skywalker.paxos.group;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.io.IOException;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Applier;
 import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
@@ -11,9 +8,12 @@ import io.github.skywalker.paxos.digest.StateComparison;
 import io.github.skywalker.paxos.runtime.Lanes;
 import io.github.skywalker.paxos.runtime.MachineLife;
 import io.github.skywalker.util.RunLoop;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Ends a group on this node: halts, stops or removes it, and answers the requests that wait.

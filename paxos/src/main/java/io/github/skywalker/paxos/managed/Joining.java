@@ -133,7 +133,8 @@ final class Joining {
     this.delayNanos = options.foundingDelay().toNanos();
     this.mayFound = options.mayFound();
     this.startedAt = clock.nanos();
-    this.reportedAt = startedAt - REPORT_NANOS + (delayNanos == 0 ? MAX_ROUND_NANOS : delayNanos / 2);
+    this.reportedAt =
+        startedAt - REPORT_NANOS + (delayNanos == 0 ? MAX_ROUND_NANOS : delayNanos / 2);
   }
 
   PlacedNode self() {

@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.admin;
 
-import java.util.HashMap;
 import static io.netty.handler.codec.http.HttpResponseStatus.CONFLICT;
 import static io.netty.handler.codec.http.HttpResponseStatus.OK;
 
@@ -10,6 +9,7 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.paxos.backup.ClusterBackup;
 import io.github.skywalker.paxos.operations.Request;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

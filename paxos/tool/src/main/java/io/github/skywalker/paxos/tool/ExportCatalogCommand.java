@@ -1,7 +1,6 @@
 package io.github.skywalker.paxos.tool;
 
 import io.github.skywalker.paxos.backup.CatalogRecovery;
-import io.github.skywalker.storage.LogTool;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -17,7 +16,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     footer = {"Example:", "  ${ROOT-COMMAND-NAME} export-catalog --data /data --to db4.catalog"},
     description =
-        "Writes the catalog of a stopped node to a file, for \"${ROOT-COMMAND-NAME} recover-catalog\".")
+        "Writes the catalog of a stopped node to a file, for \"${ROOT-COMMAND-NAME}"
+            + " recover-catalog\".")
 public class ExportCatalogCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();

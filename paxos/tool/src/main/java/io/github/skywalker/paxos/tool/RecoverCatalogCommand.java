@@ -1,7 +1,6 @@
 package io.github.skywalker.paxos.tool;
 
 import io.github.skywalker.paxos.backup.CatalogRecovery;
-import io.github.skywalker.storage.LogTool;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -90,7 +89,9 @@ public class RecoverCatalogCommand implements Callable<Integer> {
     }
     if (!recovery.groupsWithoutMajority().isEmpty()) {
       out.println(
-          "These groups will need \"" + spec.root().name() + " recover-group\": "
+          "These groups will need \""
+              + spec.root().name()
+              + " recover-group\": "
               + recovery.groupsWithoutMajority());
     }
     if (!recovery.unknownGroups().isEmpty()) {

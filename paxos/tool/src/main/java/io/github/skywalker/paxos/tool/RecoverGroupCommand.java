@@ -1,18 +1,14 @@
 package io.github.skywalker.paxos.tool;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.paxos.operations.TextTable;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.http.HttpResponse;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -31,7 +27,6 @@ import picocli.CommandLine.Spec;
 public abstract class RecoverGroupCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
-
 
   @Parameters(paramLabel = "NAME", description = "the names of the groups")
   private List<String> names = List.of();

@@ -1,8 +1,8 @@
 package io.github.skywalker.examples.journey.server;
 
-import io.github.skywalker.api.BackupGuard;
 import com.google.common.io.Closer;
 import io.github.skywalker.api.Address;
+import io.github.skywalker.api.BackupGuard;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.Member;

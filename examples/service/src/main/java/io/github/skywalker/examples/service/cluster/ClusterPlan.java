@@ -23,8 +23,8 @@ import java.util.Properties;
  * @param groups the number of groups
  * @param basePort the port on which node 1 listens for other nodes; node 2 uses the next port, and
  *     so on
- * @param isManaged whether the nodes form a managed cluster. Their ids are then random, and 1, 2, 3,
- *     … only number the processes.
+ * @param isManaged whether the nodes form a managed cluster. Their ids are then random, and 1, 2,
+ *     3, … only number the processes.
  */
 public record ClusterPlan(Path data, int nodes, int groups, int basePort, boolean isManaged) {
 
@@ -76,7 +76,7 @@ public record ClusterPlan(Path data, int nodes, int groups, int basePort, boolea
               nodes.orElse(DEFAULT_NODES),
               groups.orElse(defaults.groups()),
               basePort.orElse(defaults.basePort()),
-defaults.isManaged());
+              defaults.isManaged());
       require("--groups", created.groups(), 1, defaults.maxGroups());
       created.store(file);
       return created;
@@ -89,7 +89,11 @@ defaults.isManaged());
     int storedGroups = storedValue(file, stored, "groups", groups);
     require("--groups", storedGroups, 1, defaults.maxGroups());
     return new ClusterPlan(
-        data, storedNodes, storedGroups, storedValue(file, stored, "base-port", basePort), Boolean.parseBoolean(stored.getProperty("managed")));
+        data,
+        storedNodes,
+        storedGroups,
+        storedValue(file, stored, "base-port", basePort),
+        Boolean.parseBoolean(stored.getProperty("managed")));
   }
 
   private static int storedValue(Path file, Properties stored, String name, OptionalInt requested) {

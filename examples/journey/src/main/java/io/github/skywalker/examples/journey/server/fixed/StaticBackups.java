@@ -1,8 +1,8 @@
 package io.github.skywalker.examples.journey.server.fixed;
 
-import io.github.skywalker.api.BackupGuard;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.github.skywalker.api.BackupGuard;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.examples.journey.keyspace.Distribution;

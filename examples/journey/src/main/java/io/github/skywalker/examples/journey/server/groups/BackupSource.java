@@ -1,14 +1,14 @@
 package io.github.skywalker.examples.journey.server.groups;
 
-import java.util.function.Supplier;
-import io.github.skywalker.api.Status;
-import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.BackupGuard;
 import io.github.skywalker.api.ClusterControl;
+import io.github.skywalker.api.ControlResult;
+import io.github.skywalker.api.Status;
 import io.github.skywalker.examples.journey.protocol.BackupRules;
 import io.github.skywalker.examples.journey.protocol.Fields;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * The checkpoints for {@code journey backup}, on one connection. The groups are captured at

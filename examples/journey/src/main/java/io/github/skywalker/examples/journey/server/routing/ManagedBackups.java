@@ -1,8 +1,9 @@
 package io.github.skywalker.examples.journey.server.routing;
 
 import static java.util.Objects.requireNonNull;
-import io.github.skywalker.examples.journey.keyspace.SlotPlan;
+
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.examples.journey.keyspace.SlotPlan;
 import io.github.skywalker.examples.journey.protocol.BackupRules;
 import io.github.skywalker.examples.journey.protocol.Fields;
 import io.github.skywalker.examples.journey.server.groups.BackupSource;
