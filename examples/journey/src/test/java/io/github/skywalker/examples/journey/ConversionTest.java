@@ -88,6 +88,12 @@ class ConversionTest {
         RawClient old = servers.connect(2)) {
       assertEquals(allKeys(), scan(old, converted));
       assertEquals(allKeys(), scan(converted, old));
+      Conditions.await(
+          "the servers with --members",
+          () -> converted.call("CLUSTER INFO").contains("known_nodes:3"));
+      Conditions.await(
+          "a master",
+          () -> converted.call("SENTINEL GET-MASTER-ADDR-BY-NAME mymaster").startsWith("*2"));
       assertTrue(converted.call("JOURNEY RESHARD 4").contains("is being converted"));
       assertTrue(converted.call("JOURNEY BACKUP").contains("is being converted"));
       for (List<RawClient> pair : List.of(List.of(old, converted), List.of(converted, old))) {

@@ -59,7 +59,8 @@ public final class Topology {
   public void announce() {
     if (!announcedHost(node.self()).equals(ownHost)) {
       announce(HOST_NOTE, ownHost);
-    } else if (!hasAnnounced(node.self()) || announcedPort(node.self()) != ownPort) {
+    } else if ((placement.announcesDefaultPort() && !hasAnnounced(node.self()))
+        || announcedPort(node.self()) != ownPort) {
       announce(PORT_NOTE, Integer.toString(ownPort));
     }
   }
@@ -97,12 +98,11 @@ public final class Topology {
   }
 
   private boolean hasAnnounced(Member server) {
-    return placement.assumesDefaultPort()
-        || placement.notes(0).containsKey(PORT_NOTE + server.nodeId());
+    return placement.notes(0).containsKey(PORT_NOTE + server.nodeId());
   }
 
   private boolean hasKnownPort(Member server) {
-    return isSelf(server) || hasAnnounced(server);
+    return isSelf(server) || !placement.allAnnounceTheirPorts() || hasAnnounced(server);
   }
 
   /** Whether clients may be sent to a server. */

@@ -104,7 +104,12 @@ record StaticPlacement(StaticGroups groups) implements SlotPlacement {
   }
 
   @Override
-  public boolean assumesDefaultPort() {
-    return true;
+  public boolean announcesDefaultPort() {
+    return false;
+  }
+
+  @Override
+  public boolean allAnnounceTheirPorts() {
+    return false;
   }
 }

@@ -51,8 +51,9 @@ public interface SlotPlacement {
   /** Whether a group with an id exists. A resharding deletes it some time after it has ended. */
   boolean exists(int id);
 
-  /**
-   * Whether a server that has announced no client port uses the default one, as in version 0.2.0.
-   */
-  boolean assumesDefaultPort();
+  /** Whether this server announces its client port even if that is the default one. */
+  boolean announcesDefaultPort();
+
+  /** Whether all servers do so. Otherwise a server without an announcement has the default port. */
+  boolean allAnnounceTheirPorts();
 }

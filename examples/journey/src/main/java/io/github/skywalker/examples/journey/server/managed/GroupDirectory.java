@@ -77,6 +77,7 @@ public final class GroupDirectory implements AutoCloseable {
   private volatile @Nullable Audience audience;
   private volatile List<Layout.Host> hosts = List.of();
   private volatile Map<Integer, Layout.Group> placed = Map.of();
+  private volatile boolean hasStaticGroups;
   private volatile SlotMap map = SlotMap.EMPTY;
   private long layoutNanos = System.nanoTime() - LAYOUT_NANOS;
 
@@ -144,7 +145,9 @@ public final class GroupDirectory implements AutoCloseable {
   }
 
   private void readLayout(long now) {
-    Layout layout = staticLayout.addTo(node.control().catalog().layout(), now);
+    Layout ofCatalog = node.control().catalog().layout();
+    Layout layout = staticLayout.addTo(ofCatalog, now);
+    hasStaticGroups = layout.groups().size() > ofCatalog.groups().size();
     hosts = layout.nodes();
     Map<Integer, Layout.Group> found = new HashMap<>();
     for (Layout.Group group : layout.groups()) {
@@ -221,6 +224,11 @@ public final class GroupDirectory implements AutoCloseable {
 
   public SlotMap map() {
     return map;
+  }
+
+  /** Whether a conversion is in progress, so that some servers may run with {@code --members}. */
+  public boolean hasStaticGroups() {
+    return hasStaticGroups;
   }
 
   /** Returns the servers, as they were at most a moment ago. */

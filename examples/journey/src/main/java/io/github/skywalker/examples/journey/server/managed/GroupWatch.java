@@ -232,7 +232,8 @@ final class GroupWatch {
   void executed(ManagedReplica replica, boolean hasStatistics) {
     synchronized (this) {
       take(replica.executedUpTo(), replica.facts());
-      if (hasStatistics) {
+      // A poll asks for all events after the counted statistics.
+      if (hasStatistics && polling.hasEnded()) {
         take(replica.statistics(counted, audience.server()));
       }
     }

@@ -124,7 +124,12 @@ record ManagedPlacement(GroupDirectory cluster) implements SlotPlacement {
   }
 
   @Override
-  public boolean assumesDefaultPort() {
-    return false;
+  public boolean announcesDefaultPort() {
+    return true;
+  }
+
+  @Override
+  public boolean allAnnounceTheirPorts() {
+    return !cluster.hasStaticGroups();
   }
 }

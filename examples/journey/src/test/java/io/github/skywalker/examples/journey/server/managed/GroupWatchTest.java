@@ -457,6 +457,18 @@ class GroupWatchTest {
   }
 
   @Test
+  void theStatisticsOfTheOwnReplicaDoNotHidePolledEvents() throws Exception {
+    clients.wanted = Set.of(EventTopic.MESSAGES);
+    start(0);
+    hearOwnReplica();
+    run(OTHER_SERVER, "PUBLISH news 1");
+    run(OTHER_SERVER, "PUBLISH news 2");
+    deliver();
+
+    assertEquals(List.of("news 1", "news 2"), told);
+  }
+
+  @Test
   void aReadBeforeChangesThatNobodyWantedIsInvalidated() throws Exception {
     follow();
     Runnable old = read("a");
