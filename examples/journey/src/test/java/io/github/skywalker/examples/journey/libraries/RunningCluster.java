@@ -125,7 +125,25 @@ final class RunningCluster implements AutoCloseable {
                 && Set.copyOf(masters).size() == distinct;
           });
     }
+    for (int port : ports()) {
+      awaitOwners(port, password, Set.copyOf(masters).size());
+    }
     return masters;
+  }
+
+  /** A managed server names a master to cluster clients only after that has announced its port. */
+  private void awaitOwners(int port, String password, int owners) throws Exception {
+    try (RawClient client =
+        new RawClient(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))) {
+      client.call("AUTH default '" + password + "'");
+      Conditions.await(
+          "the owners of the slots at port " + port,
+          () -> {
+            String info = client.call("CLUSTER INFO");
+            return info.contains("cluster_known_nodes:" + ports().size())
+                && info.contains("cluster_size:" + owners);
+          });
+    }
   }
 
   private static boolean listens(int port) throws IOException {
