@@ -58,10 +58,16 @@ class JoinedRepliesTest {
     for (RawClient client : List.of(member, connect(servers.add()))) {
       client.send("MGET long long\r\nMULTI\r\nGET long\r\nGET long\r\nINCR count\r\nEXEC\r\n");
       client.expect("*2\r\n");
-      assertTrue(client.readBulk().equals(value) && client.readBulk().equals(value));
+      expectTwice(client, value);
       client.expect("+OK\r\n+QUEUED\r\n+QUEUED\r\n+QUEUED\r\n*3\r\n");
-      assertTrue(client.readBulk().equals(value) && client.readBulk().equals(value));
+      expectTwice(client, value);
       assertEquals(":" + ++count, client.read());
+    }
+  }
+
+  private static void expectTwice(RawClient client, String value) throws IOException {
+    for (int i = 0; i < 2; i++) {
+      assertTrue(client.readBulk().equals(value), "the long value");
     }
   }
 
