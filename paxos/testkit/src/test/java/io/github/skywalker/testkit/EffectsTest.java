@@ -23,8 +23,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests machines that emit and send, in a simulation and with {@link RecordingEffects}. */
 @ExtendWith(SilencedLogs.class)
@@ -219,7 +222,7 @@ class EffectsTest {
     assertContains(errorOf(addingAFeed(0)), "FeedOptions.sinceVersion");
   }
 
-  /** Has no checkpoints, so that each start discards its state. */
+  /** Has no checkpoints, so that each start after a crash discards its state. */
   private static SimulationOptions.Builder stored(boolean discardsAll) {
     Set<Path> open = new HashSet<>();
     MachineFactory machine =
@@ -250,9 +253,25 @@ class EffectsTest {
         Simulation.run(1, stored(true).build()).trace().toString(), "discards its stored state");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aStoredStateContinuesAfterAClose(boolean isManaged) {
+    for (long seed = 2; seed < 4; seed++) {
+      assertTrue(Simulation.run(seed, stored(true).managed(isManaged).build()).executions() > 0);
+    }
+  }
+
   @Test
   void aStateThatIsDiscardedInPartIsFound() {
-    assertContains(errorOf(stored(false)), "after discardStoredState");
+    SimulationOptions withCrashes = stored(false).faults(20).build();
+    assertContains(
+        assertThrows(
+                SimulationFailure.class,
+                () ->
+                    LongStream.rangeClosed(1, 10)
+                        .forEach(seed -> Simulation.run(seed, withCrashes)))
+            .error(),
+        "after discardStoredState");
   }
 
   @Test

@@ -52,6 +52,11 @@ public final class CountingMachine implements QueryMachine, Checkpoint {
   }
 
   @Override
+  public void discardStoredState() {
+    count = 0;
+  }
+
+  @Override
   public byte[] query(byte[] question) {
     return ByteBuffer.allocate(Integer.BYTES).putInt(count).array();
   }

@@ -161,6 +161,7 @@ public final class HostedMachine implements QueryMachine {
   @Override
   public void discardStoredState() throws IOException {
     heldUpTo = 0;
+    recorder.discardStoredState();
     trace.event(nodeId, "discards its stored state");
     try {
       machine.discardStoredState();

@@ -205,9 +205,7 @@ public final class HostedMachines implements AutoCloseable {
           "after a restart with the state of instance " + durableUpTo,
           "");
     }
-    // A machine with a feed loads a checkpoint or discards its state.
-    StateMachine recorder =
-        recorders.create(key.machine(), machine.feedOptions().isPresent() ? 0 : durableUpTo);
+    StateMachine recorder = recorders.create(key.machine(), durableUpTo);
     return new HostedMachine(host, replica, key.group(), machine, durableUpTo, recorder, this);
   }
 

@@ -94,6 +94,15 @@ public final class RecordingMachine implements StateMachine {
   }
 
   @Override
+  public void discardStoredState() {
+    executed = 0;
+    state = 0;
+    if (ownDisk != null) {
+      ownDisk.restored(0, 0);
+    }
+  }
+
+  @Override
   public Object[] executeAll(List<Execution> executions) {
     Object[] outputs = new Object[executions.size()];
     for (int i = 0; i < outputs.length; i++) {
