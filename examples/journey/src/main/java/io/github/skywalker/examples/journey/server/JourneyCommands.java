@@ -136,8 +136,8 @@ final class JourneyCommands {
     return new Fields()
         .with("node", node.self().nodeId())
         .with("address", node.self())
-        .with("cluster", node.clusterName())
         .with("groups", node.groups().size())
+        .with("cluster", node.clusterName())
         .toString();
   }
 }

@@ -256,7 +256,7 @@ class ClientPortTest {
   @Test
   void theNodeReportsItsIdAndTheMastersOfItsGroups() throws IOException {
     client.send("JOURNEY NODE\r\n");
-    String self = "node=1 address=1=127.0.0.1:7001 groups=3";
+    String self = "node=1 address=1=127.0.0.1:7001 groups=3 cluster=\"\"";
     client.expect("*1\r\n$" + self.length() + "\r\n" + self + "\r\n");
     client.send("journey master\r\n");
     client.expect("*3\r\n");
