@@ -53,7 +53,8 @@
         <include>paxos/src/test/resources/transcripts/*</include>
         <include>paxos/testkit/src/test/resources/mutants/*</include>
         <include>paxos/testkit/src/test/resources/seeds.txt</include>
-        <include>examples/journey/src/**/*Batcher.java</include>
+        <include>examples/journey/src/**/ReplicaReads.java</include>
+        <include>examples/journey/src/**/RoutedBatcher.java</include>
         <include>examples/journey/src/**/Database.java</include>
         <include>examples/journey/src/**/DatabaseSimulationTest.java</include>
         <include>examples/journey/src/**/Pipeline.java</include>
