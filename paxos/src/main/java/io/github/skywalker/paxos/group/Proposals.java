@@ -194,9 +194,7 @@ public final class Proposals {
       bytes += value.size();
       largest = Math.max(largest, value.size());
     }
-    // Frames and segments have room for the larger of these two.
-    int maxBytes = Math.max(options.maxValueBytes(), options.maxProposalBytes());
-    if (RunEntry.size(values.size(), bytes) > maxBytes
+    if (RunEntry.size(values.size(), bytes) > options.maxValueBytes()
         || !check.acceptAll(values.size(), bytes, largest, first.machine(), now)) {
       return false;
     }
