@@ -85,15 +85,23 @@ class DirectoriesTest {
   @EnumSource
   void aKeySurvivesBackupRestoreAndRecovery(Kind kind) throws Exception {
     String backup = provide(kind, "backup");
-    String first = provide(kind, "first");
+    String local = provide(kind, "local");
     try (ProgramRun cluster =
         ProgramRun.start(
-            directory, "cluster --nodes 1 --groups 1 --base-port " + port + " --data " + first)) {
+            directory, "cluster --nodes 1 --groups 1 --base-port " + port + " --data " + local)) {
       cluster.awaitOutput("Every group has a master");
+      awaitAnswer("OK", "SET", "key", "value");
+    }
+    assertTrue(Files.exists(volume("local").resolve("node-1/paxos/node.meta")));
+
+    String first = provide(kind, "first");
+    try (ProgramRun server =
+        ProgramRun.start(directory, "server --groups 1 --data " + first + node)) {
+      server.awaitOutput("listens for clients");
       awaitAnswer("OK", "SET", "key", "value");
       assertRuns(0, "backup --servers " + Addresses.show(clients) + " --to " + backup);
     }
-    assertTrue(Files.exists(volume("first").resolve("node-1/paxos/node.meta")));
+    assertTrue(Files.exists(volume("first").resolve("paxos/node.meta")));
     assertTrue(Files.exists(volume("backup").resolve("backup.manifest")));
 
     String second = provide(kind, "second");
