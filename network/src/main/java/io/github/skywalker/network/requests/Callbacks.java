@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes the results of a router to the application, in order. Thread: any. */
+/** Passes the results for a shard of groups to the application, in order. Thread: any. */
 final class Callbacks {
 
   private static final Logger log = LoggerFactory.getLogger(RequestRouter.class);
@@ -51,7 +51,9 @@ final class Callbacks {
 
   /** Makes the calls behind one that blocks, after the executor has got another thread. */
   void callRest() {
-    executor.execute(this::callDue);
+    if (!due.isEmpty()) {
+ executor.execute(this::callDue);
+}
   }
 
   @NotInlined

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Any group may use the places within the limits. When these are taken, a reserve is left for
  * the groups that have few requests and are not stalled.
  *
- * <p>An object serves the groups of one shard, and shares its {@link Total} with the others. Not
+ * <p>An object serves the groups of one shard, and shares its {@link Bounds} with the others. Not
  * thread-safe.
  */
 final class Places {
@@ -60,25 +60,12 @@ final class Places {
     }
   }
 
-  /** The places of all shards. Its monitor guards the use of the reserve. Thread: any. */
-  static final class Total {
-    private final Limits limits;
-    private final ShardedLimit requests;
-    private final ShardedLimit bytes;
-
-    Total(Limits limits) {
-      this.limits = limits;
-      this.requests = new ShardedLimit(limits.requests());
-      this.bytes = new ShardedLimit(limits.bytes());
-    }
-  }
-
   private final Limits limits;
-  private final Total shared;
+  private final Bounds shared;
   private final int shard;
   private final Map<GroupKey, Account> accounts = new HashMap<>();
 
-  Places(Total shared, int shard) {
+  Places(Bounds shared, int shard) {
     this.limits = shared.limits;
     this.shared = shared;
     this.shard = shard;

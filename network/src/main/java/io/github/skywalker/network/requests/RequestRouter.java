@@ -27,6 +27,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /**
  * Sends the proposals and queries of a node or a client to managed groups, wherever these are.
@@ -51,7 +52,7 @@ public final class RequestRouter<T> {
   private final RunLoop loop;
   private final Clock clock;
   private final Attempts.Shared<T> shared;
-  private final Callbacks callbacks;
+  private final Callbacks[] callbacks = new Callbacks[ShardedLimit.SHARDS];
   private final Intake[] intakes = new Intake[ShardedLimit.SHARDS];
 
   private final Map<GroupKey, Session<T>> sessions = new LinkedHashMap<>();
@@ -67,7 +68,7 @@ public final class RequestRouter<T> {
   private boolean isClosed;
 
   /**
-   * Creates a router.
+   * Creates a router whose callbacks all run on one executor.
    *
    * @param callbacks runs the callbacks and completes the futures, one task at a time
    * @param seed must differ between all routers, also between the starts of a process
@@ -79,14 +80,33 @@ public final class RequestRouter<T> {
       Executor callbacks,
       Limits limits,
       long seed) {
+    this(loop, clock, destinations, () -> callbacks, new Bounds(limits), seed);
+  }
+
+  /**
+   * Creates one of several routers, which serve different groups.
+   *
+   * @param executors gives an executor for the callbacks of each shard of groups. Each executor
+   *     must run one task at a time.
+   * @param bounds may be shared with other routers
+   */
+  public RequestRouter(
+      RunLoop loop,
+      Clock clock,
+      Destinations<T> destinations,
+      Supplier<Executor> executors,
+      Bounds bounds,
+      long seed) {
     this.loop = loop;
     this.clock = clock;
-
     this.shared = new Attempts.Shared<>(destinations, seed);
-    this.callbacks = new Callbacks(callbacks);
     this.sweptAt = clock.nanos();
-    Places.Total total = new Places.Total(limits);
-    Arrays.setAll(intakes, shard -> new Intake(loop, clock, new Places(total, shard), this::begin));
+    Arrays.setAll(callbacks, shard -> new Callbacks(executors.get()));
+    Arrays.setAll(intakes, shard -> new Intake(loop, clock, new Places(bounds, shard), this::begin));
+  }
+
+  private Callbacks callbacksOf(GroupKey group) {
+    return callbacks[ShardedLimit.shardOf(group.hashCode())];
   }
 
   private Intake intakeOf(GroupKey group) {
@@ -235,7 +255,7 @@ public final class RequestRouter<T> {
                             ? answer.complete(found)
                             : answer.completeExceptionally(failure);
                   };
-              callbacks.add(List.of(complete));
+              callbacksOf(key.group()).add(List.of(complete));
             });
     queue.add(query);
     queue.pump(now);
@@ -258,7 +278,7 @@ public final class RequestRouter<T> {
     List<Runnable> calls = new ArrayList<>(proposals.size() + 1);
     calls.add(() -> release(proposals)); // Before the callbacks, which may propose again.
     calls.addAll(proposals);
-    callbacks.add(calls);
+    callbacksOf(proposals.get(0).group).add(calls);
   }
 
   private void release(List<Proposal> proposals) {
@@ -277,7 +297,9 @@ public final class RequestRouter<T> {
    * any.
    */
   public void answerRest() {
-    callbacks.callRest();
+    for (Callbacks each : callbacks) {
+ each.callRest();
+}
   }
 
   @NotInlined

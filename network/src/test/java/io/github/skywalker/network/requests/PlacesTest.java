@@ -15,7 +15,7 @@ final class PlacesTest {
   private static final int BYTES = 64 << 20;
   private static final GroupKey HEALTHY = GroupKey.of("healthy");
 
-  private final Places places = new Places(new Places.Total(new Limits(REQUESTS, BYTES)), 0);
+  private final Places places = new Places(new Bounds(new Limits(REQUESTS, BYTES)), 0);
   private long now;
 
   /** Takes places until one is refused, and returns their number. */

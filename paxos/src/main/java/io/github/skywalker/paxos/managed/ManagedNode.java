@@ -97,7 +97,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   private final RoutedFeeds feeds;
   private final MessageHolds holds;
   private final Couriers couriers;
-  private final NodeDestinations destinations;
+  private final NodeRouters routers;
   private final CatalogCalls calls;
   private final Surveys surveys;
   private final GroupEndings endings;
@@ -166,13 +166,13 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
     this.nearest = new NearestReplicas(view, links);
     this.feedRequests = new FeedRequests(resources, view, nearest);
     this.server = new RequestServer(options, view, nearest, feedRequests);
-    this.destinations = new NodeDestinations(resources, network, view, server);
+    this.routers = new NodeRouters(resources, network, view, server);
     this.loading = new CatalogLoading(resources);
-    CatalogAccess access = new CatalogAccess(view, destinations.catalogRouter(), loading);
+    CatalogAccess access = new CatalogAccess(view, routers.ofCatalog(), loading);
     this.feeds = createFeeds(resources);
     this.tasks = new Tasks(loop, clock, options.lease().dividedBy(2), this::checkSoon);
     this.holds = new MessageHolds(view, tasks, access);
-    FeedCalls betweenGroups = FeedCalls.through(destinations.messageRouter, DEFAULT_TIMEOUT);
+    FeedCalls betweenGroups = routers.messageCalls(DEFAULT_TIMEOUT);
     this.couriers = new Couriers(resources, view, access, holds, betweenGroups);
     this.outages = new Outages(view, managed);
     this.typeVersions = new TypeVersions(view, peers);
@@ -215,13 +215,13 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   }
 
   private RoutedFeeds createFeeds(NodeResources resources) {
-    FeedCalls routed = FeedCalls.through(destinations.router(), DEFAULT_TIMEOUT);
+    FeedCalls routed = routers.feedCalls(DEFAULT_TIMEOUT);
     FeedCalls own = StaticFeeds.calls(resources, view::local);
     FeedCalls any =
         (key, call) ->
             (key.name().isEmpty() && !view.catalog().isManaged(key.id()) ? own : routed)
                 .call(key, call);
-    return new RoutedFeeds(resources.loops().ofHeartbeats(), clock, any, destinations.watches);
+    return new RoutedFeeds(resources.loops().ofHeartbeats(), clock, any, routers.watches());
   }
 
   public RoutedFeeds feeds() {
@@ -252,14 +252,12 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
 
   /** Ends the requests of this node that wait. */
   public CompletableFuture<Void> endRequests() {
-    String why = "the node was closed";
-    return CompletableFuture.allOf(
-        destinations.router().close(why), destinations.catalogRouter().close(why));
+    return routers.close("the node was closed");
   }
 
   /** Calls the callbacks behind one that blocks, on another thread. */
   public void answerRest() {
-    destinations.router().answerRest();
+    routers.answerRest();
   }
 
   /* The checks. Thread: management loop. */
@@ -278,7 +276,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
             (MembershipListener & LibraryCallback)
                 (id, membership) -> {
                   if (!membership.contains(view.self())) {
-                    destinations.left(id);
+                    routers.left(id);
                   }
                   checkSoon();
                 });
@@ -411,8 +409,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   /** See {@link io.github.skywalker.api.Node#propose}. */
   public void propose(int group, byte[] value, ProposeOptions how, ProposeCallback callback) {
     Group own = view.local(group);
-    destinations
-        .router()
+    routers.of(group)
         .propose(GroupKey.of(group), value, how, timeoutOf(own), limitsOf(own), callback);
   }
 
@@ -437,8 +434,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   /** See {@link io.github.skywalker.api.Node#query}. */
   public CompletableFuture<byte[]> query(
       int group, OptionalInt machine, byte[] question, ReadConsistency consistency) {
-    return destinations
-        .router()
+    return routers.of(group)
         .query(GroupKey.of(group), machine, question, consistency, timeoutOf(view.local(group)));
   }
 
@@ -469,12 +465,12 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
     if (message.hasSurvey() || message.hasSurveyAnswer()) {
       loop.execute(() -> surveys.received(node, message));
     } else {
-      destinations.received(node, message);
+      routers.received(node, message);
     }
   }
 
   public void disconnected(int node) {
-    destinations.disconnected(node);
+    routers.disconnected(node);
   }
 
   @Override

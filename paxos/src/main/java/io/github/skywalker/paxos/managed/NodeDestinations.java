@@ -26,39 +26,25 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries the requests of this node to its own replicas or to other nodes, and the requests of
- * other nodes to the {@link RequestServer}.
+ * Carries the requests of this node to its own replicas or to other nodes, for the groups of one
+ * group loop.
  *
- * <p>Thread: the loop of the router, unless a method says otherwise.
+ * <p>Thread: that loop.
  */
 final class NodeDestinations implements Destinations<Integer> {
-  /** Has room for a command about each group, beside those of operators. */
-  private static final RequestRouter.Limits CATALOG_LIMITS =
-      new RequestRouter.Limits(4 * Catalog.MAX_GROUPS, 64 << 20);
-
   private final int self;
   private final int maxValueBytes;
   private final RunLoop loop;
   private final Network network;
   private final ClusterView view;
   private final RequestServer server;
-  private final RequestRouter<Integer> router;
-
-  /** Has its own bounds, and runs no code of the application. */
-  private final RequestRouter<Integer> catalogRouter;
-
-  /** Delivers the messages of groups. Their backlogs bound its requests. */
-  final RequestRouter<Integer> messageRouter;
-
-  final Watches<Integer> watches;
-
   private final Batcher<Reply> ownReplies;
   private final Map<Integer, Batcher<GroupRequest>> requests = new HashMap<>();
-  private final Map<Integer, Requester> peers = new ConcurrentHashMap<>();
   private int turn;
 
   private final RequestServer.LocalRequester local =
@@ -79,44 +65,25 @@ final class NodeDestinations implements Destinations<Integer> {
         }
       };
 
+  /**
+   * Creates the destinations.
+   *
+   * @param receiver takes the replies of this node's own replicas, on the loop
+   */
   NodeDestinations(
-      NodeResources resources, Network network, ClusterView view, RequestServer server) {
-    NodeOptions options = resources.options();
-    this.self = resources.nodeId();
+      NodeOptions options,
+      RunLoop loop,
+      Network network,
+      ClusterView view,
+      RequestServer server,
+      Consumer<List<Reply>> receiver) {
+    this.self = view.self();
     this.maxValueBytes = options.maxFrameBytes() / 2;
-    this.loop = resources.loops().ofHeartbeats();
+    this.loop = loop;
     this.network = network;
     this.view = view;
     this.server = server;
-    long seed =
-        Longs.fromByteArray(Arrays.copyOf(resources.world().freshDataId(), Long.BYTES))
-            ^ resources.world().seed();
-    this.router =
-        new RequestRouter<>(
-            loop,
-            resources.clock(),
-            this,
-            resources.loops().callbacksOfGroup(),
-            new RequestRouter.Limits(options.maxPendingProposals(), options.maxPendingBytes()),
-            seed);
-    this.catalogRouter =
-        new RequestRouter<>(
-            loop, resources.clock(), this, resources.loops().ofManagement(), CATALOG_LIMITS, ~seed);
-    this.messageRouter =
-        new RequestRouter<>(
-            loop, resources.clock(), this, loop, RequestRouter.Limits.NONE, seed + 1);
-    this.watches = new Watches<>(loop, resources.clock(), this, seed + 2);
-    this.ownReplies = new Batcher<>(loop, replies -> received(self, replies));
-  }
-
-  /** Thread: any. */
-  RequestRouter<Integer> router() {
-    return router;
-  }
-
-  /** Returns the router of the commands to the catalog. Thread: any. */
-  RequestRouter<Integer> catalogRouter() {
-    return catalogRouter;
+    this.ownReplies = new Batcher<>(loop, receiver);
   }
 
   @Override
@@ -180,69 +147,5 @@ final class NodeDestinations implements Destinations<Integer> {
   @Override
   public String trouble() {
     return "";
-  }
-
-  /** Takes requests or replies of another node. Thread: network loop. */
-  void received(int node, Envelope message) {
-    if (message.hasRequests()) {
-      server.received(
-          peers.computeIfAbsent(node, this::requester), message.getRequests().getRequestsList());
-    } else {
-      List<Reply> replies = message.getReplies().getRepliesList().stream().map(Reply::of).toList();
-      loop.execute(() -> received(node, replies));
-    }
-  }
-
-  /** Each router ignores the replies to the others. */
-  private void received(int node, List<Reply> replies) {
-    router.received(node, replies);
-    catalogRouter.received(node, replies);
-    messageRouter.received(node, replies);
-    replies.forEach(reply -> watches.received(node, reply.message()));
-  }
-
-  private Requester requester(int node) {
-    Batcher<GroupReply> replies =
-        new Batcher<>(
-            loop,
-            all ->
-                Batches.split(
-                    all,
-                    part ->
-                        network.send(
-                            node,
-                            Network.Lane.PROMPT,
-                            Envelope.newBuilder()
-                                .setReplies(GroupReplies.newBuilder().addAllReplies(part))
-                                .build())));
-    return new Requester() {
-      @Override
-      public boolean isClient() {
-        return false;
-      }
-
-      @Override
-      public void reply(GroupReply reply) {
-        replies.add(reply);
-      }
-    };
-  }
-
-  /** Thread: any. */
-  void disconnected(int node) {
-    peers.remove(node);
-    String why = "node " + node + " is not connected";
-    loop.execute(
-        () -> {
-          List.of(router, catalogRouter, messageRouter)
-              .forEach(each -> each.unreachable(node, why));
-          watches.unreachable(node);
-        });
-  }
-
-  /** Called when this node is no longer a member of a group. Thread: any. */
-  void left(int group) {
-    loop.execute(
-        () -> (group == Catalog.GROUP ? catalogRouter : router).left(self, GroupKey.of(group)));
   }
 }

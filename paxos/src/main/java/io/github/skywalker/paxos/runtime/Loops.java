@@ -169,14 +169,19 @@ public final class Loops implements AutoCloseable {
     return network;
   }
 
+  /** Returns the number of the loop that steps a group, from 0 up. */
+  public int indexOfGroup(int group) {
+    return Math.floorMod(group, groups.size());
+  }
+
   /** Returns the loop that steps a group. */
   public RunLoop ofGroup(int group) {
-    return groups.get(Math.floorMod(group, groups.size()));
+    return groups.get(indexOfGroup(group));
   }
 
   /** Returns the handoff between the loop of a group and the log writer. */
   public LogHandoff logHandoffOf(int group) {
-    return logHandoffs.get(Math.floorMod(group, logHandoffs.size()));
+    return logHandoffs.get(indexOfGroup(group));
   }
 
   /** Passes the completions of a synced batch to the group loops. Thread: log loop. */
@@ -186,7 +191,7 @@ public final class Loops implements AutoCloseable {
 
   /** Returns the mailbox for messages to a group. */
   public Mailbox mailboxOf(int group) {
-    return mailboxes.get(Math.floorMod(group, mailboxes.size()));
+    return mailboxes.get(indexOfGroup(group));
   }
 
   /** Creates the lane that runs the machines of a replica. */
@@ -195,7 +200,7 @@ public final class Loops implements AutoCloseable {
       return managed.catalog.newLane();
     }
     int loop = Math.floorMod(group, apply.size());
-    return apply.get(loop).newLane(machines.get(Math.floorMod(group, groups.size())).get(loop));
+    return apply.get(loop).newLane(machines.get(indexOfGroup(group)).get(loop));
   }
 
   /**
