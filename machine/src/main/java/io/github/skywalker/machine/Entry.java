@@ -122,4 +122,9 @@ public record Entry(
   public ByteBuffer payload() {
     return ByteBuffer.wrap(bytes, offset, length).slice().asReadOnlyBuffer();
   }
+
+  /** Returns this entry with a copy of its payload, which begins at an offset in an array. */
+  Entry copiedTo(byte[] array, int at) {
+    return new Entry(node, boot, sequence, machine, fence, array, at, length, request);
+  }
 }

@@ -119,6 +119,8 @@ final class ValueCodec {
     if (isExtended) {
       out.putVarint(time);
     }
+    // After a timeout, a caller may change its array while the value is still being chosen.
+    Entry[] copies = new Entry[entries.size()];
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);
       if (startsRun(entries, i)) {
@@ -138,10 +140,11 @@ final class ValueCodec {
         out.putLong(request.random());
       }
       out.putVarint(entry.length());
+      copies[i] = entry.copiedTo(bytes, out.position());
       out.put(entry.bytes(), entry.offset(), entry.length());
     }
     Invariant.check(out.position() == size, "An encoded batch is shorter than its computed size");
-    return new Value(Value.Kind.BATCH, bytes, time, List.copyOf(entries));
+    return new Value(Value.Kind.BATCH, bytes, time, List.of(copies));
   }
 
   /** Returns how many bytes an entry takes in a batch, without the header of its run. */

@@ -57,10 +57,7 @@ final class OwnEntries {
       this.bytes = entry.bytesInValue(); // This size stays when a tombstone takes its place.
     }
 
-    /**
-     * Whether an executed entry is this proposal or its tombstone. Rule V5. An executed value of
-     * this node usually has the same arrays as the proposal, so most comparisons are quick.
-     */
+    /** Whether an executed entry is this proposal or its tombstone. Rule V5. */
     boolean matches(Entry executed) {
       if (executed.sequence() != entry.sequence()) {
         return false;

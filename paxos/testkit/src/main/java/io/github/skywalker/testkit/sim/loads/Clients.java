@@ -170,6 +170,7 @@ public final class Clients {
             payload,
             drawn == null ? options : drawn.addTo(options),
             result -> {
+              Payload.reuse(payload);
               bounds.proposalAnswered(group, length);
               results.proposal(operation, result);
               latencyCheck.answered(operation);

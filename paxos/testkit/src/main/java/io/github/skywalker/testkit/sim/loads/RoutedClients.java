@@ -182,6 +182,7 @@ public final class RoutedClients {
             payload,
             options,
             result -> {
+              Payload.reuse(payload);
               figures.count("routed proposal: " + result.status());
               history.answered(number, result, !hasReturned.get());
               callback.done(result);

@@ -1,6 +1,7 @@
 package io.github.skywalker.testkit.sim.world;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
  * The payload of simulated proposals: the number of the operation, then bytes that are computed
@@ -52,5 +53,10 @@ public final class Payload {
       }
     }
     return operation;
+  }
+
+  /** Overwrites a proposed array, as a caller may do once it has its result. */
+  public static void reuse(byte[] proposed) {
+    Arrays.fill(proposed, (byte) -1);
   }
 }
