@@ -1,7 +1,11 @@
 package io.github.skywalker.examples.benchmark.load;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -27,6 +31,13 @@ public final class Generator {
   private final byte[] sample;
   private final AtomicLong values = new AtomicLong(ThreadLocalRandom.current().nextLong());
   private final AtomicInteger inFlight = new AtomicInteger();
+  private final ExecutorService retries =
+      Executors.newSingleThreadExecutor(
+          new ThreadFactoryBuilder().setNameFormat("retries").setDaemon(true).build());
+
+  /** Whether an operation has failed since the last pause. */
+  private final AtomicBoolean mustRest = new AtomicBoolean();
+
   private volatile boolean ending;
   private @Nullable Thread pacer;
 
@@ -62,6 +73,7 @@ public final class Generator {
     while (inFlight.get() > 0 || (pacing != null && pacing.isAlive())) {
       LockSupport.parkNanos(POLL_NANOS);
     }
+    retries.shutdown();
     return tally.answers();
   }
 
@@ -84,6 +96,21 @@ public final class Generator {
     } else {
       target.propose(group, value(), done);
     }
+  }
+
+  /**
+   * Continues a lane whose operation has failed. The pause is on another thread, because it would
+   * delay all other answers, and the system would refuse ever more operations.
+   */
+  private void retry(Lane lane) {
+    mustRest.set(true);
+    retries.execute(
+        () -> {
+          if (mustRest.getAndSet(false)) {
+            LockSupport.parkNanos(REST_NANOS);
+          }
+          lane.go();
+        });
   }
 
   private void pace() {
@@ -166,9 +193,8 @@ public final class Generator {
     public void done(Target.Fate fate) {
       tally.count(group, read, fate, System.nanoTime() - begun);
       if (fate != Target.Fate.DONE) {
-        LockSupport.parkNanos(REST_NANOS);
-      }
-      if (Thread.currentThread() == sender && sending) {
+        retry(lane);
+      } else if (Thread.currentThread() == sender && sending) {
         answeredAtOnce = true;
       } else {
         lane.go();

@@ -2,13 +2,15 @@ package io.github.skywalker.examples.benchmark.load;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -20,7 +22,7 @@ class GeneratorTest {
 
   /** Delays the answers until the test sends them. */
   private static class Holding implements Target {
-    final Queue<Done> held = new ArrayDeque<>();
+    final Queue<Done> held = new ConcurrentLinkedQueue<>();
     int most;
 
     @Override
@@ -75,6 +77,25 @@ class GeneratorTest {
     assertEquals(3, sample.errors());
     assertEquals(
         0, generator.take().proposals().getTotalCount(), "the measurements were returned twice");
+  }
+
+  @Test
+  void aRefusalDoesNotPauseTheThreadOfTheAnswers() throws Exception {
+    CompletableFuture<Thread> retrying = new CompletableFuture<>();
+    AtomicBoolean hasRefused = new AtomicBoolean();
+    Target refusingOnce =
+        new Holding() {
+          @Override
+          public void propose(int group, byte[] value, Done done) {
+            if (hasRefused.compareAndSet(false, true)) {
+              done.done(Fate.NEVER);
+            } else {
+              retrying.complete(Thread.currentThread());
+            }
+          }
+        };
+    new Generator(refusingOnce, closed(1, 0)).begin();
+    assertNotSame(Thread.currentThread(), retrying.get(1, TimeUnit.MINUTES));
   }
 
   @Test
