@@ -51,7 +51,7 @@ public final class GroupErrors {
           case UNAVAILABLE -> "accepts no more commands on this node; see its log";
           case STOPPED -> "has stopped on this node";
           case NOT_MASTER, CONFLICT, NOT_CAUGHT_UP -> "has changed its master or members";
-          case INVALID_NODE -> "does not have this node as a member";
+          case INVALID_NODE -> "is not served by this node";
           case TOO_LARGE -> "does not accept a command of this size";
           case OK -> "has executed the command";
         };
