@@ -235,6 +235,7 @@ final class FeedsRun {
                                 : catalog().recoverGroup(former)))
         .ifPresent(id -> all.put(name, id));
     lost.start();
+    script.await(clients::unanswered); // Results have no order between the former and the new id.
     serving.putAll(all);
     script.call("the end of the pause", () -> catalog().resumeMoves());
     transfer();
