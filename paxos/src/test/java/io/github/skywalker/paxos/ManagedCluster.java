@@ -11,6 +11,7 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.StreamCheckpoint;
+import io.github.skywalker.paxos.group.Probe;
 import io.github.skywalker.util.Await;
 import io.github.skywalker.util.FreePorts;
 import java.io.DataInputStream;
@@ -77,6 +78,9 @@ public final class ManagedCluster implements AutoCloseable {
   private final Map<Integer, Node> nodes = new TreeMap<>();
   private final Map<Integer, Integer> disks = new HashMap<>();
 
+  /** The surroundings of the places whose nodes the test observes. */
+  final Map<Integer, HookedWorld> worlds = new HashMap<>();
+
   /** The places whose nodes start as witnesses. */
   public Set<Integer> witnesses = Set.of();
 
@@ -132,7 +136,13 @@ public final class ManagedCluster implements AutoCloseable {
             .segmentBytes(4 << 20)
             .diskReserveBytes(0)
             .groupLoops(TestCluster.GROUP_LOOPS);
-    nodes.put(place, PaxosNode.start(nodeOptions.apply(options).build()));
+    NodeOptions all = nodeOptions.apply(options).build();
+    HookedWorld world = worlds.get(place);
+    nodes.put(
+        place,
+        world == null
+            ? PaxosNode.start(all)
+            : new PaxosNode(PaxosNode.withNodeId(all, world), world, Probe.NONE));
     return node(place);
   }
 

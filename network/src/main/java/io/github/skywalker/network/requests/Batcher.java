@@ -35,6 +35,11 @@ public final class Batcher<T> {
 
   private void pass() {
     scheduled.set(false);
+    flush();
+  }
+
+  /** Passes the items that wait now. Thread: that of the executor. */
+  public void flush() {
     List<T> batch = new ArrayList<>();
     for (T next = items.poll(); next != null; next = items.poll()) {
       batch.add(next);

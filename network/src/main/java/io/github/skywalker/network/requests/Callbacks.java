@@ -52,8 +52,8 @@ final class Callbacks {
   /** Makes the calls behind one that blocks, after the executor has got another thread. */
   void callRest() {
     if (!due.isEmpty()) {
- executor.execute(this::callDue);
-}
+      executor.execute(this::callDue);
+    }
   }
 
   @NotInlined

@@ -248,7 +248,12 @@ public final class ClientDestinations implements Destinations<Address> {
 
   @Override
   public void send(Address node, GroupRequest request) {
-    connectionTo(node).requests.add(request);
+    connectionTo(node).send(request);
+  }
+
+  @Override
+  public void detachValues() {
+    connections.values().forEach(connection -> connection.waiting.detachValues());
   }
 
   private Connection connectionTo(Address node) {
@@ -274,8 +279,7 @@ public final class ClientDestinations implements Destinations<Address> {
   private final class Connection implements ClientTransport.Listener {
     private final Address node;
     private final ClientTransport.Line line;
-    private final Batcher<GroupRequest> requests = new Batcher<>(loop, this::write);
-    private final List<GroupRequest> early = new ArrayList<>();
+    private final WaitingRequests waiting = new WaitingRequests();
 
     /** The limit of the node; 0 unless the connection is open, and the node is in the cluster. */
     private int maxValueBytes;
@@ -320,14 +324,13 @@ public final class ClientDestinations implements Destinations<Address> {
       takesRuns = answer.getTakesRuns();
       nodes.succeeded(node);
       named(answer.getCard().getNodesList());
-      write(List.copyOf(early));
-      early.clear();
+      write();
     }
 
     void askForNodes() {
       if (namesNodes) {
         owesNodes = true;
-        requests.add(GroupRequest.newBuilder().setKind(GroupRequest.Kind.NODES).build());
+        send(GroupRequest.newBuilder().setKind(GroupRequest.Kind.NODES).build());
       } else if (refreshes - namedAt >= PERIODS_PER_VISIT && !isVisited) {
         isVisited = true;
         namedAt = refreshes;
@@ -341,11 +344,19 @@ public final class ClientDestinations implements Destinations<Address> {
       nodes.learn(running);
     }
 
-    private void write(List<GroupRequest> all) {
-      if (!isOpen()) {
-        early.addAll(all);
+    /** Sends a request together with the others of this task, or when the connection opens. */
+    void send(GroupRequest request) {
+      if (waiting.isEmpty()) {
+        loop.execute(this::write);
+      }
+      waiting.add(request);
+    }
+
+    private void write() {
+      if (!isOpen() || waiting.isEmpty()) {
         return;
       }
+      List<GroupRequest> all = waiting.take();
       List<GroupRequest> sent = new ArrayList<>(all.size());
       List<GroupReply> refusals = new ArrayList<>();
       for (GroupRequest whole : all) {

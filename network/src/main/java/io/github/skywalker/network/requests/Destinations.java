@@ -24,6 +24,12 @@ public interface Destinations<T> {
   /** Sends a request, which may be lost. Must not call the router before it returns. */
   void send(T node, GroupRequest request);
 
+  /**
+   * Encodes or copies the requests that wait since {@link #send}, so that the callers may change
+   * the arrays of their values. Must not call the router.
+   */
+  default void detachValues() {}
+
   /** Returns the zone near which local queries and watches should be served; empty for none. */
   default String zone() {
     return "";

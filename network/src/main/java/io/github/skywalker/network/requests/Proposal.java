@@ -63,6 +63,11 @@ final class Proposal implements Runnable {
     }
   }
 
+  /** Whether the result leaves it open that a request on its way executes the proposal. */
+  boolean mayStillBeExecuted() {
+    return Objects.requireNonNull(result).fate() == Status.Fate.UNKNOWN;
+  }
+
   /** Passes the result to the callback. */
   @Override
   public void run() {

@@ -11,6 +11,7 @@ import io.github.skywalker.proto.CreateGroup;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.NotInlined;
+import io.github.skywalker.util.RequestBounds;
 import io.github.skywalker.util.RunLoop;
 import io.github.skywalker.util.ShardedLimit;
 import java.nio.ByteBuffer;
@@ -80,7 +81,13 @@ public final class RequestRouter<T> {
       Executor callbacks,
       Limits limits,
       long seed) {
-    this(loop, clock, destinations, () -> callbacks, new Bounds(limits), seed);
+    this(
+        loop,
+        clock,
+        destinations,
+        () -> callbacks,
+        new RequestBounds(limits.requests(), limits.bytes()),
+        seed);
   }
 
   /**
@@ -95,14 +102,15 @@ public final class RequestRouter<T> {
       Clock clock,
       Destinations<T> destinations,
       Supplier<Executor> executors,
-      Bounds bounds,
+      RequestBounds bounds,
       long seed) {
     this.loop = loop;
     this.clock = clock;
     this.shared = new Attempts.Shared<>(destinations, seed);
     this.sweptAt = clock.nanos();
     Arrays.setAll(callbacks, shard -> new Callbacks(executors.get()));
-    Arrays.setAll(intakes, shard -> new Intake(loop, clock, new Places(bounds, shard), this::begin));
+    Arrays.setAll(
+        intakes, shard -> new Intake(loop, clock, new Places(bounds, shard), this::begin));
   }
 
   private Callbacks callbacksOf(GroupKey group) {
@@ -275,6 +283,12 @@ public final class RequestRouter<T> {
 
   /** Passes on the results of some proposals of one session. */
   private void report(List<Proposal> proposals) {
+    for (Proposal proposal : proposals) {
+      if (proposal.mayStillBeExecuted()) {
+        shared.destinations.detachValues(); // The callback may change the value.
+        break;
+      }
+    }
     List<Runnable> calls = new ArrayList<>(proposals.size() + 1);
     calls.add(() -> release(proposals)); // Before the callbacks, which may propose again.
     calls.addAll(proposals);
@@ -298,8 +312,8 @@ public final class RequestRouter<T> {
    */
   public void answerRest() {
     for (Callbacks each : callbacks) {
- each.callRest();
-}
+      each.callRest();
+    }
   }
 
   @NotInlined

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * A run is one request with several consecutive proposals of a session, which are routed,
- * admitted and written to the log together. It has the same effects as the single requests. So
- * every unusual case is handled by dividing the run.
+ * A run is one request with several consecutive proposals of a session, which are routed, admitted
+ * and written to the log together. It has the same effects as the single requests. So every unusual
+ * case is handled by dividing the run.
  */
 public final class Runs {
 

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -34,6 +35,7 @@ final class ClientDestinationsTest {
 
   private final ManualLoop loop = new ManualLoop();
   private final ScriptedNodes nodes = new ScriptedNodes(loop);
+  private Executor callbacks = loop;
   private ClientDestinations client;
 
   private CompletableFuture<Void> connect(String clusterId) {
@@ -42,7 +44,7 @@ final class ClientDestinationsTest {
             loop,
             loop,
             nodes,
-            loop,
+            callbacks,
             new ClientDestinations.Options(
                 List.of(at(1)), clusterId, "", RequestRouter.Limits.NONE, 1));
     client.start();
@@ -74,6 +76,22 @@ final class ClientDestinationsTest {
   private void assertSucceedsWithin(Duration time, CompletableFuture<Boolean> request) {
     loop.advance(time);
     assertTrue(request.getNow(false));
+  }
+
+  @Test
+  void aCallbackMayChangeTheValueOfARequestThatIsNotWrittenYet() {
+    Node node = nodes.start(1, "own");
+    callbacks = Runnable::run;
+    connect();
+    assertSucceedsWithin(ofSeconds(1), send(Request.PROPOSAL));
+
+    byte[] value = {7};
+    client.router().propose(GROUP, value, ProposeOptions.DEFAULT, TIMEOUT, result -> value[0] = 9);
+    var unused = client.router().close("closed");
+    loop.run();
+
+    assertEquals(9, value[0]);
+    assertEquals(7, node.served.get(1).getValue().byteAt(0));
   }
 
   /* Clusters. */

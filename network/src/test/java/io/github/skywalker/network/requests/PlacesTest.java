@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.network.requests.RequestRouter.Limits;
+import io.github.skywalker.util.RequestBounds;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,7 +16,7 @@ final class PlacesTest {
   private static final int BYTES = 64 << 20;
   private static final GroupKey HEALTHY = GroupKey.of("healthy");
 
-  private final Places places = new Places(new Bounds(new Limits(REQUESTS, BYTES)), 0);
+  private final Places places = new Places(new RequestBounds(REQUESTS, BYTES), 0);
   private long now;
 
   /** Takes places until one is refused, and returns their number. */

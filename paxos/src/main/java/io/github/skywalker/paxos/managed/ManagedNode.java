@@ -409,7 +409,8 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   /** See {@link io.github.skywalker.api.Node#propose}. */
   public void propose(int group, byte[] value, ProposeOptions how, ProposeCallback callback) {
     Group own = view.local(group);
-    routers.of(group)
+    routers
+        .of(group)
         .propose(GroupKey.of(group), value, how, timeoutOf(own), limitsOf(own), callback);
   }
 
@@ -434,7 +435,8 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
   /** See {@link io.github.skywalker.api.Node#query}. */
   public CompletableFuture<byte[]> query(
       int group, OptionalInt machine, byte[] question, ReadConsistency consistency) {
-    return routers.of(group)
+    return routers
+        .of(group)
         .query(GroupKey.of(group), machine, question, consistency, timeoutOf(view.local(group)));
   }
 

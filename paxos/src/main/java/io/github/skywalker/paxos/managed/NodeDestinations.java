@@ -1,8 +1,7 @@
 package io.github.skywalker.paxos.managed;
 
-import com.google.common.primitives.Longs;
-import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.network.EncodedEnvelope;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.network.requests.Batcher;
 import io.github.skywalker.network.requests.Batches;
@@ -10,24 +9,17 @@ import io.github.skywalker.network.requests.Destinations;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.Reply;
-import io.github.skywalker.network.requests.RequestRouter;
-import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.network.requests.Runs;
-import io.github.skywalker.network.requests.Watches;
-import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.Envelope;
-import io.github.skywalker.proto.GroupReplies;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.GroupRequests;
 import io.github.skywalker.util.RunLoop;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,16 +124,20 @@ final class NodeDestinations implements Destinations<Integer> {
     if (node == self) {
       server.received(local, all);
     } else {
-      Batches.split(
-          all,
-          part ->
-              network.send(
-                  node,
-                  Network.Lane.PROMPT,
-                  Envelope.newBuilder()
-                      .setRequests(GroupRequests.newBuilder().addAllRequests(part))
-                      .build()));
+      Batches.split(all, part -> network.sendEncoded(node, encode(part), false));
     }
+  }
+
+  /** Copies the values, because a message can wait for its connection until after the timeout. */
+  private static EncodedEnvelope encode(List<GroupRequest> part) {
+    Envelope message =
+        Envelope.newBuilder().setRequests(GroupRequests.newBuilder().addAllRequests(part)).build();
+    return new EncodedEnvelope(message.toByteArray(), 0, new byte[0]);
+  }
+
+  @Override
+  public void detachValues() {
+    requests.values().forEach(Batcher::flush);
   }
 
   @Override

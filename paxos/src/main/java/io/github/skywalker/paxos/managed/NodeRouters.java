@@ -4,40 +4,30 @@ import com.google.common.primitives.Longs;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.Network;
+import io.github.skywalker.network.feed.FeedCalls;
 import io.github.skywalker.network.requests.Batcher;
 import io.github.skywalker.network.requests.Batches;
-import io.github.skywalker.network.requests.Destinations;
 import io.github.skywalker.network.requests.GroupKey;
-import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.Reply;
 import io.github.skywalker.network.requests.RequestRouter;
 import io.github.skywalker.network.requests.Requester;
-import io.github.skywalker.network.requests.Runs;
 import io.github.skywalker.network.requests.Watches;
+import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
-import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.GroupReplies;
 import io.github.skywalker.proto.GroupReply;
-import io.github.skywalker.proto.GroupRequest;
-import io.github.skywalker.proto.GroupRequests;
+import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.RequestBounds;
 import io.github.skywalker.util.RunLoop;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
-import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
-import io.github.skywalker.network.feed.FeedCalls;
-import io.github.skywalker.network.requests.Bounds;
-import io.github.skywalker.paxos.runtime.Loops;
-import io.github.skywalker.util.Clock;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntFunction;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
@@ -88,9 +78,8 @@ final class NodeRouters {
     long seed =
         Longs.fromByteArray(Arrays.copyOf(resources.world().freshDataId(), Long.BYTES))
             ^ resources.world().seed();
-    Bounds bounds =
-        new Bounds(
-            new RequestRouter.Limits(options.maxPendingProposals(), options.maxPendingBytes()));
+    RequestBounds bounds =
+        new RequestBounds(options.maxPendingProposals(), options.maxPendingBytes());
     for (int i = 0; i < options.groupLoops(); i++) {
       int index = i;
       RunLoop loop = loops.ofGroup(index);

@@ -1,6 +1,6 @@
 package io.github.skywalker.paxos.runtime;
 
-import io.github.skywalker.util.ShardedLimit;
+import io.github.skywalker.util.RequestBounds;
 
 /**
  * Bounds the waiting requests of all groups of a node together, in count and bytes (Rule Q1). Each
@@ -11,8 +11,13 @@ import io.github.skywalker.util.ShardedLimit;
 public final class NodeQuota {
 
   private final String what;
-  private final ShardedLimit requests;
-  private final ShardedLimit bytes;
+  private final RequestBounds bounds;
+  private final boolean hasReserve;
+
+  /** Creates a quota without a reserve. */
+  public NodeQuota(String what, int most, long mostBytes) {
+    this(what, most, mostBytes, false);
+  }
 
   /**
    * Creates a quota of which nothing is taken.
@@ -20,40 +25,35 @@ public final class NodeQuota {
    * @param what the kind of requests, for refusals
    * @param most the greatest count
    * @param mostBytes the greatest size; 0 for requests without bytes
+   * @param hasReserve whether groups with few requests may exceed these limits. Rule Q9.
    */
-  public NodeQuota(String what, int most, long mostBytes) {
+  public NodeQuota(String what, int most, long mostBytes, boolean hasReserve) {
     this.what = what;
-    this.requests = new ShardedLimit(most);
-    this.bytes = new ShardedLimit(mostBytes);
+    this.bounds = new RequestBounds(most, mostBytes);
+    this.hasReserve = hasReserve;
   }
 
-  boolean take(int shard, int count, long size) {
-    if (!requests.take(shard, count)) {
-      return false;
-    }
-    if (!bytes.take(shard, size)) {
-      requests.giveBack(shard, count);
-      return false;
-    }
-    return true;
+  /** Takes places for a group that holds {@code held} requests with {@code heldBytes}, or none. */
+  boolean take(int shard, int count, long size, int held, long heldBytes) {
+    return bounds.take(shard, count, size)
+        || (hasReserve && bounds.takeReserve(count, size, held, heldBytes));
   }
 
   void giveBack(int shard, int count, long size) {
-    requests.giveBack(shard, count);
-    bytes.giveBack(shard, size);
+    bounds.giveBack(shard, count, size);
   }
 
   /** Returns the number of requests that wait. Too slow to be called for each request. */
   public int taken() {
-    return (int) requests.taken();
+    return bounds.taken();
   }
 
   /** Returns the size of the requests that wait. */
   public long takenBytes() {
-    return bytes.taken();
+    return bounds.takenBytes();
   }
 
   String refusal() {
-    return Quota.describe(what, taken(), takenBytes(), requests.limit(), bytes.limit());
+    return Quota.describe(what, taken(), takenBytes(), bounds.maxRequests(), bounds.maxBytes());
   }
 }

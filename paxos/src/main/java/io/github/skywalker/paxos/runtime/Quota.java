@@ -43,11 +43,13 @@ public final class Quota {
 
   /** Takes several places with {@code bytes} together, or none. */
   public boolean take(int count, long bytes) {
-    if (taken.addAndGet(count) > most) {
+    int all = taken.addAndGet(count);
+    if (all > most) {
       taken.addAndGet(-count);
       return false;
     }
-    if (addBytes(bytes) > mostBytes || !within.take(shard, count, bytes)) {
+    long allBytes = addBytes(bytes);
+    if (allBytes > mostBytes || !within.take(shard, count, bytes, all - count, allBytes - bytes)) {
       addBytes(-bytes);
       taken.addAndGet(-count);
       return false;

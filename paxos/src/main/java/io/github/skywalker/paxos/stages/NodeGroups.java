@@ -123,10 +123,14 @@ public final class NodeGroups {
 
   private NodeServices.Limits limits() {
     NodeOptions options = resources.options();
+    boolean isManaged = options.managed().isPresent();
     return new NodeServices.Limits(
         new NodeQuota(
-            "proposals on this node", options.maxPendingProposals(), options.maxPendingBytes()),
-        new NodeQuota("read barriers on this node", options.maxPendingReads(), 0),
+            "proposals on this node",
+            options.maxPendingProposals(),
+            options.maxPendingBytes(),
+            isManaged),
+        new NodeQuota("read barriers on this node", options.maxPendingReads(), 0, isManaged),
         new LagBudget(resources.world().lagBytes()),
         new BacklogBudget(
             options.maxBacklogBytes(),

@@ -35,6 +35,23 @@ final class QuotaTest {
   }
 
   @Test
+  void groupsThatTakeAllTheyCanLeaveAReserveOnAManagedNode() {
+    NodeQuota managed = new NodeQuota("proposals on this node", 1_000, 1 << 20, true);
+    for (int group = 1; group <= 10; group++) {
+      Quota stalled = new Quota("proposals", group, 2_000, 1 << 20, managed);
+      int accepted = 0;
+      while (stalled.take(10)) {
+        accepted++;
+      }
+      assertTrue(group == 1 ? accepted == 1_000 : accepted < 32, accepted + " in group " + group);
+    }
+    Quota healthy = new Quota("proposals", 11, 2_000, 1 << 20, managed);
+    assertTrue(healthy.take(5, 50));
+    assertFalse(healthy.take(100, 1_000));
+    assertTrue(managed.taken() <= 1_250);
+  }
+
+  @Test
   void bytesAreBounded() {
     assertFalse(first.take(41));
     assertTrue(first.take(40));

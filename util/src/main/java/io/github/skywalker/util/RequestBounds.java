@@ -1,0 +1,88 @@
+package io.github.skywalker.util;
+
+/**
+ * Bounds the waiting requests of many groups together, in count and bytes. Any group may use the
+ * places within the limits. Beyond them lies a reserve of a quarter, for groups that hold few
+ * places.
+ *
+ * <p>Thread: any.
+ */
+public final class RequestBounds {
+
+  /** The reserve is the limits divided by this number. */
+  private static final int RESERVE_DIVISOR = 4;
+
+  /** A group may hold the free part of the reserve divided by this number. */
+  private static final int SHARE_DIVISOR = 8;
+
+  private final ShardedLimit requests;
+  private final ShardedLimit bytes;
+
+  /** Creates bounds of which nothing is taken. */
+  public RequestBounds(int maxRequests, long maxBytes) {
+    this.requests = new ShardedLimit(maxRequests);
+    this.bytes = new ShardedLimit(maxBytes);
+  }
+
+  /** Takes places within the limits for requests with {@code size} bytes together, or none. */
+  public boolean take(int shard, int count, long size) {
+    if (!requests.take(shard, count)) {
+      return false;
+    }
+    if (!bytes.take(shard, size)) {
+      requests.giveBack(shard, count);
+      return false;
+    }
+    return true;
+  }
+
+  /**
+   * Takes places that {@link #take} has refused. A group gets a single request, or its share of the
+   * reserve.
+   *
+   * @param held the requests of the group that wait already
+   * @param heldBytes their size
+   */
+  public synchronized boolean takeReserve(int count, long size, long held, long heldBytes) {
+    boolean fits =
+        fitsReserve(requests, count, held, held == 0 && count == 1)
+            && fitsReserve(bytes, size, heldBytes, held == 0 && count == 1);
+    if (fits) {
+      requests.takeAnyway(count);
+      bytes.takeAnyway(size);
+    }
+    return fits;
+  }
+
+  /** A limit that is not reached does not restrict the share. */
+  private static boolean fitsReserve(ShardedLimit of, long amount, long held, boolean isSingle) {
+    long limit = of.limit();
+    long taken = of.taken();
+    long free = Math.min(limit, Long.MAX_VALUE / 2) + limit / RESERVE_DIVISOR - taken;
+    return taken + amount <= limit || held + amount <= (isSingle ? free : free / SHARE_DIVISOR);
+  }
+
+  /** Frees the places of requests with {@code size} bytes together. */
+  public void giveBack(int shard, int count, long size) {
+    requests.giveBack(shard, count);
+    bytes.giveBack(shard, size);
+  }
+
+  /** Returns the number of requests that wait. Too slow to be called for each request. */
+  public int taken() {
+    return (int) requests.taken();
+  }
+
+  /** Returns the size of the requests that wait. Too slow to be called for each request. */
+  public long takenBytes() {
+    return bytes.taken();
+  }
+
+  public int maxRequests() {
+    return (int) requests.limit();
+  }
+
+  public long maxBytes() {
+    return bytes.limit();
+  }
+}
