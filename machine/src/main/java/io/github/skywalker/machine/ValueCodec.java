@@ -53,6 +53,9 @@ final class ValueCodec {
   /** The entry has a request id. Only in format 2. */
   private static final int REQUEST = 2;
 
+  /** The flags, the machine and the length of an entry take one byte each, at least. */
+  private static final int MIN_ENTRY_BYTES = 3;
+
   private static final Value.Kind[] KINDS = Value.Kind.values();
 
   private ValueCodec() {}
@@ -307,7 +310,7 @@ final class ValueCodec {
   @NotInlined
   private static List<Entry> entries(byte[] bytes, int knownFlags, ByteReader in)
       throws MalformedValueException {
-    List<Entry> entries = new ArrayList<>();
+    ArrayList<Entry> entries = new ArrayList<>(0);
     do {
       int node = getInt(in);
       int boot = getInt(in);
@@ -328,6 +331,7 @@ final class ValueCodec {
       if (sequence > Long.MAX_VALUE - count) {
         throw new MalformedValueException("run of entries exceeds the highest sequence number");
       }
+      entries.ensureCapacity(entries.size() + Math.min(count, in.remaining() / MIN_ENTRY_BYTES));
       for (int i = 0; i < count; i++) {
         int flags = getInt(in);
         if ((flags & ~knownFlags) != 0) {
