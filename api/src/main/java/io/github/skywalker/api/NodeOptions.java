@@ -388,7 +388,8 @@ public final class NodeOptions {
    * The number of proposals, in all groups together, that may wait for their result on this node.
    * Further proposals are refused with {@link Status#OVERLOADED}. Each group also has its own
    * limit: {@link GroupOptions#maxPendingProposals}. While proposals arrive faster than they are
-   * answered, fewer can wait.
+   * answered, fewer can wait. On a managed node, this limit and those of bytes and reads have a
+   * reserve of a quarter, for groups with few requests.
    *
    * <p>Default: 131,072.
    */
