@@ -17,11 +17,8 @@ final class Queries<T> {
   private static final int FIRST_WINDOW = 64;
   private static final int MAX_WINDOW = 1_024;
 
-  /** The most bytes of the questions in progress, or of their expected answers. */
+  /** The most bytes of the questions in progress. */
   private static final int MAX_BYTES = 4 << 20;
-
-  /** Each answer lowers the expected size by at most this fraction. */
-  private static final int DECAY = 16;
 
   private final Set<Query<T>> begun = new LinkedHashSet<>();
   private final ArrayDeque<Query<T>> waiting = new ArrayDeque<>();
@@ -31,8 +28,7 @@ final class Queries<T> {
 
   private long questionBytes;
 
-  /** The expected size of an answer. */
-  private int answerBytes;
+  private final ExpectedAnswers answers = new ExpectedAnswers();
 
   boolean isEmpty() {
     return begun.isEmpty() && waiting.isEmpty();
@@ -55,9 +51,7 @@ final class Queries<T> {
   }
 
   private boolean hasRoom() {
-    return begun.size() < window
-        && questionBytes < MAX_BYTES
-        && (long) begun.size() * answerBytes < MAX_BYTES;
+    return begun.size() < window && questionBytes < MAX_BYTES && answers.hasRoom(begun.size());
   }
 
   /** Repeats the queries without answers, and ends those whose time is over. */
@@ -68,7 +62,7 @@ final class Queries<T> {
   /** Notes the size of an answer. */
   void answered(int bytes) {
     window = Math.min(MAX_WINDOW, window + 1);
-    answerBytes = Math.max(bytes, answerBytes - answerBytes / DECAY);
+    answers.answered(bytes);
   }
 
   /** Frees the place of a query. */

@@ -44,6 +44,9 @@ final class Session<T> {
   private final ArrayDeque<Proposal> toRepeat = new ArrayDeque<>();
   private final ArrayDeque<Proposal> unnumbered = new ArrayDeque<>();
 
+  /** Counts only the outputs that come over a connection. */
+  private final ExpectedAnswers outputs = new ExpectedAnswers();
+
   private enum Phase {
     CLOSED,
     /** The session must be opened, or the request for that must be repeated. */
@@ -170,7 +173,7 @@ final class Session<T> {
   private List<Proposal> nextRun() {
     List<Proposal> run = new ArrayList<>();
     long bytes = 0;
-    while (sent.size() < window && sentBytes < MAX_SENT_BYTES && run.size() < Batches.MAX_ITEMS) {
+    while (hasRoom() && run.size() < Batches.MAX_ITEMS) {
       ArrayDeque<Proposal> waiting = toRepeat.isEmpty() ? unnumbered : toRepeat;
       Proposal next = waiting.peek();
       if (next == null
@@ -187,6 +190,10 @@ final class Session<T> {
       sentBytes += next.bytes;
     }
     return run;
+  }
+
+  private boolean hasRoom() {
+    return sent.size() < window && sentBytes < MAX_SENT_BYTES && outputs.hasRoom(sent.size());
   }
 
   /** Makes the next attempt begin with the oldest unanswered request. */
@@ -284,8 +291,9 @@ final class Session<T> {
       } else {
         toRepeat.remove();
       }
-      Object output = whole.output((int) (oldest.sequence - reply.getSequence()));
-      oldest.end(oldest.resultOf(reply, output));
+      int index = (int) (oldest.sequence - reply.getSequence());
+      outputs.answered(index < reply.getOutputCount() ? reply.getOutput(index).size() : 0);
+      oldest.end(oldest.resultOf(reply, whole.output(index)));
       answeredUpTo = oldest.sequence;
       oldest = oldest();
     }

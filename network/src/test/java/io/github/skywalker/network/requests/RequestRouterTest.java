@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.UnsafeByteOperations;
 import io.github.skywalker.api.ProposeCallback;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ReadConsistency;
@@ -74,6 +75,7 @@ final class RequestRouterTest {
       boolean opens = request.getKind() == GroupRequest.Kind.OPEN;
       GroupReply.Builder reply =
           Replies.to(request, opens ? GroupReply.Kind.OPENED : GroupReply.Kind.DONE);
+      reply.addOutput(UnsafeByteOperations.unsafeWrap(output));
       replies.add(new Reply(reply.setOpened(request.getSession() + 1).build(), List.of(output)));
     }
     router.received(NODE, replies);
@@ -197,6 +199,22 @@ final class RequestRouterTest {
     ask(1, new byte[0]);
     loop.run();
     assertNull(destinations.lastPreferred);
+  }
+
+  @Test
+  void largeOutputsLimitTheProposalsInProgressUntilTheOutputsAreSmallAgain() {
+    byte[] large = new byte[1 << 20];
+    propose(GROUP, result -> {});
+    answerAll(large);
+    for (int i = 0; i < 100; i++) {
+      propose(GROUP, result -> {});
+    }
+    assertEquals(4, answerAll(large));
+
+    for (int i = 0; i < 2_000; i++) {
+      propose(GROUP, result -> {});
+    }
+    assertTrue(answerAll(new byte[0]) > 1_000);
   }
 
   private void openSessionWithRuns() {

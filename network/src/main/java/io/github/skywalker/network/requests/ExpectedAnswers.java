@@ -1,0 +1,24 @@
+package io.github.skywalker.network.requests;
+
+/**
+ * Limits the requests in progress by the size of recent answers, since a node drops the answers
+ * that do not fit into its queue. Thread: the loop of the router.
+ */
+final class ExpectedAnswers {
+  private static final int MAX_BYTES = 4 << 20;
+
+  /** Each answer lowers the expected size by at most this fraction. */
+  private static final int DECAY = 16;
+
+  private int expectedBytes;
+
+  /** Notes the size of an answer. */
+  void answered(int bytes) {
+    expectedBytes = Math.max(bytes, expectedBytes - expectedBytes / DECAY);
+  }
+
+  /** Whether a further request may follow this many unanswered ones. */
+  boolean hasRoom(int unanswered) {
+    return (long) unanswered * expectedBytes < MAX_BYTES;
+  }
+}
