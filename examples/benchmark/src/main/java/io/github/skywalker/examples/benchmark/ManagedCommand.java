@@ -98,10 +98,10 @@ final class ManagedCommand implements Callable<Integer> {
               + "; got "
               + groups);
     }
-    if (rate < 1 || window < 1 || rounds < 1 || duration.toMillis() < 1) {
-      throw new IllegalArgumentException(
-          "--rate, --window, --rounds and --duration must be above 0");
-    }
+    checkPositive("--rate", rate);
+    checkPositive("--window", window);
+    checkPositive("--rounds", rounds);
+    checkPositive("--duration", duration.toMillis());
     Files.createDirectories(data);
     LimitMeter.checkIsDisk(data);
     for (Part part : parts.isEmpty() ? List.of(Part.values()) : parts) {
@@ -123,5 +123,11 @@ final class ManagedCommand implements Callable<Integer> {
       }
     }
     return CommandLine.ExitCode.OK;
+  }
+
+  private static void checkPositive(String option, long value) {
+    if (value < 1) {
+      throw new IllegalArgumentException(option + " must be above 0; got " + value);
+    }
   }
 }

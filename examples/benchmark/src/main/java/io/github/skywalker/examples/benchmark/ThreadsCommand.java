@@ -53,7 +53,8 @@ final class ThreadsCommand implements Callable<Integer> {
       names = "--processors",
       paramLabel = "N",
       description =
-          "number of processors that the JVM of each node reports; default ${DEFAULT-VALUE}")
+          "number of processors that the JVM of each node reports, 4 to 1024; default"
+              + " ${DEFAULT-VALUE}")
   int processors = 16;
 
   @Option(
@@ -131,6 +132,13 @@ final class ThreadsCommand implements Callable<Integer> {
   }
 
   private Workload workload(int valueBytes) {
+    if (valueBytes < 1 || valueBytes > Workload.MOST_VALUE_BYTES) {
+      throw new IllegalArgumentException(
+          "--each-value-bytes must be between 1 and "
+              + Workload.MOST_VALUE_BYTES
+              + "; got "
+              + valueBytes);
+    }
     return new Workload(
         groups,
         valueBytes,

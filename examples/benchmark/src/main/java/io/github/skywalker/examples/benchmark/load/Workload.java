@@ -98,7 +98,7 @@ public record Workload(
   static final int MOST_GROUPS = 10_000;
 
   /** The size of the largest value, which is also the default limit of the library. */
-  static final int MOST_VALUE_BYTES = 1 << 20;
+  public static final int MOST_VALUE_BYTES = 1 << 20;
 
   /** The highest number of operations in flight over all groups. */
   static final int MOST_WINDOW = 1 << 20;

@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.benchmark.load;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.function.Function;
@@ -56,9 +57,17 @@ public final class WorkloadCommandLine {
   private static int failed(Exception failure, CommandLine command, CommandLine.ParseResult parsed)
       throws Exception {
     if (failure instanceof IllegalArgumentException || failure instanceof IOException) {
-      command.getErr().println(failure.getMessage());
+      command.getErr().println(describe(failure));
       return CommandLine.ExitCode.SOFTWARE;
     }
     throw failure;
+  }
+
+  /** The message of an exception of the file system may be only the name of the file. */
+  private static String describe(Exception failure) {
+    return failure instanceof FileSystemException file && file.getReason() == null
+        ? "Cannot use %s (%s). Check the path and its permissions."
+            .formatted(file.getFile(), file.getClass().getSimpleName())
+        : String.valueOf(failure.getMessage());
   }
 }
