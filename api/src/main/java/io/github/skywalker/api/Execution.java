@@ -10,7 +10,8 @@ import java.util.Optional;
  * @param group the id of the group
  * @param instance the instance in which the proposal was chosen; several executions can have the
  *     same instance
- * @param origin the id of the node at which it was proposed
+ * @param origin the id of the node at which it was proposed; in a managed group, that of the
+ *     replica that has taken the request
  * @param value the proposed bytes: read-only, and valid only until {@code execute} returns
  * @param time the time of the group, in milliseconds of precision. It is the same on every node and
  *     after a restart, and decreases only by {@link ClusterControl#resetTime}. {@link

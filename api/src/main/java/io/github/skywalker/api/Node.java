@@ -65,10 +65,10 @@ public interface Node extends AutoCloseable {
    * a future. The future never completes exceptionally: the {@link Status} of the result describes
    * failures.
    *
-   * <p>By default, a single thread completes the futures of all groups, and runs their dependent
-   * actions, such as those of {@code thenApply}. An action that blocks therefore delays the results
-   * of all groups. Pass such an action to {@code thenApplyAsync} with an executor, or set {@link
-   * NodeOptions#callbackExecutor}.
+   * <p>By default, a single loop, whose thread may change, completes the futures of all groups, and
+   * runs their dependent actions, such as those of {@code thenApply}. An action that blocks
+   * therefore delays the results of all groups. Pass such an action to {@code thenApplyAsync} with
+   * an executor, or set {@link NodeOptions#callbackExecutor}.
    */
   default CompletableFuture<ProposeResult> propose(
       int group, byte[] value, ProposeOptions options) {
