@@ -240,13 +240,18 @@ final class ZonesRun {
     cluster.await(
         goal + " at rest",
         () -> {
-          if (!condition.getAsBoolean()) {
+          if (!condition.getAsBoolean() || !hasFarNodeOpenedItsGroups()) {
             return false;
           }
           List<Optional<Master>> before = masters();
           cluster.pass(QUIET_LEASES);
           return before.equals(masters());
         });
+  }
+
+  /** Just after its restart, the layout can still show the far node as a master. */
+  private boolean hasFarNodeOpenedItsGroups() {
+    return groups().stream().allMatch(group -> Script.node(far).groups().contains(group.id()));
   }
 
   /** The far node is a member of all groups. */
