@@ -1,6 +1,5 @@
 package io.github.skywalker.examples.benchmark.load;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -32,8 +31,7 @@ public final class Generator {
   private final AtomicLong values = new AtomicLong(ThreadLocalRandom.current().nextLong());
   private final AtomicInteger inFlight = new AtomicInteger();
   private final ExecutorService retries =
-      Executors.newSingleThreadExecutor(
-          new ThreadFactoryBuilder().setNameFormat("retries").setDaemon(true).build());
+      Executors.newSingleThreadExecutor(task -> daemon(task, "retries"));
 
   /** Whether an operation has failed since the last pause. */
   private final AtomicBoolean mustRest = new AtomicBoolean();
@@ -52,13 +50,18 @@ public final class Generator {
   /** Starts the load. */
   public void begin() {
     if (load.rate() > 0) {
-      pacer = new Thread(this::pace, "pacer");
-      pacer.setDaemon(true);
+      pacer = daemon(this::pace, "pacer");
       pacer.start();
     } else {
       inFlight.set(load.lanes().size());
       load.lanes().forEach(lane -> new Lane(lane).go());
     }
+  }
+
+  private static Thread daemon(Runnable task, String name) {
+    Thread thread = new Thread(task, name);
+    thread.setDaemon(true);
+    return thread;
   }
 
   /** Returns the measurements since the last call. */
