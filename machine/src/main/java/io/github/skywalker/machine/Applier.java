@@ -498,6 +498,8 @@ public final class Applier {
       runAwaited();
     } catch (StateMachines.ExecutionFailedException failure) {
       fail(instance, String.valueOf(failure.getMessage()), failure.getCause());
+    } catch (RuntimeException fault) {
+      fail(instance, "instance " + instance + " cannot be applied: " + fault, fault);
     }
     if (stopped) {
       reportLost(callers);

@@ -157,7 +157,8 @@ public final class BuiltInState {
    * Executes the next value.
    *
    * @param instance the instance after {@link #executedUpTo}
-   * @return one verdict for each entry of a batch, in order; empty for the other kinds
+   * @return one verdict for each entry of a batch, in order; empty for the other kinds. Immutable,
+   *     because several threads read it.
    */
   public List<Verdict> execute(long instance, Value value) {
     if (instance != executedUpTo + 1) {
@@ -184,7 +185,7 @@ public final class BuiltInState {
         List<Verdict> verdicts = new ArrayList<>(Collections.nCopies(i, Verdict.EXECUTE));
         verdicts.add(verdict);
         entries.subList(i + 1, entries.size()).forEach(entry -> verdicts.add(judge(entry)));
-        return verdicts;
+        return List.copyOf(verdicts);
       }
     }
     return Collections.nCopies(entries.size(), Verdict.EXECUTE); // The usual case needs no array.

@@ -4,6 +4,7 @@ import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.util.NotInlined;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * The entries of a value with one element for each proposal: the entries of sessions have lost
  * their headers, and runs are divided. Skips and failures count these elements. Rule K3.
  *
- * @param verdicts can be changed if there are spans
+ * <p>Immutable: a pass that decides about commands returns new ones, with the same indexes.
+ *
  * @param spans the entries of sessions that have the verdict {@link Verdict#EXECUTE}
  */
 record Commands(List<Entry> entries, List<Verdict> verdicts, List<Span> spans) {
@@ -20,23 +22,33 @@ record Commands(List<Entry> entries, List<Verdict> verdicts, List<Span> spans) {
   /** The commands of one entry of a session: from the index {@code first} to below {@code end}. */
   record Span(SessionStep step, boolean isRun, int first, int end) {}
 
+  Commands {
+    entries = List.copyOf(entries);
+    verdicts = List.copyOf(verdicts);
+    spans = List.copyOf(spans);
+  }
+
   /** Returns the commands in the entries of a value. */
   @NotInlined
   static Commands of(List<Entry> chosen, List<Verdict> judged) {
     if (!hasSessions(chosen)) {
       return new Commands(chosen, judged, List.of());
     }
-    Commands commands = new Commands(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    List<Entry> entries = new ArrayList<>();
+    List<Verdict> verdicts = new ArrayList<>();
+    List<Span> spans = new ArrayList<>();
     for (int i = 0; i < chosen.size(); i++) {
       Entry entry = chosen.get(i);
       if (entry.isOfSession() && judged.get(i) == Verdict.EXECUTE) {
-        commands.addSpan(entry);
+        Span span = unwrap(entry, entries);
+        spans.add(span);
+        verdicts.addAll(Collections.nCopies(span.end - span.first, Verdict.EXECUTE));
       } else {
-        commands.entries.add(entry);
-        commands.verdicts.add(judged.get(i));
+        entries.add(entry);
+        verdicts.add(judged.get(i));
       }
     }
-    return commands;
+    return new Commands(entries, verdicts, spans);
   }
 
   private static boolean hasSessions(List<Entry> chosen) {
@@ -48,19 +60,30 @@ record Commands(List<Entry> entries, List<Verdict> verdicts, List<Span> spans) {
     return false;
   }
 
-  private void addSpan(Entry entry) {
+  /** Adds the commands in an entry of a session to a list, and returns their place. */
+  private static Span unwrap(Entry entry, List<Entry> entries) {
     int first = entries.size();
     SessionStep step = SessionStep.of(entry);
     boolean isRun = entry.machine() == Entry.RUN;
     if (isRun) {
       RunEntry.unwrap(entry, step, entries);
-      verdicts.addAll(Collections.nCopies(entries.size() - first, Verdict.EXECUTE));
     } else {
       int header = Math.min(SessionStep.BYTES, entry.length());
       entries.add(step.unwrap(entry, entry.offset() + header, entry.length() - header));
-      verdicts.add(Verdict.EXECUTE);
     }
-    spans.add(new Span(step, isRun, first, entries.size()));
+    return new Span(step, isRun, first, entries.size());
+  }
+
+  /** Returns these commands with the verdict {@link Verdict#SKIP} at some indexes. */
+  Commands without(BitSet indexes) {
+    if (indexes.isEmpty()) {
+      return this;
+    }
+    List<Verdict> remaining = new ArrayList<>(verdicts);
+    for (int i = indexes.nextSetBit(0); i >= 0; i = indexes.nextSetBit(i + 1)) {
+      remaining.set(i, Verdict.SKIP);
+    }
+    return new Commands(entries, remaining, spans);
   }
 
   /**

@@ -8,9 +8,9 @@ import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.proto.MessageResult;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,37 +18,45 @@ import org.jspecify.annotations.Nullable;
  * become entries of a machine, and the other steps of the feed are skipped. Thread: apply loop.
  */
 final class FeedPass {
-  final List<Entry> entries;
-  final List<Verdict> verdicts;
+  /** The commands for the machines. */
+  final Commands due;
 
   private final FeedState state;
   private final FeedStep.@Nullable Deliver[] messages;
   private final @Nullable MessageReply[] replies;
 
   /** Executes the steps on the tables. */
-  FeedPass(FeedState state, List<Entry> chosen, List<Verdict> judged) {
+  FeedPass(FeedState state, Commands commands) {
+    List<Entry> entries = new ArrayList<>(commands.entries());
     this.state = state;
-    this.entries = new ArrayList<>(chosen);
-    this.verdicts = new ArrayList<>(judged);
-    this.messages = new FeedStep.@Nullable Deliver[chosen.size()];
-    this.replies = new @Nullable MessageReply[chosen.size()];
-    for (int i = 0; i < chosen.size(); i++) {
-      if (chosen.get(i).machine() == Entry.FEED && judged.get(i) == Verdict.EXECUTE) {
-        admit(i);
+    this.messages = new FeedStep.@Nullable Deliver[entries.size()];
+    this.replies = new @Nullable MessageReply[entries.size()];
+    BitSet skipped = new BitSet();
+    for (int i = 0; i < entries.size(); i++) {
+      Entry entry = entries.get(i);
+      if (entry.machine() == Entry.FEED && commands.verdicts().get(i) == Verdict.EXECUTE) {
+        FeedStep step = FeedEntries.stepOf(entry);
+        if (admit(i, step) && entry.targetMachine() != Entry.TOMBSTONE) {
+          entries.set(i, FeedEntries.unwrap(entry, step));
+        } else {
+          skipped.set(i);
+        }
       }
     }
+    this.due = new Commands(entries, commands.verdicts(), commands.spans()).without(skipped);
   }
 
-  /** Returns the verdicts for a value whose steps the tables and the machine already contain. */
-  static List<Verdict> withoutSteps(List<Entry> chosen, List<Verdict> judged) {
-    return IntStream.range(0, chosen.size())
-        .mapToObj(i -> chosen.get(i).machine() == Entry.FEED ? Verdict.SKIP : judged.get(i))
-        .toList();
+  /** Returns the commands of a value whose steps the tables and the machine already contain. */
+  static Commands withoutSteps(Commands commands) {
+    BitSet steps = new BitSet();
+    for (int i = 0; i < commands.entries().size(); i++) {
+      steps.set(i, commands.entries().get(i).machine() == Entry.FEED);
+    }
+    return commands.without(steps);
   }
 
-  private void admit(int i) {
-    Entry entry = entries.get(i);
-    FeedStep step = FeedEntries.stepOf(entry);
+  /** Executes a step on the tables. Returns whether it is a message or a reply that is due. */
+  private boolean admit(int i, FeedStep step) {
     switch (step.getStepCase()) {
       case DELIVER ->
           messages[i] = state.received().admit(step.getDeliver()) ? step.getDeliver() : null;
@@ -59,11 +67,7 @@ final class FeedPass {
       case REMOVE -> state.remove(step.getRemove());
       case STEP_NOT_SET -> {}
     }
-    if ((messages[i] != null || replies[i] != null) && entry.targetMachine() != Entry.TOMBSTONE) {
-      entries.set(i, FeedEntries.unwrap(entry, step));
-    } else {
-      verdicts.set(i, Verdict.SKIP);
-    }
+    return messages[i] != null || replies[i] != null;
   }
 
   Optional<String> sender(int i) {
@@ -79,7 +83,7 @@ final class FeedPass {
     for (int i = 0; i < messages.length; i++) {
       FeedStep.Deliver message = messages[i];
       if (message != null) {
-        state.received().executed(message, resultOf(verdicts.get(i), outputs[i]));
+        state.received().executed(message, resultOf(due.verdicts().get(i), outputs[i]));
       }
     }
   }

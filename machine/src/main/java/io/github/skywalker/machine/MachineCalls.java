@@ -41,10 +41,14 @@ final class MachineCalls {
     this.clock = clock;
   }
 
-  /** Executes the entries of a value for one machine, and returns their outputs. */
+  /**
+   * Executes the entries of a value for one machine, and returns their outputs. The array may
+   * belong to the machine, so callers must not change it.
+   */
   @Nullable Object[] execute(StateMachine machine, long instance, List<Execution> executions)
       throws MachineFailedException {
     boolean hasBatches = HAS_BATCHES.get(machine.getClass());
+    int count = executions.size(); // The machine may change the list.
     int done = 0;
     @Nullable Object[] outputs;
     begin(machine.machineId());
@@ -52,24 +56,21 @@ final class MachineCalls {
       if (hasBatches) {
         outputs = Objects.requireNonNull(machine.executeAll(executions), "the outputs are null");
       } else { // As the default method does, but the failing command is known.
-        outputs = new @Nullable Object[executions.size()];
+        outputs = new @Nullable Object[count];
         for (; done < outputs.length; done++) {
           outputs[done] = machine.execute(executions.get(done));
         }
       }
     } catch (Throwable fault) {
       throw new MachineFailedException(
-          describe(instance, fault), done, hasBatches ? executions.size() : done + 1);
+          describe(instance, fault), done, hasBatches ? count : done + 1);
     } finally {
       end();
     }
-    if (outputs.length != executions.size()) {
-      String problem =
-          "returned " + outputs.length + " outputs for " + executions.size() + " executions";
+    if (outputs.length != count) {
+      String problem = "returned " + outputs.length + " outputs for " + count + " executions";
       throw new MachineFailedException(
-          new MachineFailure(group, instance, calledMachine, problem, null, List.of()),
-          0,
-          executions.size());
+          new MachineFailure(group, instance, calledMachine, problem, null, List.of()), 0, count);
     }
     return outputs;
   }

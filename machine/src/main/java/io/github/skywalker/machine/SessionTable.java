@@ -1,6 +1,5 @@
 package io.github.skywalker.machine;
 
-import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.Commands.Span;
 import io.github.skywalker.machine.SessionResult.Kind;
 import io.github.skywalker.util.NotInlined;
@@ -11,6 +10,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -81,26 +81,24 @@ final class SessionTable {
 
   /** The entries of sessions in one value, while the machines execute them. */
   final class Pass {
+    /** The commands for the machines. */
+    final Commands due;
+
     private final long instance;
     private final List<Decision> decisions;
 
-    /**
-     * Decides which commands are executed.
-     *
-     * @param verdicts those of the {@link Commands}; it gets a skip for each one that is not
-     */
-    Pass(long instance, long time, List<Span> spans, List<Verdict> verdicts) {
+    /** Decides which commands are executed. */
+    Pass(long instance, long time, Commands commands) {
       this.instance = instance;
-      this.decisions = new ArrayList<>(spans.size());
-      for (Span span : spans) {
+      this.decisions = new ArrayList<>(commands.spans().size());
+      BitSet skipped = new BitSet();
+      for (Span span : commands.spans()) {
         Decision decision = decide(span, time);
         decisions.add(decision);
         boolean executes = decision.ofAll == null && span.step().machine() != Entry.TOMBSTONE;
-        int end = executes ? span.first() + decision.repeated : span.end();
-        for (int i = span.first(); i < end; i++) {
-          verdicts.set(i, Verdict.SKIP);
-        }
+        skipped.set(span.first(), executes ? span.first() + decision.repeated : span.end());
       }
+      this.due = commands.without(skipped);
     }
 
     private Decision decide(Span span, long time) {
@@ -129,19 +127,23 @@ final class SessionTable {
     }
 
     /**
-     * Stores the results, and puts a {@link SessionResult} in place of each output of a session.
+     * Stores the results. Returns the outputs with a {@link SessionResult} for each command of a
+     * session.
      *
-     * @param outputs the output of each of the {@link Commands}
+     * @param executed the output of each of the {@link Commands}; the array may belong to a machine
      * @param hasExecuted whether a machine has executed this value in this process
      */
     @NotInlined
-    void finish(@Nullable Object[] outputs, IntPredicate hasExecuted) {
+    @Nullable Object[] finish(@Nullable Object[] executed, IntPredicate hasExecuted) {
+      @Nullable Object[] outputs = new @Nullable Object[executed.length];
+      System.arraycopy(executed, 0, outputs, 0, outputs.length);
       synchronized (store) { // Once for all entries.
         for (Decision decision : decisions) {
           finish(decision, outputs, hasExecuted);
         }
       }
       limit();
+      return outputs;
     }
 
     private void finish(Decision decision, @Nullable Object[] outputs, IntPredicate hasExecuted) {

@@ -276,15 +276,11 @@ final class StateMachines {
   private @Nullable Object[] executeWithMessages(long instance, Instant now, Commands commands)
       throws ExecutionFailedException {
     if (feed.contains(instance)) {
-      List<Verdict> others = FeedPass.withoutSteps(commands.entries(), commands.verdicts());
-      return executeInSessions(
-          instance, now, new Commands(commands.entries(), others, commands.spans()));
+      return executeInSessions(instance, now, FeedPass.withoutSteps(commands));
     }
-    FeedPass pass = new FeedPass(feed.state, commands.entries(), commands.verdicts());
+    FeedPass pass = new FeedPass(feed.state, commands);
     messages = pass;
-    @Nullable Object[] outputs =
-        executeInSessions(
-            instance, now, new Commands(pass.entries, pass.verdicts, commands.spans()));
+    @Nullable Object[] outputs = executeInSessions(instance, now, pass.due);
     messages = null;
     if (!stopped.getAsBoolean()) {
       pass.finish(outputs);
@@ -317,22 +313,23 @@ final class StateMachines {
   @NotInlined
   private @Nullable Object[] executeInSessions(long instance, Instant now, Commands commands)
       throws ExecutionFailedException {
-    List<Entry> entries = commands.entries();
-    List<Verdict> verdicts = commands.verdicts();
     SessionTable.Pass pass =
         commands.spans().isEmpty()
             ? null
-            : sessions.new Pass(instance, now.toEpochMilli(), commands.spans(), verdicts);
+            : sessions.new Pass(instance, now.toEpochMilli(), commands);
+    Commands due = pass == null ? commands : pass.due;
+    List<Entry> entries = due.entries();
+    List<Verdict> verdicts = due.verdicts();
     StateMachine only = messages == null ? onlyMachine(instance, entries, verdicts) : null;
     @Nullable Object[] outputs =
         only != null
             ? executeAll(only, instance, now, entries)
             : executeByMachine(instance, now, entries, verdicts);
-    if (pass != null) {
-      pass.finish(
-          outputs, machine -> only != null || instance > executedUpTo.getOrDefault(machine, 0L));
+    if (pass == null) {
+      return outputs;
     }
-    return outputs;
+    return pass.finish(
+        outputs, machine -> only != null || instance > executedUpTo.getOrDefault(machine, 0L));
   }
 
   @NotInlined

@@ -688,6 +688,21 @@ class ApplierTest {
     assertEquals(expected, events);
   }
 
+  @Test
+  void aFaultOfTheLibraryInTheLastValueHaltsTheGroupAndIsNamed() {
+    Callers callers = Callers.of(1);
+    callers.put(0, new Caller(result -> {}, 1, 0, false));
+    Value value = Value.batch(List.of(new Entry(1, 1, 1, MACHINE, 0, new byte[1], 0, 1)));
+    List<Verdict> tooFew = List.of();
+    applier.add(1, value, 0, tooFew, callers);
+    run();
+
+    assertEquals(2, events.size(), events::toString);
+    assertTrue(events.get(0).contains("instance 1 cannot be applied: java.lang."), events.get(0));
+    assertEquals("caller 1 lost", events.get(1));
+    assertTrue(applier.isStopped());
+  }
+
   /** Each caller has its instance in place of a time. */
   private static String name(Caller caller) {
     return "caller " + caller.submittedNanos();

@@ -44,17 +44,15 @@ final class SessionTableTest {
   private List<SessionResult> execute(List<Entry> entries) {
     table.expire(time);
     Commands commands = Commands.of(entries, Collections.nCopies(entries.size(), Verdict.EXECUTE));
-    SessionTable.Pass pass =
-        table.new Pass(++instance, time, commands.spans(), commands.verdicts());
+    SessionTable.Pass pass = table.new Pass(++instance, time, commands);
     Object[] outputs = new Object[commands.entries().size()];
     for (int i = 0; i < outputs.length; i++) {
-      if (commands.verdicts().get(i) == Verdict.EXECUTE) {
+      if (pass.due.verdicts().get(i) == Verdict.EXECUTE) {
         executed++;
         outputs[i] = hasOutputs ? Arrays.copyOf(new byte[] {(byte) executed}, outputBytes) : null;
       }
     }
-    pass.finish(outputs, machine -> true);
-    return Stream.of(outputs).map(SessionResult.class::cast).toList();
+    return Stream.of(pass.finish(outputs, machine -> true)).map(SessionResult.class::cast).toList();
   }
 
   private List<Kind> kinds(SessionStep... steps) {
