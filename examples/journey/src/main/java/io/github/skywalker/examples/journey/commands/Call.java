@@ -25,6 +25,11 @@ final class Call {
   final Replies out;
   final boolean isInScript;
 
+  /** The results of {@link #countLookup}. */
+  int hits;
+
+  int misses;
+
   Call(CommandRunner runner, CommandSpec command, byte[][] words, Replies out, boolean isInScript) {
     this.runner = runner;
     this.command = command;
@@ -163,6 +168,15 @@ final class Call {
   void checkCollected(ListValue elements) {
     if (keys.limits() != DataLimits.FORMAT_2) {
       out.checkLimit(elements.dataBytes() + 6L * elements.size());
+    }
+  }
+
+  /** Counts the read of a key that is not among the {@link CommandSpec#readKeys} of the command. */
+  void countLookup(byte[] key) {
+    if (keys.exists(key)) {
+      hits++;
+    } else {
+      misses++;
     }
   }
 

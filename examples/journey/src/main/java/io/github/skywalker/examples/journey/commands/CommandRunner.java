@@ -1,7 +1,6 @@
 package io.github.skywalker.examples.journey.commands;
 
 import com.google.common.hash.Hashing;
-import io.github.skywalker.examples.journey.keyspace.CommandClient;
 import io.github.skywalker.examples.journey.keyspace.CommandException;
 import io.github.skywalker.examples.journey.keyspace.EventClass;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
@@ -20,6 +19,8 @@ public final class CommandRunner {
 
   final Keyspace keys;
   final ScriptCommands scripts;
+
+  private final CommandMeter meter = new CommandMeter();
 
   private long seed;
   private @Nullable Random random;
@@ -87,12 +88,7 @@ public final class CommandRunner {
   }
 
   void run(Call call, boolean resp3) {
-    CommandClient caller = call.isInScript ? keys.activity().caller() : call.out.caller();
-    if (caller == null) {
-      execute(call, resp3);
-    } else {
-      CommandMeter.execute(call, resp3, caller);
-    }
+    meter.run(call, resp3);
   }
 
   void execute(Call call, boolean resp3) {

@@ -30,7 +30,7 @@ public final class Replies {
   private final ByteChunks bytes = new ByteChunks();
   private final byte[] digits = new byte[24];
   private @Nullable Keyspace keys;
-  private @Nullable CommandClient caller;
+  private CommandClient caller = CommandClient.NONE;
   private long limit = DataLimits.REPLY_BYTES;
 
   /** Fixed for a whole reply, so that a command cannot fail after it has checked the limit. */
@@ -60,12 +60,13 @@ public final class Replies {
     keys = source;
   }
 
-  /** Sets the client of this server whose commands write the following replies, if there is one. */
-  public void writtenTo(@Nullable CommandClient client) {
+  /** Sets the receiver of the facts about the commands that write the following replies. */
+  public void writtenTo(CommandClient client) {
     caller = client;
   }
 
-  @Nullable CommandClient caller() {
+  /** Only for the {@link CommandMeter}. */
+  CommandClient caller() {
     return caller;
   }
 

@@ -2,7 +2,6 @@ package io.github.skywalker.examples.journey.commands;
 
 import io.github.skywalker.examples.journey.commands.KeyCommands.Expiry;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
-import io.github.skywalker.examples.journey.keyspace.CommandClient;
 import io.github.skywalker.examples.journey.keyspace.EventClass;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.StringValue;
@@ -126,11 +125,7 @@ final class StringCommands {
             || call.keys.exists(call.key()) == options.condition.equals("xx");
     if (options.returnsOld) {
       call.keys.events().reportIfMissing(call.key());
-      CommandClient caller = call.keys.activity().caller();
-      if (caller != null) {
-        boolean exists = call.keys.exists(call.key());
-        caller.lookedUp(exists ? 1 : 0, exists ? 0 : 1);
-      }
+      call.countLookup(call.key());
       get(call);
     } else if (sets) {
       call.out.ok();

@@ -1,10 +1,10 @@
 package io.github.skywalker.examples.journey.keyspace;
 
-import org.jspecify.annotations.Nullable;
-
 /** The caller and the lookups of the running command. They are not part of the replicated state. */
 public final class Activity {
-  @Nullable CommandClient caller;
+  /** Only passed on to {@link KeyspaceListener#changed}. Commands have no access to it. */
+  CommandClient caller = CommandClient.NONE;
+
   private boolean hasFound;
   private boolean hasMissed;
 
@@ -17,11 +17,7 @@ public final class Activity {
 
   /** Ends the command of a client, so that later changes are not attributed to it. */
   public void end() {
-    caller = null;
-  }
-
-  public @Nullable CommandClient caller() {
-    return caller;
+    caller = CommandClient.NONE;
   }
 
   /** Notes the result of a lookup, and returns it. */

@@ -1,7 +1,5 @@
 package io.github.skywalker.examples.journey.keyspace;
 
-import org.jspecify.annotations.Nullable;
-
 /**
  * Receives the events that clients wait for. It is called on every node, while the database is
  * locked, so it must not block. Thread: apply loop.
@@ -11,13 +9,16 @@ public interface KeyspaceListener {
   /** A key has changed, in any database, in a way that may end the waiting of a command. */
   default void keyReady(byte[] key) {}
 
-  /** Returns the client of this server that has a {@link CommandClient#id}, or null. */
-  default @Nullable CommandClient caller(long id) {
-    return null;
+  /**
+   * Returns the client of this server that has a {@link CommandClient#id}, or {@link
+   * CommandClient#NONE}.
+   */
+  default CommandClient caller(long id) {
+    return CommandClient.NONE;
   }
 
   /** A key of any database was changed or removed, possibly by a client of this server. */
-  default void changed(byte[] key, @Nullable CommandClient writer) {}
+  default void changed(byte[] key, CommandClient writer) {}
 
   /** Databases were emptied or swapped. {@link #changed} is not called for their keys. */
   default void flushed() {}

@@ -5,7 +5,6 @@ import io.github.skywalker.examples.journey.server.managed.Audience;
 import io.github.skywalker.examples.journey.server.statistics.Statistics;
 import io.github.skywalker.examples.journey.store.CommandReport;
 import io.github.skywalker.examples.journey.store.EventTopic;
-import org.jspecify.annotations.Nullable;
 
 /** The clients of a server in a managed cluster. Thread: any. */
 record EventClients(Services services) implements Audience, CommandReport.Receiver {
@@ -115,7 +114,7 @@ record EventClients(Services services) implements Audience, CommandReport.Receiv
   }
 
   @Override
-  public @Nullable CommandClient caller(long id) {
+  public CommandClient caller(long id) {
     return services.caller(id);
   }
 }

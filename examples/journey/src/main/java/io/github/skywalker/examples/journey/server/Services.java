@@ -38,7 +38,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -197,12 +196,13 @@ final class Services implements KeyspaceListener, AutoCloseable {
   }
 
   @Override
-  public @Nullable CommandClient caller(long id) {
-    return callers.get(id);
+  public CommandClient caller(long id) {
+    ClientActivity own = callers.get(id);
+    return own == null ? CommandClient.NONE : own;
   }
 
   @Override
-  public void changed(byte[] key, @Nullable CommandClient writer) {
+  public void changed(byte[] key, CommandClient writer) {
     clients.tracking().changed(key, writer instanceof ClientActivity own ? own.tracker() : null);
   }
 

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the events of the instance that a managed group executes. Messages and the events of
@@ -60,7 +59,7 @@ final class InstanceEvents implements KeyspaceListener {
   }
 
   private final Supplier<Settings> settings;
-  private final LongFunction<@Nullable CommandClient> ownClients;
+  private final LongFunction<CommandClient> ownClients;
 
   /** The reports by their servers. */
   private final Map<Long, CommandReport> reports = new HashMap<>();
@@ -70,7 +69,7 @@ final class InstanceEvents implements KeyspaceListener {
   private long expiredKeys;
   private long position;
 
-  InstanceEvents(Supplier<Settings> settings, LongFunction<@Nullable CommandClient> ownClients) {
+  InstanceEvents(Supplier<Settings> settings, LongFunction<CommandClient> ownClients) {
     this.ownClients = ownClients;
     this.settings = settings;
   }
@@ -107,10 +106,10 @@ final class InstanceEvents implements KeyspaceListener {
   }
 
   @Override
-  public @Nullable CommandClient caller(long marked) {
+  public CommandClient caller(long marked) {
     long id = marked & ~(CommandReport.TRACKED | CommandReport.DIRECT);
     if (id == Proposal.ANONYMOUS) {
-      return null;
+      return CommandClient.NONE;
     }
     CommandClient statistics =
         (marked & CommandReport.DIRECT) != 0
@@ -131,9 +130,9 @@ final class InstanceEvents implements KeyspaceListener {
   }
 
   @Override
-  public void changed(byte[] key, @Nullable CommandClient writer) {
+  public void changed(byte[] key, CommandClient writer) {
     if (changes.size() <= CHANGES_BYTES) {
-      changes.changed(key, writer == null ? Proposal.ANONYMOUS : writer.id());
+      changes.changed(key, writer.id());
     }
   }
 

@@ -45,9 +45,12 @@ public final class ManagedReplica implements QueryMachine {
 
   /** The server, as its replicas see it. Thread: apply loop. No method blocks. */
   public interface Listener {
-    /** Returns the client of this server that has a {@link CommandClient#id}, or null. */
-    default @Nullable CommandClient caller(long id) {
-      return null;
+    /**
+     * Returns the client of this server that has a {@link CommandClient#id}, or {@link
+     * CommandClient#NONE}.
+     */
+    default CommandClient caller(long id) {
+      return CommandClient.NONE;
     }
 
     /**

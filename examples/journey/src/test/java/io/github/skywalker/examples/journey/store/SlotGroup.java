@@ -24,6 +24,10 @@ final class SlotGroup implements AutoCloseable {
   private final DatabaseDirectory files;
   final ManagedReplica[] replicas = new ManagedReplica[2];
 
+  /** The server of each replica. */
+  final List<ManagedReplica.Shared> servers =
+      List.of(new ManagedReplica.Shared(), new ManagedReplica.Shared());
+
   /** All values that the group has executed. */
   final List<byte[]> log = new ArrayList<>();
 
@@ -40,8 +44,7 @@ final class SlotGroup implements AutoCloseable {
     // Replica 1 has the cache of one among very many, so that it reads from the disk.
     int sharing = replica == 0 ? 1 : (int) (MemoryBudget.CACHE_BYTES / 100_000);
     replicas[replica] =
-        ManagedReplica.open(
-            files, replica, OptionalInt.empty(), sharing, new ManagedReplica.Shared());
+        ManagedReplica.open(files, replica, OptionalInt.empty(), sharing, servers.get(replica));
   }
 
   void restart(int replica) throws IOException {

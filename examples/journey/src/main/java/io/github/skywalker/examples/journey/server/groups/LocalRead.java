@@ -26,7 +26,7 @@ public record LocalRead(
   /** Appends the reply. Returns false if there is none, because the command must be proposed. */
   public boolean runOn(Database database, @Nullable CommandClient caller, Replies out)
       throws IOException {
-    out.writtenTo(caller);
+    out.writtenTo(caller == null ? CommandClient.NONE : caller);
     return database.read(spec, call.database(), call.words(), resp3, needsBarrier, out);
   }
 }

@@ -4,7 +4,6 @@ import io.github.skywalker.examples.journey.keyspace.CommandClient;
 import io.github.skywalker.examples.journey.store.CommandReport;
 import io.github.skywalker.examples.journey.store.EventTopic;
 import io.github.skywalker.examples.journey.store.KeyChanges;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The clients of this server, as the receivers of the events of the groups. A client is named by
@@ -56,6 +55,9 @@ public interface Audience extends KeyChanges.Receiver {
   /** Tells a client that a key which it has read may have changed, without tracking that key. */
   void invalidate(byte[] key, long reader);
 
-  /** Returns a client of this server; null if it has left, or belongs to another server. */
-  @Nullable CommandClient caller(long id);
+  /**
+   * Returns a client of this server; {@link CommandClient#NONE} if it has left, or belongs to
+   * another server.
+   */
+  CommandClient caller(long id);
 }

@@ -5,7 +5,6 @@ import io.github.skywalker.examples.journey.store.EventBatch;
 import io.github.skywalker.examples.journey.store.EventTopic;
 import io.github.skywalker.examples.journey.store.ManagedReplica;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Passes the results of the replicas on this server to its clients, without the delay of a feed or
@@ -17,7 +16,7 @@ record OwnReplicas(Map<Integer, GroupWatch> watches, Audience audience)
     implements ManagedReplica.Listener {
 
   @Override
-  public @Nullable CommandClient caller(long id) {
+  public CommandClient caller(long id) {
     return audience.caller(id);
   }
 

@@ -69,7 +69,7 @@ final class FakeAudience implements Audience, CommandReport.Receiver {
 
   @Override
   public CommandClient caller(long id) {
-    return null;
+    return CommandClient.NONE;
   }
 
   @Override
