@@ -200,7 +200,7 @@ public final class PaxosNode implements Node {
     }
     this.peers = connected;
     this.groups = nodeGroups.registry;
-    BackupCalls backups = new BackupCalls(this, peers, resources.loops().threadPrefix() + "backup");
+    BackupCalls backups = new BackupCalls(this, resources, peers);
     this.managed = options.managed().isPresent() ? startManaged(backups) : null;
     LocalControl local = new LocalControl(this, resources, peers, nodeGroups, managed);
     this.feeds =
@@ -223,7 +223,7 @@ public final class PaxosNode implements Node {
             () -> peers.directory.nodesOf(readOnly),
             peers,
             nodeGroups.balancer,
-            resources.loops().threadPrefix() + "control");
+            resources);
     peers.router.handle(
         (node, boot, message) -> {
           if (managed == null || !backups.received(node, message)) {

@@ -36,11 +36,17 @@ public final class RoutedFeeds implements Feeds {
    * @param loop the loop of the watches
    */
   public RoutedFeeds(RunLoop loop, Clock clock, FeedCalls calls, Watches<?> watches) {
+    this(loop, clock, calls, watches, new SubscriberThreads(clock));
+  }
+
+  /** Creates feeds with another default executor of subscribers. */
+  public RoutedFeeds(
+      RunLoop loop, Clock clock, FeedCalls calls, Watches<?> watches, Executor threads) {
     this.loop = loop;
     this.clock = clock;
     this.calls = calls;
     this.watches = watches;
-    this.threads = new SubscriberThreads(clock);
+    this.threads = threads;
   }
 
   @Override

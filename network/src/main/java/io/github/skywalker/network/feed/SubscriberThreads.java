@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The default executor of subscribers. One thread serves all of them while they are fast. When
  * tasks have to wait, further threads join until the queue is empty. Thread: any.
  */
-final class SubscriberThreads implements Executor {
+public final class SubscriberThreads implements Executor {
   private static final long PATIENCE_MILLIS = 5;
 
   private record Task(Runnable work, long addedAt) {}
@@ -44,7 +44,7 @@ final class SubscriberThreads implements Executor {
 
   private boolean isWatching;
 
-  SubscriberThreads(Clock clock) {
+  public SubscriberThreads(Clock clock) {
     this.clock = clock;
   }
 

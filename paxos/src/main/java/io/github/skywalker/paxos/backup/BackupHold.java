@@ -1,11 +1,10 @@
 package io.github.skywalker.paxos.backup;
 
 import io.github.skywalker.api.Catalog;
-import io.github.skywalker.util.Clock;
+import io.github.skywalker.paxos.runtime.CallClock;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.security.SecureRandom;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,18 +18,23 @@ final class BackupHold implements Closeable {
   private static final Logger log = LoggerFactory.getLogger(BackupHold.class);
 
   private final BackupSource source;
-  private final long holder = new SecureRandom().nextLong();
-  private long calledAt = Clock.SYSTEM.nanos();
-  private long endsAt = calledAt;
+  private final CallClock clock;
+  private final long holder;
+  private long calledAt;
+  private long endsAt;
   private long longestStepNanos;
 
-  BackupHold(BackupSource source) {
+  BackupHold(BackupSource source, CallClock clock) {
     this.source = source;
+    this.clock = clock;
+    this.holder = clock.randomId();
+    this.calledAt = clock.nanos();
+    this.endsAt = calledAt;
   }
 
   /** Makes the hold last beyond the next step, judging by the times between the earlier calls. */
   void renew() throws IOException {
-    long now = Clock.SYSTEM.nanos();
+    long now = clock.nanos();
     longestStepNanos = Math.max(longestStepNanos, now - calledAt);
     calledAt = now;
     long nanos =

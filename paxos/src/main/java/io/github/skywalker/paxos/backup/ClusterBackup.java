@@ -7,6 +7,7 @@ import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.managed.CatalogImages;
+import io.github.skywalker.paxos.runtime.CallClock;
 import io.github.skywalker.storage.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -206,13 +207,14 @@ public final class ClusterBackup {
       boolean isManaged = source.isManaged();
       SortedMap<Integer, BackupManifest.Group> groups = new TreeMap<>();
       SortedMap<Integer, String> omitted = new TreeMap<>();
+      CallClock clock = CallClock.of(source);
       GroupCopier copier =
-          new GroupCopier(GuardedSource.of(source), target, base, bytesPerSecond, progress);
+          new GroupCopier(GuardedSource.of(source), clock, target, base, bytesPerSecond, progress);
       IntPredicate isStatic = group -> true;
       if (isManaged) {
-        ManagedCopy managed = new ManagedCopy(copier, groups, omitted);
+        ManagedCopy managed = new ManagedCopy(copier, clock, groups, omitted);
         managed.copyAll();
-        new MessageAlignment(source, copier, managed).run();
+        new MessageAlignment(source, clock, copier, managed).run();
         isStatic = CatalogImages.staticGroups(managed.catalog());
       }
       List<Integer> ids = source.groups().stream().filter(isStatic::test).toList();

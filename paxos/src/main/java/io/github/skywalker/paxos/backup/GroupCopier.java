@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.backup;
 
 import io.github.skywalker.api.Catalog;
+import io.github.skywalker.paxos.runtime.CallClock;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.checkpoint.StagedCheckpoint;
@@ -37,6 +38,7 @@ final class GroupCopier {
   }
 
   private final BackupSource source;
+  private final CallClock clock;
   private final TargetDirectory target;
   private final @Nullable Path base;
   private final long bytesPerSecond;
@@ -46,11 +48,13 @@ final class GroupCopier {
 
   GroupCopier(
       BackupSource source,
+      CallClock clock,
       TargetDirectory target,
       @Nullable Path base,
       long bytesPerSecond,
       Consumer<BackupProgress> progress) {
     this.source = source;
+    this.clock = clock;
     this.target = target;
     this.base = base;
     this.bytesPerSecond = bytesPerSecond;
@@ -146,7 +150,7 @@ final class GroupCopier {
   private void copyFiles(
       int group, long instance, StagedCheckpoint into, long totalBytes, Upkeep afterPiece)
       throws IOException {
-    Pace pace = new Pace(bytesPerSecond);
+    Pace pace = new Pace(clock, bytesPerSecond);
     while (!into.isComplete()) {
       int bytes = copyPiece(group, instance, into);
       progress.accept(new BackupProgress(groups, doneGroups, totalBytes, into.doneBytes()));

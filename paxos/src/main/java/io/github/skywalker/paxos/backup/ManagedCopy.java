@@ -6,6 +6,7 @@ import io.github.skywalker.paxos.backup.GroupCopier.Taken;
 import io.github.skywalker.paxos.backup.GroupCopier.UnreadableException;
 import io.github.skywalker.paxos.managed.CatalogImages;
 import io.github.skywalker.paxos.managed.MessageCut;
+import io.github.skywalker.paxos.runtime.CallClock;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogImage;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /** The catalog and its groups in a backup that is being written. Not thread-safe. */
@@ -28,6 +30,7 @@ final class ManagedCopy {
   private static final long FIRST_PAUSE_MILLIS = 200;
 
   private final GroupCopier copier;
+  private final CallClock clock;
   private final SortedMap<Integer, BackupManifest.Group> copied;
   private final Map<Integer, String> omitted;
 
@@ -48,9 +51,11 @@ final class ManagedCopy {
    */
   ManagedCopy(
       GroupCopier copier,
+      CallClock clock,
       SortedMap<Integer, BackupManifest.Group> copied,
       Map<Integer, String> omitted) {
     this.copier = copier;
+    this.clock = clock;
     this.copied = copied;
     this.omitted = omitted;
   }
@@ -174,9 +179,9 @@ final class ManagedCopy {
     return "\"" + names.get(group) + "\" (group " + group + ")";
   }
 
-  static void pauseAfter(int round) throws InterruptedIOException {
+  void pauseAfter(int round) throws InterruptedIOException {
     try {
-      Thread.sleep(FIRST_PAUSE_MILLIS << (round - 1));
+      clock.sleep(TimeUnit.MILLISECONDS.toNanos(FIRST_PAUSE_MILLIS << (round - 1)));
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("The backup was interrupted");

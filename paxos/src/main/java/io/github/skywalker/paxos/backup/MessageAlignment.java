@@ -9,7 +9,7 @@ import io.github.skywalker.paxos.backup.GroupCopier.Taken;
 import io.github.skywalker.paxos.backup.GroupCopier.UnreadableException;
 import io.github.skywalker.paxos.managed.MessageCut;
 import io.github.skywalker.paxos.managed.MessageCut.Conflict;
-import io.github.skywalker.util.Clock;
+import io.github.skywalker.paxos.runtime.CallClock;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -39,11 +39,13 @@ final class MessageAlignment {
   private static final Logger log = LoggerFactory.getLogger(MessageAlignment.class);
 
   private final BackupSource source;
+  private final CallClock clock;
   private final GroupCopier copier;
   private final ManagedCopy backup;
 
-  MessageAlignment(BackupSource source, GroupCopier copier, ManagedCopy backup) {
+  MessageAlignment(BackupSource source, CallClock clock, GroupCopier copier, ManagedCopy backup) {
     this.source = source;
+    this.clock = clock;
     this.copier = copier;
     this.backup = backup;
   }
@@ -68,7 +70,7 @@ final class MessageAlignment {
               failed);
         }
         log.info("The backup compares the messages again: {}", failed.getMessage());
-        ManagedCopy.pauseAfter(number);
+        backup.pauseAfter(number);
       }
     }
   }
@@ -88,7 +90,7 @@ final class MessageAlignment {
     private final Set<Conflict> handled = new HashSet<>();
 
     private final Multiset<Integer> checkpoints = HashMultiset.create();
-    private long retainedAt = Clock.SYSTEM.nanos();
+    private long retainedAt = clock.nanos();
 
     Round() throws IOException {
       for (BackupManifest.Group group : backup.groups()) {
@@ -151,7 +153,7 @@ final class MessageAlignment {
      * do not change, so they agree with all checkpoints that are taken later.
      */
     void choose() throws IOException {
-      try (BackupHold hold = new BackupHold(source)) {
+      try (BackupHold hold = new BackupHold(source, clock)) {
         hold.renew();
         copyCatalog();
         int deletions = 0;
@@ -234,7 +236,7 @@ final class MessageAlignment {
 
     /** Keeps the nodes from deleting the checkpoints that wait for their turn. */
     private void retain() throws IOException {
-      if (Clock.SYSTEM.nanos() - retainedAt < RETAIN_NANOS) {
+      if (clock.nanos() - retainedAt < RETAIN_NANOS) {
         return;
       }
       for (Taken taken : pending.values()) {
@@ -244,7 +246,7 @@ final class MessageAlignment {
           log.debug("The checkpoint of group {} was not retained.", taken.group(), failed);
         }
       }
-      retainedAt = Clock.SYSTEM.nanos();
+      retainedAt = clock.nanos();
     }
 
     private UnreadableException named(int group, UnreadableException failed) {

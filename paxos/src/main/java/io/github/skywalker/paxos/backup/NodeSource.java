@@ -2,6 +2,7 @@ package io.github.skywalker.paxos.backup;
 
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.paxos.runtime.CallClock;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -13,10 +14,9 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** A node in this process, as the source of a backup. */
-final class NodeSource implements BackupSource {
+final class NodeSource implements BackupSource, CallClock.Owner {
 
   /** The longest time for one checkpoint. Machines with much state take long. */
   private static final long CHECKPOINT_SECONDS = 3600;
@@ -30,6 +30,11 @@ final class NodeSource implements BackupSource {
 
   NodeSource(Node node) {
     this.node = node;
+  }
+
+  @Override
+  public CallClock callClock() {
+    return CallClock.of(node.control());
   }
 
   @Override
@@ -96,14 +101,15 @@ final class NodeSource implements BackupSource {
     await(node.control().catalog().holdMessages(holder, time), READ_SECONDS);
   }
 
-  private static <T> T await(CompletableFuture<T> future, long seconds) throws IOException {
+  private <T> T await(CompletableFuture<T> future, long seconds) throws IOException {
     try {
-      return future.get(seconds, TimeUnit.SECONDS);
+      if (!callClock().await(future, TimeUnit.SECONDS.toNanos(seconds))) {
+        throw new IOException("The node has not answered within " + seconds + " seconds");
+      }
+      return future.get();
     } catch (ExecutionException failed) {
       Throwable why = failed.getCause() == null ? failed : failed.getCause();
       throw new IOException(why.getMessage(), why);
-    } catch (TimeoutException late) {
-      throw new IOException("The node has not answered within " + seconds + " seconds", late);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("The backup was interrupted");

@@ -9,6 +9,8 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.backup.ClusterBackup;
 import io.github.skywalker.paxos.managed.NodeCheckpoints;
+import io.github.skywalker.paxos.runtime.CallClock;
+import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.stages.NodePeers;
 import io.github.skywalker.proto.BackupRequest;
 import io.github.skywalker.proto.ControlAnswer;
@@ -32,10 +34,11 @@ public final class BackupCalls implements NodeCheckpoints {
   private final Network network;
   private final ControlChannel channel;
 
-  public BackupCalls(Node node, NodePeers peers, String threadName) {
+  public BackupCalls(Node node, NodeResources resources, NodePeers peers) {
     this.node = node;
     this.network = peers.network;
-    this.channel = new ControlChannel(peers, threadName, Long.MIN_VALUE);
+    CallClock clock = new CallClock(resources.world(), resources.loops().threadPrefix() + "backup");
+    this.channel = new ControlChannel(peers, clock, resources.storage().boot() | Integer.MIN_VALUE);
   }
 
   @Override
@@ -114,7 +117,7 @@ public final class BackupCalls implements NodeCheckpoints {
       return true;
     }
     if (message.getControlAnswer().getId() < 0) {
-      channel.received(message.getControlAnswer());
+      channel.received(from, message.getControlAnswer());
       return true;
     }
     return false;

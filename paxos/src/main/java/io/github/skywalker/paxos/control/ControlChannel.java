@@ -5,31 +5,27 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.admission.OpenCalls;
 import io.github.skywalker.paxos.admission.PeerAdmission;
+import io.github.skywalker.paxos.runtime.CallClock;
+import io.github.skywalker.paxos.runtime.Inquiries;
 import io.github.skywalker.paxos.stages.NodePeers;
 import io.github.skywalker.proto.ControlAnswer;
 import io.github.skywalker.proto.ControlRequest;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.StartRecord;
-import java.util.Map;
+import io.github.skywalker.util.RunLoop;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Sends the requests of an operator to other nodes, and waits for their answers. It has one thread,
- * which ends when there is nothing to do. Thread: any.
+ * Sends the requests of an operator to other nodes, and waits for their answers. A request is never
+ * repeated, because the other node would carry it out again. Thread: any.
  */
 final class ControlChannel {
 
   /** The time in which another node must answer a request that needs no disk and no proposal. */
   static final long ANSWER_SECONDS = 3;
-
-  /** The time after which the idle thread ends. */
-  private static final long IDLE_SECONDS = 5;
 
   /** The first format whose nodes answer requests. */
   private static final int FIRST_FORMAT = 2;
@@ -37,37 +33,23 @@ final class ControlChannel {
   private final PeerAdmission peerAdmission;
   private final Network network;
   private final OpenCalls calls;
-  private final ScheduledThreadPoolExecutor thread;
-  private final AtomicLong requests = new AtomicLong();
+  private final RunLoop loop;
 
-  /** The requests that other nodes have not answered yet, by their number. */
-  private final Map<Long, CompletableFuture<ControlAnswer>> pending = new ConcurrentHashMap<>();
+  /** Thread: {@link #loop}. */
+  private final Inquiries<ControlAnswer> inquiries;
 
-  ControlChannel(NodePeers peers, String threadName) {
-    this(peers, threadName, 0);
-  }
-
-  /** Creates a channel whose requests have numbers above {@code lastId}. */
-  ControlChannel(NodePeers peers, String threadName, long lastId) {
-    requests.set(lastId);
+  /**
+   * Creates a channel.
+   *
+   * @param clock its loop sends the requests, and completes their futures
+   * @param boot the upper half of the ids; see {@link Inquiries}
+   */
+  ControlChannel(NodePeers peers, CallClock clock, int boot) {
     this.peerAdmission = peers.admission;
     this.network = peers.network;
     this.calls = peers.calls;
-    this.thread =
-        new ScheduledThreadPoolExecutor(
-            1,
-            task -> {
-              Thread created = new Thread(task, threadName);
-              created.setDaemon(true);
-              return created;
-            });
-    thread.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
-    thread.allowCoreThreadTimeOut(true);
-    thread.setRemoveOnCancelPolicy(true);
-  }
-
-  Executor thread() {
-    return thread;
+    this.loop = clock.loop();
+    this.inquiries = new Inquiries<>(loop, clock::nanos, boot);
   }
 
   /** Returns the reason why a node cannot be asked; empty if it can. */
@@ -96,35 +78,34 @@ final class ControlChannel {
     }
     CompletableFuture<ControlAnswer> answer = calls.begin();
     long start = startOf(to);
-    long id = requests.incrementAndGet();
-    pending.put(id, answer);
-    AtomicLong waited = new AtomicLong();
-    Runnable check =
-        () -> {
-          if (waited.addAndGet(ANSWER_SECONDS) >= seconds) {
-            answer.completeExceptionally(
-                new NodeException(
-                    Status.TIMEOUT,
-                    "node " + to + " has not answered within " + seconds + " seconds"));
-          } else if (startOf(to) != start) {
-            answer.completeExceptionally(
-                new NodeException(
-                    Status.TIMEOUT,
-                    "the connection to node " + to + " has ended before its answer"));
-          }
-        };
-    var timer = thread.scheduleAtFixedRate(check, ANSWER_SECONDS, ANSWER_SECONDS, TimeUnit.SECONDS);
-    var unused =
-        answer.whenComplete(
-            (done, failed) -> {
-              pending.remove(id);
-              timer.cancel(false);
-            });
-    network.send(
-        to,
-        Network.Lane.PROMPT,
-        Envelope.newBuilder().setControlRequest(request.setId(id)).build());
+    loop.execute(
+        () ->
+            inquiries.ask(
+                () -> answer.isDone() || startOf(to) != start ? List.of() : List.of(to),
+                (node, id) ->
+                    network.send(
+                        node,
+                        Network.Lane.PROMPT,
+                        Envelope.newBuilder().setControlRequest(request.setId(id)).build()),
+                Inquiries.Timing.once(
+                    TimeUnit.SECONDS.toNanos(seconds), TimeUnit.SECONDS.toNanos(ANSWER_SECONDS)),
+                result -> {
+                  ControlAnswer given = result.answers().get(to);
+                  if (given != null) {
+                    answer.complete(given);
+                  } else {
+                    answer.completeExceptionally(unanswered(to, seconds, result.ending()));
+                  }
+                }));
     return answer;
+  }
+
+  private static NodeException unanswered(int node, long seconds, Inquiries.Ending ending) {
+    return new NodeException(
+        Status.TIMEOUT,
+        ending == Inquiries.Ending.LATE
+            ? "node " + node + " has not answered within " + seconds + " seconds"
+            : "the connection to node " + node + " has ended before its answer");
   }
 
   /** Returns the id of the present start of a node; 0 if it is not connected. */
@@ -134,11 +115,8 @@ final class ControlChannel {
   }
 
   /** Receives the answer of another node. */
-  void received(ControlAnswer answer) {
-    CompletableFuture<ControlAnswer> asked = pending.get(answer.getId());
-    if (asked != null) {
-      thread.execute(() -> asked.complete(answer));
-    }
+  void received(int from, ControlAnswer answer) {
+    loop.execute(() -> inquiries.received(from, answer.getId(), answer));
   }
 
   /** Answers the request of another node. */

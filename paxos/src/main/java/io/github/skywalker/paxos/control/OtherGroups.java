@@ -4,6 +4,8 @@ import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.ControlResult;
 import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.runtime.CallClock;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -13,7 +15,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 
 /**
@@ -69,8 +70,9 @@ final class OtherGroups {
   private void complete(
       CompletableFuture<SortedMap<Integer, ControlResult>> future,
       SortedMap<Integer, ControlResult> results) {
+    Duration limit = Duration.ofSeconds(ControlChannel.ANSWER_SECONDS);
     // The node may close meanwhile, and then runs no more callbacks.
-    var unused = future.completeOnTimeout(results, ControlChannel.ANSWER_SECONDS, TimeUnit.SECONDS);
+    var unused = CallClock.of(control).completeAfter(limit, future, results);
     callbacks.execute(() -> future.complete(results));
   }
 

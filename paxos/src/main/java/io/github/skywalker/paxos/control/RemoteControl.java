@@ -27,12 +27,16 @@ import io.github.skywalker.paxos.monitoring.ReportCodec;
 import io.github.skywalker.paxos.operations.Operations;
 import io.github.skywalker.paxos.operations.Request;
 import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.paxos.runtime.CallClock;
+import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.stages.NodePeers;
 import io.github.skywalker.proto.CheckStop;
 import io.github.skywalker.proto.ControlAnswer;
 import io.github.skywalker.proto.ControlRequest;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.RunOperation;
+import io.github.skywalker.util.RunLoop;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,21 +44,19 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
  * The control of a node. It passes the calls of an operator to this node or to others, and carries
- * out the requests of other nodes. Reports and requests run on the thread of the {@link
- * ControlChannel}, so an operator gets answers even if a callback or the disk blocks.
+ * out the requests of other nodes. Reports and requests run on the loop of its {@link CallClock},
+ * so an operator gets answers even if a callback or the disk blocks.
  *
  * <p>Thread: any.
  */
 @SuppressWarnings("InlineMeSuggester")
 public // Callers see only the interface.
-final class RemoteControl implements ClusterControl {
+final class RemoteControl implements ClusterControl, CallClock.Owner {
 
   /** The most requests of other nodes that may wait. Further ones are dropped. */
   private static final int MAX_WAITING = 100;
@@ -71,7 +73,8 @@ final class RemoteControl implements ClusterControl {
   private final Grants grants;
   private final MasterBalancer balancer;
   private final ControlChannel channel;
-  private final Executor thread;
+  private final CallClock clock;
+  private final RunLoop loop;
   private final AtomicInteger waiting = new AtomicInteger();
 
   /**
@@ -88,7 +91,7 @@ final class RemoteControl implements ClusterControl {
       Supplier<SortedSet<Member>> known,
       NodePeers peers,
       MasterBalancer balancer,
-      String threadName) {
+      NodeResources resources) {
     this.node = node;
     this.local = local;
     this.self = node.self().nodeId();
@@ -97,8 +100,14 @@ final class RemoteControl implements ClusterControl {
     this.known = known;
     this.grants = peers.grants;
     this.balancer = balancer;
-    this.channel = new ControlChannel(peers, threadName);
-    this.thread = channel.thread();
+    this.clock = new CallClock(resources.world(), resources.loops().threadPrefix() + "control");
+    this.loop = clock.loop();
+    this.channel = new ControlChannel(peers, clock, resources.storage().boot());
+  }
+
+  @Override
+  public CallClock callClock() {
+    return clock;
   }
 
   /* Calls that this node carries out. */
@@ -203,7 +212,7 @@ final class RemoteControl implements ClusterControl {
   @Override
   public CompletableFuture<NodeReport> report(int nodeId, GroupSelection shown) {
     if (nodeId == self) {
-      return CompletableFuture.supplyAsync(() -> reporter.report(shown), thread);
+      return CompletableFuture.supplyAsync(() -> reporter.report(shown), loop);
     }
     ControlRequest.Builder request =
         ControlRequest.newBuilder().setStatus(ReportCodec.write(shown));
@@ -227,7 +236,7 @@ final class RemoteControl implements ClusterControl {
   @Override
   public CompletableFuture<StopCheck> checkStop(int nodeId) {
     if (nodeId == self) {
-      return replicas.checkStop(thread);
+      return replicas.checkStop(loop);
     }
     ControlRequest.Builder request =
         ControlRequest.newBuilder().setCheckStop(CheckStop.getDefaultInstance());
@@ -267,7 +276,7 @@ final class RemoteControl implements ClusterControl {
                   ? transferAt(master, group, to, hops - 1)
                   : completedFuture(result);
             },
-            thread);
+            loop);
   }
 
   @Override
@@ -291,7 +300,7 @@ final class RemoteControl implements ClusterControl {
               return ControlResult.of(
                   details.isEmpty() ? Status.OK : Status.UNAVAILABLE, String.join("; ", details));
             },
-            thread);
+            loop);
   }
 
   @Deprecated
@@ -321,10 +330,10 @@ final class RemoteControl implements ClusterControl {
                                 ? Status.UNAVAILABLE
                                 : ControlResult.ofFailure(failure).status(),
                             Request.reason(failure)),
-                thread);
+                loop);
     ProposeResult late =
         ProposeResult.of(Status.TIMEOUT, "node " + nodeId + " has not answered within 60 seconds");
-    return nodeId == self ? result : result.completeOnTimeout(late, 60, TimeUnit.SECONDS);
+    return nodeId == self ? result : clock.completeAfter(Duration.ofSeconds(60), result, late);
   }
 
   /* Messages of other nodes. */
@@ -332,11 +341,11 @@ final class RemoteControl implements ClusterControl {
   /** Receives a request or an answer of another node. */
   public void received(int from, Envelope message) {
     if (message.hasControlAnswer()) {
-      channel.received(message.getControlAnswer());
+      channel.received(from, message.getControlAnswer());
     } else if (waiting.incrementAndGet() > MAX_WAITING) {
       waiting.decrementAndGet();
     } else {
-      thread.execute(
+      loop.execute(
           () -> {
             waiting.decrementAndGet();
             ControlRequest request = message.getControlRequest();
@@ -368,7 +377,7 @@ final class RemoteControl implements ClusterControl {
       }
       case CHECK_STOP ->
           replicas
-              .checkStop(thread)
+              .checkStop(loop)
               .thenApply(
                   check ->
                       done.addAllObstacles(

@@ -41,7 +41,12 @@ public final class StaticFeeds implements Destinations<Integer>, Requester {
   /** Returns the feeds of a node. Thread: any. */
   public static RoutedFeeds of(NodeResources resources, IntFunction<@Nullable Group> groups) {
     StaticFeeds own = new StaticFeeds(resources, groups);
-    return new RoutedFeeds(own.loop, resources.clock(), calls(resources, groups), own.watches);
+    return new RoutedFeeds(
+        own.loop,
+        resources.clock(),
+        calls(resources, groups),
+        own.watches,
+        resources.world().subscribers());
   }
 
   /** Returns the calls to the static groups of a node. Thread: any. */

@@ -221,7 +221,12 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
         (key, call) ->
             (key.name().isEmpty() && !view.catalog().isManaged(key.id()) ? own : routed)
                 .call(key, call);
-    return new RoutedFeeds(resources.loops().ofHeartbeats(), clock, any, routers.watches());
+    return new RoutedFeeds(
+        resources.loops().ofHeartbeats(),
+        clock,
+        any,
+        routers.watches(),
+        resources.world().subscribers());
   }
 
   public RoutedFeeds feeds() {

@@ -7,17 +7,16 @@ import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.runtime.Inquiries;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Survey;
 import io.github.skywalker.proto.SurveyAnswer;
-import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
@@ -32,28 +31,14 @@ final class Surveys {
   /** The most groups in one question, so that its answer fits into the smallest frame. */
   private static final int MAX_GROUPS = 200;
 
-  /** One question to several nodes. */
-  private static final class Round {
-    final Survey question;
-    final Set<Integer> pending = new TreeSet<>();
-    final Map<Integer, SurveyAnswer> answers = new TreeMap<>();
-    final CompletableFuture<Map<Integer, SurveyAnswer>> done = new CompletableFuture<>();
-
-    Round(Survey question) {
-      this.question = question;
-    }
-  }
-
   private final RunLoop loop;
-  private final Clock clock;
-  private final long leaseNanos;
+  private final Inquiries.Timing timing;
   private final Network network;
   private final ClusterView view;
   private final CatalogAccess access;
   private final IntPredicate isOpening;
   private final IntPredicate isOlder;
-  private final Map<Long, Round> rounds = new TreeMap<>();
-  private long lastId;
+  private final Inquiries<SurveyAnswer> inquiries;
   private boolean isCatchingUp;
   private boolean isStopped;
 
@@ -71,14 +56,14 @@ final class Surveys {
       IntPredicate isOpening,
       IntPredicate isOlder) {
     this.loop = resources.loops().ofManagement();
-    this.clock = resources.clock();
-    this.leaseNanos = resources.options().lease().toNanos();
+    long leaseNanos = resources.options().lease().toNanos();
+    this.timing = Inquiries.Timing.repeated(leaseNanos, leaseNanos / 4);
     this.network = network;
     this.view = view;
     this.access = access;
     this.isOpening = isOpening;
     this.isOlder = isOlder;
-    this.lastId = (long) resources.storage().boot() << Integer.SIZE;
+    this.inquiries = new Inquiries<>(loop, resources.clock(), resources.storage().boot());
   }
 
   /**
@@ -99,38 +84,32 @@ final class Surveys {
       return CompletableFuture.failedFuture(closing());
     }
     List<Integer> members = Members.idsOf(catalog.view().membership());
-    Round round =
-        new Round(
-            Survey.newBuilder()
-                .setId(++lastId)
-                .addAllGroups(Lists.transform(rows, CatalogGroup::getId))
-                .setCatalogUpTo(view.catalogUpTo())
-                .build());
-    round.pending.addAll(members);
-    rows.forEach(row -> round.pending.addAll(row.getMembersList()));
-    round.pending.removeIf(node -> node == view.self() || !view.isUp(node) || isOlder.test(node));
-    rounds.put(lastId, round);
-    repeat(round, clock.nanos() + leaseNanos);
-    return round.done.thenApply(answers -> requireMajority(answers, members));
-  }
-
-  private void repeat(Round round, long deadline) {
-    if (round.done.isDone()) {
-      return;
-    }
-    if (round.pending.isEmpty() || clock.nanos() - deadline >= 0) {
-      end(round);
-      return;
-    }
-    Envelope message = Envelope.newBuilder().setSurvey(round.question).build();
-    round.pending.forEach(node -> network.send(node, Network.Lane.PROMPT, message));
-    loop.at(clock.nanos() + leaseNanos / 4, () -> repeat(round, deadline));
-  }
-
-  private void end(Round round) {
-    rounds.remove(round.question.getId());
-    round.answers.put(view.self(), answerTo(round.question));
-    round.done.complete(round.answers);
+    Survey question =
+        Survey.newBuilder()
+            .addAllGroups(Lists.transform(rows, CatalogGroup::getId))
+            .setCatalogUpTo(view.catalogUpTo())
+            .build();
+    Set<Integer> nodes = new TreeSet<>(members);
+    rows.forEach(row -> nodes.addAll(row.getMembersList()));
+    nodes.removeIf(node -> node == view.self() || !view.isUp(node) || isOlder.test(node));
+    CompletableFuture<Map<Integer, SurveyAnswer>> done = new CompletableFuture<>();
+    inquiries.ask(
+        () -> nodes,
+        (node, id) ->
+            network.send(
+                node,
+                Network.Lane.PROMPT,
+                Envelope.newBuilder().setSurvey(question.toBuilder().setId(id)).build()),
+        timing,
+        result -> {
+          if (result.ending() == Inquiries.Ending.STOPPED) {
+            done.completeExceptionally(closing());
+          } else {
+            result.answers().put(view.self(), answerTo(question));
+            done.complete(result.answers());
+          }
+        });
+    return done.thenApply(answers -> requireMajority(answers, members));
   }
 
   private Map<Integer, SurveyAnswer> requireMajority(
@@ -155,14 +134,8 @@ final class Surveys {
   void received(int node, Envelope message) {
     if (message.hasSurvey()) {
       answer(node, message.getSurvey());
-      return;
-    }
-    Round round = rounds.get(message.getSurveyAnswer().getId());
-    if (round != null && round.pending.remove(node)) {
-      round.answers.put(node, message.getSurveyAnswer());
-      if (round.pending.isEmpty()) {
-        end(round);
-      }
+    } else {
+      inquiries.received(node, message.getSurveyAnswer().getId(), message.getSurveyAnswer());
     }
   }
 
@@ -221,8 +194,7 @@ final class Surveys {
   /** Fails the present surveys, and all later ones. */
   void stop() {
     isStopped = true;
-    List.copyOf(rounds.values()).forEach(round -> round.done.completeExceptionally(closing()));
-    rounds.clear();
+    inquiries.stopAll();
   }
 
   private static NodeException closing() {

@@ -13,6 +13,7 @@ import io.github.skywalker.paxos.masters.Links;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.Participation;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.RunLoop;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -42,7 +43,7 @@ public final class ReplicaCheck {
   /** The time that a full member gets to learn the values of this node, and to report that. */
   private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  private static final long POLL_MILLIS = 50;
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final int self;
   private final Map<Integer, ReadOnlyGroup> groups;
@@ -188,13 +189,13 @@ public final class ReplicaCheck {
   /**
    * See {@link ClusterControl#checkStop}.
    *
-   * @param thread runs the check, and completes the future
+   * @param loop runs the check, and completes the future
    */
-  public CompletableFuture<StopCheck> checkStop(Executor thread) {
+  public CompletableFuture<StopCheck> checkStop(RunLoop loop) {
     long deadline = clock.nanos() + CATCH_UP_NANOS;
     Map<Integer, Long> known = new HashMap<>();
     return CompletableFuture.completedFuture(known)
-        .thenComposeAsync(empty -> checkStop(empty, deadline, thread), thread);
+        .thenComposeAsync(empty -> checkStop(empty, deadline, loop), loop);
   }
 
   /**
@@ -203,7 +204,7 @@ public final class ReplicaCheck {
    * @param known the last chosen instance of each group with a witness, at its first check
    */
   private CompletableFuture<StopCheck> checkStop(
-      Map<Integer, Long> known, long deadline, Executor thread) {
+      Map<Integer, Long> known, long deadline, RunLoop loop) {
     SortedMap<String, SortedSet<Integer>> found = new TreeMap<>();
     long now = clock.nanos();
     boolean isLearning = false;
@@ -224,9 +225,9 @@ public final class ReplicaCheck {
     if (!isLearning || now - deadline >= 0) {
       return CompletableFuture.completedFuture(new StopCheck(problems(found)));
     }
-    Executor later = CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS, thread);
+    Executor later = task -> loop.at(clock.nanos() + POLL_NANOS, task);
     return CompletableFuture.completedFuture(known)
-        .thenComposeAsync(same -> checkStop(same, deadline, thread), later);
+        .thenComposeAsync(same -> checkStop(same, deadline, loop), later);
   }
 
   /**

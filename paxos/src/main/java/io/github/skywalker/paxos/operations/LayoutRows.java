@@ -6,6 +6,8 @@ import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
+import io.github.skywalker.paxos.runtime.CallClock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -14,7 +16,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
 public final class LayoutRows {
 
   /** How long the target of a move may take to tell which checkpoints it fetches. */
-  private static final long FETCHES_MILLIS = 1_000;
+  private static final Duration FETCHES_TIME = Duration.ofSeconds(1);
 
   private final Layout layout;
   private final Map<Integer, Layout.Host> hosts = new HashMap<>();
@@ -265,12 +266,13 @@ public final class LayoutRows {
 
   /** Without an answer, the rows show the progress that the heartbeats have told. */
   private static CompletableFuture<List<Row>> fetches(ClusterControl control, int target) {
-    return control
-        .on(target)
-        .run("fetches", List.of())
-        .thenApply(rows -> rows.stream().map(Row::new).toList())
-        .exceptionally(unanswered -> List.of())
-        .completeOnTimeout(List.of(), FETCHES_MILLIS, TimeUnit.MILLISECONDS);
+    CompletableFuture<List<Row>> fetches =
+        control
+            .on(target)
+            .run("fetches", List.of())
+            .thenApply(rows -> rows.stream().map(Row::new).toList())
+            .exceptionally(unanswered -> List.of());
+    return CallClock.of(control).completeAfter(FETCHES_TIME, fetches, List.of());
   }
 
   private Row row(Layout.Group group, Layout.Move move, List<Row> fetches) {

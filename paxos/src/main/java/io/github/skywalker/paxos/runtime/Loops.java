@@ -1,7 +1,6 @@
 package io.github.skywalker.paxos.runtime;
 
 import com.google.common.util.concurrent.MoreExecutors;
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeOptions;
@@ -17,7 +16,6 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -67,6 +65,7 @@ public final class Loops implements AutoCloseable {
   private record ManagedLoops(
       RunLoop management, Lanes catalog, RunLoop catalogFiles, GroupLanes groupTypes) {}
 
+  private final World world;
   private final String threadPrefix;
   private final List<RunLoop> groups = new ArrayList<>();
   private final List<Mailbox> mailboxes = new ArrayList<>();
@@ -89,6 +88,7 @@ public final class Loops implements AutoCloseable {
   /** Starts all threads. */
   public Loops(World world, NodeOptions options) throws IOException {
     String name = "skywalker-" + options.self().nodeId();
+    this.world = world;
     this.threadPrefix = name + "-";
     boolean shared = options.groupLoops() == 1;
     this.network =
@@ -390,9 +390,7 @@ public final class Loops implements AutoCloseable {
    */
   public void replaceStuckThreads(long nanos) {
     for (TaskLoop loop : crew) {
-      CountDownLatch passed = new CountDownLatch(1);
-      loop.execute(passed::countDown);
-      boolean isStuck = !Uninterruptibles.awaitUninterruptibly(passed, nanos, TimeUnit.NANOSECONDS);
+      boolean isStuck = !awaitUninterruptibly(passed(List.of(loop)), nanos);
       apply.forEach(lanes -> lanes.overtake(nanos));
       if (isStuck) {
         loop.replaceThread();
@@ -401,6 +399,25 @@ public final class Loops implements AutoCloseable {
     // A machine is closed only after its snapshots and digests, which may wait behind another's.
     checkpoints.all.passBlocked(nanos);
     digests.all.passBlocked(nanos);
+  }
+
+  /** Like {@link World#await}, but an interrupt does not end the wait, and stays set. */
+  public boolean awaitUninterruptibly(CompletableFuture<?> future, long nanos) {
+    long end = world.clock().nanos() + nanos;
+    boolean interrupted = false;
+    try {
+      while (true) {
+        try {
+          return world.await(future, end - world.clock().nanos());
+        } catch (InterruptedException e) {
+          interrupted = true;
+        }
+      }
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
   }
 
   private List<TaskLoop> prepareToClose() {

@@ -2,15 +2,23 @@ package io.github.skywalker.paxos.runtime;
 
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.BoundAddress;
+import io.github.skywalker.network.feed.SubscriberThreads;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.index.SegmentIndex;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.OnDemandLoop;
 import io.github.skywalker.util.RunLoop;
 import io.github.skywalker.util.TaskLoop;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * The clock, threads, disk and network of a node. In production, {@link SystemWorld} provides those
@@ -41,6 +49,41 @@ public interface World {
    */
   default List<? extends TaskLoop> crew(String owner, List<String> roles) {
     return roles.stream().map(role -> loop(owner + "-" + role)).toList();
+  }
+
+  /**
+   * Creates a loop for the calls of operators. It has a thread only while it has work. The node
+   * never closes it, because those calls must also end after the node is closed. A world with
+   * simulated time must override this method.
+   */
+  default RunLoop onDemandLoop(String name) {
+    return new OnDemandLoop(name, clock(), Duration.ofSeconds(5));
+  }
+
+  /**
+   * Creates the default executor of the subscribers of feeds. The node never closes it. A world
+   * with simulated time must override this method.
+   */
+  default Executor subscribers() {
+    return new SubscriberThreads(clock());
+  }
+
+  /**
+   * Blocks a thread of the application, in a backup or in {@code close}, until a future is done or
+   * a time has passed. A world with simulated time must override this method, and run its events
+   * meanwhile.
+   *
+   * @return whether the future is done; it may have failed
+   */
+  default boolean await(CompletableFuture<?> future, long nanos) throws InterruptedException {
+    try {
+      future.get(nanos, TimeUnit.NANOSECONDS);
+      return true;
+    } catch (ExecutionException | CancellationException failed) {
+      return true;
+    } catch (TimeoutException late) {
+      return false;
+    }
   }
 
   /** Starts a loop that can also serve the network. The node closes it. */

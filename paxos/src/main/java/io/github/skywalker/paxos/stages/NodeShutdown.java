@@ -1,6 +1,5 @@
 package io.github.skywalker.paxos.stages;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.network.feed.RoutedFeeds;
 import io.github.skywalker.paxos.group.Group;
@@ -10,9 +9,7 @@ import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.paxos.runtime.StuckThreads;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -128,14 +125,14 @@ public final class NodeShutdown {
     if (ended) {
       return !late.isDone();
     }
-    long end = System.nanoTime() + timeoutNanos;
+    long end = resources.clock().nanos() + timeoutNanos;
     var unused = begin();
     boolean inTime = isStoppedBefore(end);
     if (!inTime) {
       goOnWithoutApplication();
     }
     peers.close(); // Does nothing if it is closed.
-    if (!loops.close(inTime ? Math.max(REST_NANOS, end - System.nanoTime()) : REST_NANOS)) {
+    if (!loops.close(inTime ? Math.max(REST_NANOS, end - resources.clock().nanos()) : REST_NANOS)) {
       late.complete(null);
     }
     groups.forEach(group -> group.proposals().end());
@@ -154,23 +151,12 @@ public final class NodeShutdown {
 
   /** Returns false if the time is over, or if an exit of the JVM waits for this node. */
   private boolean isStoppedBefore(long end) {
-    while (!isStoppedWithin(CHECK_NANOS)) {
-      if (System.nanoTime() - end > 0 || StuckThreads.isExiting(loops.threadPrefix())) {
+    while (!loops.awaitUninterruptibly(stopped, CHECK_NANOS)) {
+      if (resources.clock().nanos() - end > 0 || StuckThreads.isExiting(loops.threadPrefix())) {
         return false;
       }
     }
     return true;
-  }
-
-  private boolean isStoppedWithin(long nanos) {
-    try {
-      Uninterruptibles.getUninterruptibly(stopped, nanos, TimeUnit.NANOSECONDS);
-      return true;
-    } catch (TimeoutException notYet) {
-      return false;
-    } catch (ExecutionException impossible) {
-      throw new IllegalStateException(impossible);
-    }
   }
 
   private void goOnWithoutApplication() {
@@ -181,14 +167,15 @@ public final class NodeShutdown {
         "Node {} closes although code of the application has not returned:{}",
         node,
         StuckThreads.describe(loops.threadPrefix()));
-    long end = System.nanoTime() + REST_NANOS;
+    long end = resources.clock().nanos() + REST_NANOS;
     do {
       loops.replaceStuckThreads(CHECK_NANOS);
       groups.forEach(group -> group.proposals().answerRest());
       if (managed != null) {
         managed.answerRest();
       }
-    } while (!isStoppedWithin(CHECK_NANOS) && System.nanoTime() - end < 0);
+    } while (!loops.awaitUninterruptibly(stopped, CHECK_NANOS)
+        && resources.clock().nanos() - end < 0);
   }
 
   /** Unlocks the data directory, unless a thread of this node may still use it. */
