@@ -103,6 +103,30 @@
           </execution>
         </executions>
       </plugin>
+      <!-- The test kit depends on this module, so the tests compile the two classes that they need. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.basedir}/src/test/java</root>
+                <root>${project.basedir}/testkit/src/main/java</root>
+              </compileSourceRoots>
+              <testIncludes>
+                <include>io/github/skywalker/client/*.java</include>
+                <include>io/github/skywalker/network/*.java</include>
+                <include>io/github/skywalker/paxos/**/*.java</include>
+                <include>io/github/skywalker/testkit/sim/world/Draws.java</include>
+                <include>io/github/skywalker/testkit/sim/world/Scheduler.java</include>
+                <include>io/github/skywalker/testkit/sim/world/package-info.java</include>
+              </testIncludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- The tests of the admin port and of the command use ManagedCluster. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -17,10 +17,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes whose addresses differ from those in the log. */
+@Tag("real-time")
 final class AddressChangeTest {
 
   private static final String WARNER = "io.github.skywalker.network.Peer";

@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that nodes release the bytes of answered proposals. It takes a heap dump under steady load,
  * and searches it for these bytes.
  */
+@Tag("real-time")
 final class AnsweredBytesTest {
 
   private static final int VALUE_BYTES = 10_000;

@@ -20,6 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /** Tests the log lines about machines and callbacks that block or fail. */
 @Tag("extended")
+@Tag("real-time")
 final class ApplicationReportsTest {
 
   @TempDir Path directory;

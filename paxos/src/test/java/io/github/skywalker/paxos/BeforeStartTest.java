@@ -18,10 +18,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A program uses {@link Visits} and {@link DataPaths} to prepare the start of its node. */
+@Tag("real-time")
 final class BeforeStartTest {
 
   @TempDir Path directory;

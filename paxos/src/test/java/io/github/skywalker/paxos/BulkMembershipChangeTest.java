@@ -16,8 +16,8 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.control.BulkMembershipChange;
 import io.github.skywalker.paxos.group.ReconfigurableGroup;
-import io.github.skywalker.util.Clock;
-import io.github.skywalker.util.ThreadLoop;
+import io.github.skywalker.paxos.virtual.VirtualTime;
+import io.github.skywalker.util.RunLoop;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Calls that change the membership of all groups. */
+@VirtualTime
 final class BulkMembershipChangeTest {
 
   private static final int GROUPS = 24;
@@ -91,9 +92,11 @@ final class BulkMembershipChangeTest {
         IntStream.range(0, 50_000)
             .mapToObj(id -> new FixedGroup(id, members, Map.of(), 0, 0, 0))
             .toList();
-    try (ThreadLoop loop = new ThreadLoop("changes", Clock.SYSTEM)) {
-      BulkMembershipChange bulk = new BulkMembershipChange(1, loop, Clock.SYSTEM, Runnable::run);
-      SortedMap<Integer, ControlResult> results = get(bulk.change(groups, new Remove(3)));
+    TestBed bed = TestBed.current();
+    try (RunLoop loop = bed.world().loop("changes")) {
+      BulkMembershipChange bulk = new BulkMembershipChange(1, loop, bed.clock(), Runnable::run);
+      SortedMap<Integer, ControlResult> results =
+          get(bed.awaitable(bulk.change(groups, new Remove(3))));
       assertEquals(groups.size(), results.size());
       assertTrue(results.values().stream().allMatch(result -> result.status() == Status.OK));
     }

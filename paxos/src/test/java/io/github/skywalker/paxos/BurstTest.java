@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Many proposals to a managed group at once, which share their requests and replies. */
 @Tag("extended")
+@Tag("real-time")
 final class BurstTest {
   private static final int MAX_PROPOSAL_BYTES = 1_000;
   private static final byte NO_OUTPUT = 0;

@@ -27,10 +27,12 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Application code that blocks, throws, or passes invalid arguments. */
+@Tag("real-time")
 final class CallersTest {
 
   private static final int BLOCKED_GROUP = 1;

@@ -14,6 +14,7 @@ import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checkpoints, the cleaning of the log, and nodes that catch up with checkpoints. */
+@VirtualTime
 final class CheckpointTest {
 
   @TempDir Path directory;

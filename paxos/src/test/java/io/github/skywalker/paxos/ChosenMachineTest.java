@@ -19,9 +19,8 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.client.Client;
-import io.github.skywalker.client.RemoteGroup;
-import io.github.skywalker.util.FreePorts;
+import io.github.skywalker.client.VirtualClient;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Queries to one of several machines of a group. */
+@VirtualTime
 final class ChosenMachineTest {
   private static final byte[] QUESTION = new byte[0];
 
@@ -75,7 +75,7 @@ final class ChosenMachineTest {
 
   @Test
   void inAStaticGroup() throws IOException {
-    Member self = new Member(1, "127.0.0.1", FreePorts.find());
+    Member self = new Member(1, "127.0.0.1", TestBed.current().freePort());
     NodeOptions options =
         NodeOptions.builder()
             .self(self)
@@ -86,7 +86,7 @@ final class ChosenMachineTest {
                 addMachines(GroupOptions.builder(0).membership(Membership.founding(List.of(self))))
                     .build())
             .build();
-    try (Node node = PaxosNode.start(options)) {
+    try (Node node = TestBed.current().start(options)) {
       node.ready().join();
       assertChooses(machine -> node.query(0, machine, QUESTION, LINEARIZABLE));
       assertEquals("machine 2001", text(node.query(0, QUESTION, LINEARIZABLE).join()));
@@ -100,8 +100,8 @@ final class ChosenMachineTest {
       int group = cluster.startFirst(1).catalog(0).createGroup("a", TYPE, 1).join();
       assertChooses(machine -> cluster.node(0).query(group, machine, QUESTION, LINEARIZABLE));
 
-      try (Client client = Client.builder(cluster.address(0)).connect()) {
-        RemoteGroup remote = client.group("a");
+      try (VirtualClient client = VirtualClient.connect(cluster.address(0))) {
+        VirtualClient.Group remote = client.group("a");
         assertChooses(machine -> remote.query(machine, QUESTION, LINEARIZABLE));
         assertEquals("", text(remote.query(QUESTION).join()));
       }

@@ -51,6 +51,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Good and bad clients of a managed cluster. */
+@Tag("real-time")
 final class ClientTest {
   @TempDir Path directory;
   private ManagedCluster cluster;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.github.skywalker.api.ClusterControl.GroupSelection;
 import io.github.skywalker.api.NodeReport;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.proto.Envelope;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The calls of an operator on a node that has restarted. */
+@VirtualTime
 final class ControlRestartTest {
 
   @Test
@@ -29,7 +31,7 @@ final class ControlRestartTest {
       cluster.start(1);
       CompletableFuture<NodeReport> report = askSecondNode(cluster, "");
       await(() -> answers.size() == 2);
-      PaxosNode first = (PaxosNode) cluster.node(1);
+      PaxosNode first = cluster.inside(1);
       answers.forEach(answer -> first.router().received(2, 1, answer));
 
       assertEquals(1, report.get().foundGroups());

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The steps of api/docs/converting.md, with real nodes. */
 @Tag("extended")
+@Tag("real-time")
 final class ConversionTest {
 
   private static final int GROUP = 7;

@@ -17,7 +17,6 @@ import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.api.StreamCheckpoint;
-import io.github.skywalker.util.Await;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -62,7 +61,7 @@ public final class CorrespondentMachine implements QueryMachine, StreamCheckpoin
   /** Sends a message, and waits for its reply. */
   public static void exchange(Node node, String sender, String target, String text) {
     tell(node, sender, "send " + target + " " + text);
-    Await.seconds(30).until(() -> texts(node, sender, "EXECUTED").contains(text));
+    Wait.seconds(30).until(() -> texts(node, sender, "EXECUTED").contains(text));
   }
 
   @Override

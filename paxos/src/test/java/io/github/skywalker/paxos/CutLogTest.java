@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The newest log file of a stopped node loses its end, with synced votes. Rules X1, X2. */
+@VirtualTime
 final class CutLogTest {
 
   private static final int DAMAGED = 3;

@@ -17,6 +17,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.backup.BackupManifest;
 import io.github.skywalker.paxos.backup.ClusterBackup;
 import io.github.skywalker.paxos.group.DamageRepair;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.util.LogLines;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,12 +28,11 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Managed groups on real disks, with a damaged file that a machine shares with its checkpoints. */
-@Tag("extended")
+@VirtualTime
 final class DamagedFileTest {
 
   private static final int MACHINE = StateMachine.FIRST_USER_MACHINE_ID + 1;

@@ -11,6 +11,7 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The calls that have moved from {@link Node} to its control work as in version 0.2.0. */
 @SuppressWarnings("deprecation")
+@VirtualTime
 class DeprecatedCallsTest {
 
   @TempDir Path directory;

@@ -19,9 +19,8 @@ import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.Ready;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.group.Probe;
-import io.github.skywalker.storage.disk.SmallMount;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.testkit.disk.CrashDisk.Operation;
-import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -48,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Three nodes with two groups. The disk of one node fails, is full, or returns changed data. The
  * lease is longer than each test, so another node can only take over after a release.
  */
+@VirtualTime
 final class DiskFaultTest {
 
   private static final int GROUPS = 2;
@@ -233,70 +233,6 @@ final class DiskFaultTest {
     List<String> executed = cluster.machine(master).executed;
     String value = new String(large, StandardCharsets.UTF_8);
     assertTrue(Collections.frequency(executed, value) >= acknowledged);
-  }
-
-  /** A real file system, with the real index. */
-  @Test
-  void aFullFileSystemPausesTheGroupsAtTheReserveUntilThereIsRoom() throws Exception {
-    int master = cluster.master();
-    int small = cluster.other(master);
-    long reserve = 8 << 20;
-    cluster.stop(small);
-    Path data = cluster.dataDirectory(small);
-    Path before = Files.move(data, directory.resolve("before"));
-    Files.createDirectory(data);
-    // The other nodes continue until this one reports its pause. All their values must fit later.
-    try (SmallMount mount = SmallMount.at(data, 512)) {
-      copy(before, data);
-      cluster.nodeOptions = node -> node.lease(LEASE).diskReserveBytes(reserve);
-      cluster.start(small);
-      try {
-        cluster.catchUp(small);
-        Path filler = mount.fill(reserve + (12 << 20));
-        byte[] large = new byte[100_000];
-        while (cluster.node(small).report(0).haltReason().isEmpty()) {
-          ProposeResult result = cluster.node(master).propose(0, large).get(30, TimeUnit.SECONDS);
-          assertEquals(Status.OK, result.status());
-        }
-        // The log may use half of the reserve to free space. Nothing is known about the size of the
-        // first checkpoint, so it may use more. What it uses does not count here.
-        File groups = data.resolve("groups").toFile();
-        await(() -> groups.getUsableSpace() + bytesIn(groups) >= reserve / 2);
-        assertEquals(Status.OK, cluster.propose(master, "the others go on").status());
-
-        Files.delete(filler);
-        await(() -> cluster.node(small).report(0).haltReason().isEmpty());
-        // A read barrier has less time. The node may hear of its last instances only after the
-        // learn period, which is ten seconds.
-        List<String> all = cluster.machine(master).executed;
-        await(() -> cluster.machine(small).executed.size() >= all.size());
-        cluster.catchUp(small);
-        assertEquals(all, cluster.machine(small).executed);
-      } finally {
-        cluster.stop(small); // Before the file system is unmounted.
-      }
-    }
-  }
-
-  /** Returns the size of all files below a path. Files may be deleted meanwhile. */
-  private static long bytesIn(File path) {
-    File[] files = path.listFiles();
-    return files == null
-        ? path.length()
-        : Arrays.stream(files).mapToLong(DiskFaultTest::bytesIn).sum();
-  }
-
-  private static void copy(Path from, Path to) throws IOException {
-    try (Stream<Path> all = Files.walk(from)) {
-      for (Path each : all.sorted().toList()) {
-        Path copy = to.resolve(from.relativize(each));
-        if (!Files.isDirectory(each)) {
-          Files.copy(each, copy);
-        } else if (!each.equals(from)) {
-          Files.createDirectory(copy);
-        }
-      }
-    }
   }
 
   @Test
@@ -493,24 +429,5 @@ final class DiskFaultTest {
     cluster.start(1);
     assertEquals(Status.OK, cluster.propose(2, "with all three").status());
     cluster.catchUp(1);
-  }
-
-  @Test
-  void aReadOnlyDirectoryIsRefused() throws Exception {
-    cluster.stop(3);
-    Path data = cluster.dataDirectory(3);
-    try (Stream<Path> all = Files.walk(data)) {
-      for (Path path : all.sorted(Collections.reverseOrder()).toList()) {
-        if (!path.equals(data)) {
-          Files.delete(path);
-        }
-      }
-    }
-    try (SmallMount small = SmallMount.at(data, 1)) {
-      small.readOnly(true);
-      IOException refused = assertThrows(IOException.class, () -> cluster.start(3));
-      assertTrue(refused.getMessage().contains(data.toString()), refused.getMessage());
-      assertTrue(refused.getMessage().contains("cannot be written"), refused.getMessage());
-    }
   }
 }

@@ -13,8 +13,8 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.stages.LogWatch;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.storage.disk.Disk;
-import io.github.skywalker.util.Await;
 import io.github.skywalker.util.LogLines;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Nodes on small disks. The state is small and the log grows quickly, so the log must be cleaned
  * long before the next regular checkpoint.
  */
-@Tag("extended")
+@VirtualTime
 final class DiskSpaceTest {
 
   private static final int SEGMENT_BYTES = 2 << 20;
@@ -137,7 +137,7 @@ final class DiskSpaceTest {
     Semaphore places = new Semaphore(inFlight);
     ProposeOptions options = ProposeOptions.DEFAULT.withMachine(COUNTER);
     for (long sent = 0; sent < bytes; sent += VALUE_BYTES) {
-      assertTrue(places.tryAcquire(60, TimeUnit.SECONDS), "no answers");
+      Wait.seconds(60).until(places::tryAcquire);
       cluster
           .node(node)
           .propose(
@@ -149,7 +149,7 @@ final class DiskSpaceTest {
                 places.release();
               });
     }
-    assertTrue(places.tryAcquire(inFlight, 60, TimeUnit.SECONDS), "no answers");
+    Wait.seconds(60).until(() -> places.tryAcquire(inFlight));
   }
 
   /**
@@ -225,7 +225,7 @@ final class DiskSpaceTest {
     load(cluster.master(), LARGE_STATE_BYTES, FEW_IN_FLIGHT);
 
     // The load is slow, because the reserve is only a sixty-fourth of the default.
-    Await.slowly(120, "a refusal")
+    Wait.slowly(120, "a refusal")
         .until(
             () -> {
               load(1, 16 * VALUE_BYTES, FEW_IN_FLIGHT);
@@ -236,7 +236,7 @@ final class DiskSpaceTest {
         cluster.node(1).propose(0, new byte[0], ProposeOptions.DEFAULT.withMachine(COUNTER));
 
     assertEquals(Status.OK, deletion.get(60, TimeUnit.SECONDS).status());
-    Await.slowly(60, "space").until(() -> proposeAt(1).output() instanceof Long);
+    Wait.slowly(60, "space").until(() -> proposeAt(1).output() instanceof Long);
     await(() -> cluster.node(1).health().warnings().isEmpty());
   }
 
@@ -266,13 +266,13 @@ final class DiskSpaceTest {
       proposeTo(group, new byte[60 << 10]); // The log looks at the disk when it begins a segment.
     }
     world.diskBytes = world.usedPages.bytes() + SMALL_DISK_BYTES - 2L * SEGMENT_BYTES;
-    Await.slowly(20, "a refusal").until(() -> "refused".equals(proposeTo(0, new byte[1])));
+    Wait.slowly(20, "a refusal").until(() -> "refused".equals(proposeTo(0, new byte[1])));
 
     for (int group = 0; group < cluster.groups; group++) {
       proposeTo(group, new byte[0]);
     }
 
-    Await.slowly(20, "space").until(() -> cluster.node(1).health().warnings().isEmpty());
+    Wait.slowly(20, "space").until(() -> cluster.node(1).health().warnings().isEmpty());
     await(() -> proposeTo(0, new byte[1]) instanceof Long);
   }
 
@@ -285,6 +285,7 @@ final class DiskSpaceTest {
 
   /** This load does not wait, so a node pauses if one of its checkpoints is slow. */
   @Test
+  @Tag("extended")
   void nodesWithSmallDisksContinueUnderFullLoad() throws Exception {
     prepare(3);
     for (int node = 1; node <= 3; node++) {

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * only become master after a release.
  */
 @Tag("extended")
+@Tag("real-time")
 final class DiskStallTest {
 
   @TempDir Path directory;

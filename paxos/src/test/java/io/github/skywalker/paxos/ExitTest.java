@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Timeout(120)
 @Tag("extended")
+@Tag("real-time")
 final class ExitTest {
 
   @TempDir Path directory;

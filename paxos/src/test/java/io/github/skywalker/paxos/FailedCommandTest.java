@@ -9,35 +9,33 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.TestCluster.Recorder;
-import io.github.skywalker.util.Await;
-import java.nio.file.Files;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A command that throws on all nodes of a static group. */
+@VirtualTime
 class FailedCommandTest {
   @TempDir Path directory;
 
-  private static Recorder fragile() {
+  static Recorder fragile() {
     Recorder machine = new Recorder();
     machine.failsAt = "bad";
     return machine;
   }
 
-  private static void skip(TestCluster cluster, Integer... down) {
+  static void skip(TestCluster cluster, Integer... down) {
     ClusterControl control = cluster.node(1).control();
     FailedCommand found =
-        Await.seconds(30)
+        Wait.seconds(30)
             .ignoreException(CompletionException.class)
             .until(() -> control.failedCommand(0).join(), failed -> true);
     int number = found.commands().get(0).number();
-    Await.slowly(30, "the skip")
+    Wait.slowly(30, "the skip")
         .until(
             () -> control.skipCommand(0, found.instance(), number, Set.of(down)).join(),
             result -> result.status() == Status.OK);
@@ -61,8 +59,7 @@ class FailedCommandTest {
       assertTrue(advice.contains("restart the node"), advice);
       for (int id = 1; id <= 3; id++) {
         Node node = cluster.node(id);
-        Await.seconds(30)
-            .until(() -> node.report(0).haltReason().orElse("").contains("is skipped"));
+        Wait.seconds(30).until(() -> node.report(0).haltReason().orElse("").contains("is skipped"));
       }
       for (int id = 1; id <= 3; id++) {
         cluster.stop(id);
@@ -74,52 +71,8 @@ class FailedCommandTest {
       cluster.start(4, fragile());
       for (int id = 1; id <= 4; id++) {
         Recorder machine = cluster.machine(id);
-        Await.seconds(30).until(() -> List.copyOf(machine.executed), List.of("a", "b")::equals);
+        Wait.seconds(30).until(() -> List.copyOf(machine.executed), List.of("a", "b")::equals);
       }
-    }
-  }
-
-  private static void awaitReason(Node node, String part) {
-    Await.seconds(30)
-        .until(() -> node.report(0).haltReason().orElse(""), reason -> reason.contains(part));
-  }
-
-  @Test
-  @Tag("extended")
-  void aStateThatIsLoadedWhileTheSkipArrivesIsNotUsed() throws Exception {
-    Recorder loading = new Recorder();
-    loading.mayRestore = new CompletableFuture<>();
-    try (TestCluster cluster = new TestCluster(directory, 3, 3)) {
-      cluster.start(1, fragile());
-      cluster.start(2, fragile());
-      Node robust = cluster.start(3, new Recorder());
-      cluster.awaitFinalized();
-      cluster.node(cluster.master()).propose(0, TestCluster.bytes("bad"), result -> {});
-      awaitReason(cluster.node(1), "has executed this instance");
-      awaitReason(cluster.node(2), "has executed this instance");
-      robust.control().local().checkpoint(0).join();
-      for (int id = 1; id <= 3; id++) {
-        cluster.stop(id);
-      }
-      cluster.start(1, fragile());
-      cluster.start(2, fragile());
-      skip(cluster, 3);
-      cluster.stop(1);
-      cluster.stop(2);
-
-      cluster.start(3, loading);
-      Path skipped = cluster.dataDirectory(3).resolve("groups/0/skipped");
-      try {
-        Await.seconds(30).until(() -> loading.wasBlocked);
-        cluster.start(1, fragile());
-        cluster.start(2, fragile());
-        Await.seconds(30).until(() -> Files.exists(skipped));
-      } finally {
-        loading.mayRestore.complete(null);
-      }
-      Await.seconds(30).until(() -> loading.executed.contains("bad"));
-      cluster.stop(3);
-      awaitReason(cluster.start(3, loading.stored()), "Delete the files of the machines");
     }
   }
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * -DleaseMillis=2000} gives the figures in testing.md.
  */
 @Tag("extended")
+@Tag("real-time")
 final class FailoverTest {
 
   private static final int KILLS = Integer.getInteger("kills", 3);

@@ -13,7 +13,7 @@ import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.FeedSubscription;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.util.Await;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restarts a node whose machine has a feed, and stores its own state. */
+@VirtualTime
 class FeedRestartTest {
 
   /** Each command leads to three executions: itself, its message, and the reply. */
@@ -116,7 +117,7 @@ class FeedRestartTest {
   private void propose() {
     assertEquals(Status.OK, cluster.node(0).propose(group, new byte[1]).join().status());
     commands++;
-    Await.seconds(60).until(() -> stored.count >= STEPS * commands);
+    Wait.seconds(60).until(() -> stored.count >= STEPS * commands);
   }
 
   /** Starts the node, and proposes a command. Returns the other calls of the machine. */
@@ -128,7 +129,7 @@ class FeedRestartTest {
     List<FeedEvent> events = new CopyOnWriteArrayList<>();
     try (FeedSubscription subscription =
         cluster.node(0).feeds().group(group).fromOldest().listen(events::add)) {
-      Await.seconds(60).until(() -> events.size() >= STEPS * commands);
+      Wait.seconds(60).until(() -> events.size() >= STEPS * commands);
       assertFalse(subscription.ended().isDone());
     }
     for (int i = 0; i < events.size(); i++) {

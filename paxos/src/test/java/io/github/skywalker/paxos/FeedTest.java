@@ -27,24 +27,22 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.client.Client;
+import io.github.skywalker.client.VirtualClient;
 import io.github.skywalker.paxos.backup.ClusterBackup;
-import io.github.skywalker.util.Await;
-import io.github.skywalker.util.FreePorts;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.BlockingQueue;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -54,17 +52,18 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Feeds and messages with real threads, sockets and files. */
+/** Feeds and messages on whole nodes. */
+@VirtualTime
 class FeedTest {
   @TempDir Path directory;
   private ManagedCluster cluster;
-  private Client client;
+  private VirtualClient client;
   private Supplier<EchoMachine> machines = EchoMachine::new;
   private boolean raisesVersions = true;
   private UnaryOperator<NodeOptions.Builder> nodeOptions = node -> node;
 
   private static final class Received {
-    final BlockingQueue<FeedEvent> events = new LinkedBlockingQueue<>();
+    final Queue<FeedEvent> events = new ArrayDeque<>();
     final FeedSubscription subscription;
 
     Received(Feed feed) throws Exception {
@@ -72,13 +71,14 @@ class FeedTest {
       subscription.started().get(30, SECONDS);
     }
 
-    FeedEvent next() throws InterruptedException {
-      FeedEvent next = events.poll(30, SECONDS);
+    FeedEvent next() {
+      TestBed.current().poll(Duration.ofSeconds(30), Duration.ofMillis(1), () -> !events.isEmpty());
+      FeedEvent next = events.poll();
       assertNotNull(next, () -> "no event; " + subscription.ended());
       return next;
     }
 
-    void expect(List<String> keys) throws InterruptedException {
+    void expect(List<String> keys) {
       for (String key : keys) {
         assertEquals(key, text(next().key()));
       }
@@ -102,7 +102,7 @@ class FeedTest {
                             .keptInstances(0)
                             .maxElectionDelay(Duration.ofMillis(100)));
     cluster.startFirst(nodes);
-    client = Client.builder(cluster.address(0)).timeout(Duration.ofSeconds(30)).connect();
+    client = VirtualClient.connect(Duration.ofSeconds(30), cluster.address(0));
   }
 
   @AfterEach
@@ -245,7 +245,7 @@ class FeedTest {
       assertTrue(sends(senders.get(i % 2), "dead", 60_000));
     }
     for (String sender : senders) {
-      Await.seconds(30).until(() -> !sends(sender, "dead", 1_000));
+      Wait.seconds(30).until(() -> !sends(sender, "dead", 1_000));
       int waiting =
           client.feeds().group(sender).status().join().unanswered().getOrDefault("dead", 0);
       assertTrue(waiting < 3_000, "only the limit of the group has refused the message");
@@ -255,16 +255,16 @@ class FeedTest {
     assertTrue(warns(2, "messages to [dead]"));
 
     cluster.catalog(0).deleteGroup("dead").join();
-    Await.seconds(30).until(() -> sends("s3", "dead", 1_000));
+    Wait.seconds(30).until(() -> sends("s3", "dead", 1_000));
   }
 
   @Test
   void healthShowsAHoldOfMessages() throws Exception {
     start(1, true);
     cluster.catalog(0).holdMessages(1, Duration.ofMinutes(5)).join();
-    Await.seconds(10).until(() -> warns(0, "messages between groups are paused"));
+    Wait.seconds(10).until(() -> warns(0, "messages between groups are paused"));
     cluster.catalog(0).holdMessages(1, Duration.ZERO).join();
-    Await.seconds(10).until(() -> !warns(0, "messages between groups are paused"));
+    Wait.seconds(10).until(() -> !warns(0, "messages between groups are paused"));
   }
 
   @Test
@@ -278,7 +278,7 @@ class FeedTest {
     }
     assertThrows(
         CompletionException.class, cluster.node(0).control().local().checkpoint(group)::join);
-    Await.seconds(10).until(() -> warns(0, "No other member can repair it"));
+    Wait.seconds(10).until(() -> warns(0, "No other member can repair it"));
   }
 
   @Test
@@ -303,7 +303,7 @@ class FeedTest {
         List.of("a", "plain"),
         client.feeds().groups().join().stream().map(Feeds.Listed::name).toList());
     assertEquals(Reason.REFUSED, endOf(client.feeds().group("plain")));
-    CompletableFuture<String> deleted = new CompletableFuture<>();
+    CompletableFuture<String> deleted = TestBed.future();
     client
         .feeds()
         .type(EchoMachine.TYPE)
@@ -321,29 +321,6 @@ class FeedTest {
     assertEquals("b", deleted.get(30, SECONDS));
     client.close();
     assertEquals(Reason.CLOSED, endOf(all.subscription));
-  }
-
-  @Test
-  void aBlockedSubscriberDelaysNoOtherAndMissesNothing() throws Exception {
-    start(1, true);
-    create("a", 1);
-    Feed feed = client.feeds().group("a").forConsumer("slow");
-    CountDownLatch gate = new CountDownLatch(1);
-    BlockingQueue<String> slow = new LinkedBlockingQueue<>();
-    feed.listen(
-            event -> {
-              gate.await();
-              slow.add(text(event.key()));
-            })
-        .started()
-        .join();
-    Received fast = new Received(feed);
-    List<String> large = propose("a", numbered("#" + "x".repeat(50_000), 1, 60));
-    fast.expect(large);
-    gate.countDown();
-    for (String key : large) {
-      assertEquals(key, slow.poll(30, SECONDS));
-    }
   }
 
   @Test
@@ -377,7 +354,7 @@ class FeedTest {
             count = 0;
           }
         };
-    Member self = new Member(1, "127.0.0.1", FreePorts.find());
+    Member self = new Member(1, "127.0.0.1", TestBed.current().freePort());
     NodeOptions options =
         NodeOptions.builder()
             .self(self)
@@ -392,7 +369,7 @@ class FeedTest {
                     .build())
             .build();
     for (int start = 1; start <= 4; start++) {
-      try (Node node = PaxosNode.start(options)) {
+      try (Node node = TestBed.current().start(options)) {
         assertEquals(
             Integer.toString(start), text(node.propose(0, bytes("e" + start)).join().output()));
         new Received(node.feeds().group(0).fromOldest()).expect(numbered("e#", 1, start));

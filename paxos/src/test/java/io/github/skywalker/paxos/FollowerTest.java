@@ -14,6 +14,7 @@ import io.github.skywalker.api.MembershipChange;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that host a group and are not members of it. */
+@VirtualTime
 final class FollowerTest {
 
   @TempDir Path directory;
@@ -89,7 +91,7 @@ final class FollowerTest {
           cluster.stop(id);
         }
       }
-      CompletableFuture<ProposeResult> alone = new CompletableFuture<>();
+      CompletableFuture<ProposeResult> alone = TestBed.future();
       ProposeOptions soon = ProposeOptions.DEFAULT.withTimeout(Duration.ofMillis(500));
       cluster.node(master).propose(0, TestCluster.bytes("alone"), soon, alone::complete);
       assertNotEquals(Status.OK, alone.get(30, TimeUnit.SECONDS).status());

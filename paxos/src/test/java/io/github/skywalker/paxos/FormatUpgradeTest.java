@@ -14,9 +14,9 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
-import io.github.skywalker.api.RequestId;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.UpgradeStep;
 import io.github.skywalker.storage.node.NodeDirectory;
@@ -27,13 +27,13 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Upgrades of a cluster from one format to the next. */
+@VirtualTime
 final class FormatUpgradeTest {
 
   private static final int NEWEST = NodeDirectory.NEWEST_FORMAT;
@@ -91,7 +91,6 @@ final class FormatUpgradeTest {
   }
 
   @Test
-  @Tag("extended")
   void aNewClusterRemembersAFounderOfAnEarlierVersionWhileItIsDown() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, 3)) {
       cluster.start(3);
@@ -174,7 +173,7 @@ final class FormatUpgradeTest {
         cluster.node(id).ready().get(30, TimeUnit.SECONDS);
       }
       ProposeOptions timed =
-          ProposeOptions.DEFAULT.withMachine(1002).withRequestId(RequestId.create());
+          ProposeOptions.DEFAULT.withMachine(1002).withRequestId(TestBed.current().requestId());
       await(() -> cluster.node(1).propose(0, new byte[1], timed).join().status() == Status.OK);
       assertTrue(allUse(cluster, SECOND, 1, 2, 3));
       assertEquals(Status.UNAVAILABLE, cluster.node(1).control().resetTime(0).join().status());
@@ -251,7 +250,7 @@ final class FormatUpgradeTest {
               .group(shared.build())
               .build();
 
-      try (Node added = PaxosNode.start(options)) {
+      try (Node added = TestBed.current().start(options)) {
         await(() -> !added.formats().isFounding());
 
         assertEquals(OLD, added.formats());

@@ -12,6 +12,7 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.api.StreamCheckpoint;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The time of a group is the same on all nodes, and machines are called without proposals. */
+@VirtualTime
 final class GroupTimeTest {
 
   private static final int ID = 1002;
@@ -173,7 +175,7 @@ final class GroupTimeTest {
   @Test
   void leasesEndAtTheSameTimeOnAllNodesWithoutProposals() throws Exception {
     startAll();
-    Instant before = Instant.now();
+    Instant before = Instant.ofEpochMilli(TestBed.current().clock().wallMillis());
     Instant first = hold(1, "short", 150);
     hold(2, "long", 400);
     assertTrue(Duration.between(before, first).abs().toSeconds() < 5, before + " " + first);

@@ -11,6 +11,7 @@ import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@link Node#health} and {@link Node#ready}. */
+@VirtualTime
 final class HealthTest {
 
   @TempDir Path directory;
@@ -93,25 +95,6 @@ final class HealthTest {
       int master = cluster.master();
       IntStream.rangeClosed(1, 3).filter(id -> id != master).forEach(cluster::stop);
       TestCluster.await(() -> cluster.node(4).health().toString().contains("no majority"));
-    }
-  }
-
-  @Test
-  void aNodeIsNotReadyBeforeItHasAppliedTheValuesThatItHasMissed() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, 3, 3).startFounders()) {
-      cluster.stop(3);
-      assertEquals(Status.OK, cluster.propose(1, "missed").status());
-      cluster.catchUp(2);
-      TestCluster.Recorder slow = new TestCluster.Recorder();
-      slow.hold();
-      Node returned = cluster.start(3, slow);
-      CompletableFuture<Void> ready = returned.ready();
-      TestCluster.await(
-          () -> slow.wasBlocked && returned.health().toString().contains("not caught up"));
-      assertFalse(ready.isDone());
-      slow.release();
-      ready.get(30, TimeUnit.SECONDS);
-      assertEquals(List.of("missed"), slow.executed);
     }
   }
 

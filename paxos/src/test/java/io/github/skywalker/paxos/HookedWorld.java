@@ -11,7 +11,6 @@ import io.github.skywalker.network.Network;
 import io.github.skywalker.network.Visitors;
 import io.github.skywalker.paxos.codec.MessageCodec;
 import io.github.skywalker.paxos.core.Message;
-import io.github.skywalker.paxos.runtime.SystemWorld;
 import io.github.skywalker.paxos.runtime.World;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.Hello;
@@ -38,18 +37,19 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * The surroundings of production, with hooks. Tests can delay or fail operations on the disk,
- * observe the votes that leave, and drop or change messages.
+ * The surroundings of the {@link TestBed}, with hooks. Tests can delay or fail operations on the
+ * disk, observe the votes that leave, and drop or change messages.
  */
 public final class HookedWorld implements World {
 
-  private final SystemWorld machine = new SystemWorld();
+  private final World machine = TestBed.current().world();
 
   /**
    * For each group, the highest instance for which a vote was sent; 0 if only promises were sent.
@@ -183,8 +183,23 @@ public final class HookedWorld implements World {
   }
 
   @Override
-  public List<TaskLoop> crew(String owner, List<String> roles) {
+  public List<? extends TaskLoop> crew(String owner, List<String> roles) {
     return machine.crew(owner, roles);
+  }
+
+  @Override
+  public RunLoop onDemandLoop(String name) {
+    return new HookedLoop(machine.onDemandLoop(name));
+  }
+
+  @Override
+  public Executor subscribers() {
+    return machine.subscribers();
+  }
+
+  @Override
+  public boolean await(CompletableFuture<?> future, long nanos) throws InterruptedException {
+    return machine.await(future, nanos);
   }
 
   private RunLoop named(String name, RunLoop real) {

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes whose host names appear late or change. They run in a JVM that has its own hosts file. */
 @Tag("extended")
+@Tag("real-time")
 final class HostNamesTest {
 
   @TempDir Path directory;

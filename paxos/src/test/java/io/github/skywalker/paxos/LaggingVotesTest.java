@@ -15,17 +15,17 @@ import io.github.skywalker.paxos.core.Message;
 import io.github.skywalker.paxos.core.Ready;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the memory for the votes of a node that lags under load. Rule Q2. */
-@Tag("extended")
+@VirtualTime
 final class LaggingVotesTest {
 
   private static final int GROUPS = 2;

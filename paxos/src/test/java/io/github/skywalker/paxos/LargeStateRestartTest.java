@@ -10,6 +10,7 @@ import io.github.skywalker.api.GroupReport;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.util.LogLines;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restarts of members that may have no room for a checkpoint of another node. Rule C13. */
+@VirtualTime
 final class LargeStateRestartTest {
   private static final int STATE_BYTES = 32 << 20;
 

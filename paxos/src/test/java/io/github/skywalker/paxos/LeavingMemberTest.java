@@ -8,12 +8,11 @@ import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.StateMachine;
-import io.github.skywalker.util.Await;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A member learns of its removal only with a later heartbeat. A proposal that it takes meanwhile
  * waits until its sender repeats it.
  */
+@VirtualTime
 final class LeavingMemberTest {
   @TempDir Path directory;
 
@@ -40,7 +40,6 @@ final class LeavingMemberTest {
   }
 
   @Test
-  @Tag("extended")
   void aMemberThatIsBeingReplacedLeavesNewRequestsToOtherMembers() throws IOException {
     AtomicBoolean opensReplicas = new AtomicBoolean(true);
     try (ManagedCluster cluster = new ManagedCluster(directory, 3)) {
@@ -73,13 +72,13 @@ final class LeavingMemberTest {
                               ProposeOptions.DEFAULT.withMachine(OriginMachine.ID))
                           .join()
                           .output()));
-      Await.seconds(10).until(origin, id -> id == leaving);
+      Wait.seconds(10).until(origin, id -> id == leaving);
 
       opensReplicas.set(false);
       cluster.catalog(0).drain(leaving).join();
       cluster.awaitLayout(place, layout -> layout.group("a").orElseThrow().move().isPresent());
 
-      Await.seconds(10).until(origin, id -> id == placed.master());
+      Wait.seconds(10).until(origin, id -> id == placed.master());
     }
   }
 }

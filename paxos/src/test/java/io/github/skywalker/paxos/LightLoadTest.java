@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Under light load, callbacks run on the network thread, and still cannot stop the node. */
+@Tag("real-time")
 final class LightLoadTest {
   @TempDir Path directory;
 

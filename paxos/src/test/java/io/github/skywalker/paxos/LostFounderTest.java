@@ -12,6 +12,7 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.admission.OwnExclusion;
 import io.github.skywalker.paxos.admission.PeerAdmission;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.LogLines;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster that has grown from one node, whose founder loses its disk. Rule S5. */
+@VirtualTime
 final class LostFounderTest {
 
   @TempDir Path directory;
@@ -93,7 +95,7 @@ final class LostFounderTest {
       cluster.start(3);
       cluster.catchUp(3);
       // It can learn from one founder, and would take the other one for new.
-      PeerAdmission admission = ((PaxosNode) cluster.node(3)).peerAdmission();
+      PeerAdmission admission = cluster.inside(3).peerAdmission();
       await(() -> admission.startOf(1) != null && admission.startOf(2) != null);
       List.of(1, 2, 3).forEach(cluster::stop);
       for (int id = 1; id <= 2; id++) {

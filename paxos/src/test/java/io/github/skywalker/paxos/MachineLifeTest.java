@@ -33,10 +33,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The life cycle of machines, and groups beside a machine that blocks, on single nodes. */
+@Tag("real-time")
 class MachineLifeTest {
 
   private static final byte[] VALUE = new byte[1];

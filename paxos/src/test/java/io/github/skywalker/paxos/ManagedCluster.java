@@ -12,8 +12,6 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.StreamCheckpoint;
 import io.github.skywalker.paxos.group.Probe;
-import io.github.skywalker.util.Await;
-import io.github.skywalker.util.FreePorts;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +29,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * A managed cluster in this process, with real threads, sockets and files. Nodes are named by their
+ * A managed cluster in this process, on the {@link TestBed} of the test. Nodes are named by their
  * places.
  */
 public final class ManagedCluster implements AutoCloseable {
@@ -73,6 +71,7 @@ public final class ManagedCluster implements AutoCloseable {
     }
   }
 
+  private final TestBed bed = TestBed.current();
   private final Path directory;
   private final List<String> addresses = new ArrayList<>();
   private final Map<Integer, Node> nodes = new TreeMap<>();
@@ -92,7 +91,7 @@ public final class ManagedCluster implements AutoCloseable {
   public ManagedCluster(Path directory, int places) throws IOException {
     this.directory = directory;
     for (int place = 0; place < places; place++) {
-      addresses.add("127.0.0.1:" + FreePorts.find());
+      addresses.add("127.0.0.1:" + bed.freePort());
     }
   }
 
@@ -138,11 +137,7 @@ public final class ManagedCluster implements AutoCloseable {
             .groupLoops(TestCluster.GROUP_LOOPS);
     NodeOptions all = nodeOptions.apply(options).build();
     HookedWorld world = worlds.get(place);
-    nodes.put(
-        place,
-        world == null
-            ? PaxosNode.start(all)
-            : new PaxosNode(PaxosNode.withNodeId(all, world), world, Probe.NONE));
+    nodes.put(place, world == null ? bed.start(all) : bed.start(all, world, Probe.NONE));
     return node(place);
   }
 
@@ -189,7 +184,7 @@ public final class ManagedCluster implements AutoCloseable {
 
   /** Waits until the layout on a node has a property, and returns it. */
   public Layout awaitLayout(int place, Predicate<Layout> condition) {
-    return Await.slowly(45, "the layout").until(() -> catalog(place).layout(), condition);
+    return Wait.slowly(45, "the layout").until(() -> catalog(place).layout(), condition);
   }
 
   /** Like {@link #awaitLayout}, and waits until all groups have their replicas and no move runs. */
@@ -216,7 +211,7 @@ public final class ManagedCluster implements AutoCloseable {
 
   @Override
   public void close() {
-    nodes.values().parallelStream().forEach(Node::close);
+    bed.closeTogether(nodes.values());
     nodes.clear();
   }
 }

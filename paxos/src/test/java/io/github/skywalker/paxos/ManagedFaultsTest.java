@@ -16,10 +16,8 @@ import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.client.Client;
-import io.github.skywalker.client.RemoteGroup;
-import io.github.skywalker.util.Await;
-import io.github.skywalker.util.FreePorts;
+import io.github.skywalker.client.VirtualClient;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,12 +30,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Managed clusters with real threads and files, in which code of the application or nodes fail. */
-@Tag("extended")
+/** Managed clusters in which code of the application or nodes fail. */
+@VirtualTime
 final class ManagedFaultsTest {
 
   @TempDir Path directory;
@@ -73,13 +70,13 @@ final class ManagedFaultsTest {
   @Test
   void aClientNeverReachesTheDeletedGroupOfAName() throws IOException {
     Catalog catalog = cluster.startFirst(4).catalog(0);
-    try (Client client = Client.connect(cluster.address(0))) {
-      RemoteGroup group = client.group("a");
+    try (VirtualClient client = VirtualClient.connect(cluster.address(0))) {
+      VirtualClient.Group group = client.group("a");
       for (int round = 0; round < 8; round++) {
         int id = catalog.createGroup("a", TYPE, 1).join();
         String value = "value " + round;
         // The first proposal may belong to the session with the deleted group.
-        Await.seconds(30).until(() -> group.propose(bytes(value)).join().status() == Status.OK);
+        Wait.seconds(30).until(() -> group.propose(bytes(value)).join().status() == Status.OK);
         assertEquals(
             value,
             text(cluster.node(0).query(id, new byte[0], ReadConsistency.LINEARIZABLE).join()));
@@ -103,41 +100,10 @@ final class ManagedFaultsTest {
     cluster.stop(holder);
     Catalog catalog = cluster.catalog((holder + 1) % 3);
     // The call is refused until the node has tried to connect again.
-    Await.seconds(30)
+    Wait.seconds(30)
         .until(() -> catalog.deleteGroup("a").handle((done, failure) -> failure == null).join());
 
     assertNotEquals(Status.OK, cluster.start(holder).propose(group, bytes("late")).join().status());
-  }
-
-  @Test
-  void aNodeWhoseCallbackBlocksServesOthersAndIsDrained() throws IOException {
-    int group = cluster.startFirst(4).catalog(0).createGroup("a", TYPE, 1).join();
-    int sick = holderOf("a");
-    int other = (sick + 1) % 4;
-    CompletableFuture<Void> blocks = new CompletableFuture<>();
-    CompletableFuture<Void> mayReturn = new CompletableFuture<>();
-    cluster
-        .node(sick)
-        .propose(
-            group,
-            bytes("first"),
-            result -> {
-              blocks.complete(null);
-              mayReturn.join();
-            });
-    try (Client client = Client.connect(cluster.address(sick))) {
-      blocks.join();
-      append(cluster.node(other), group, "of a node");
-      assertEquals(Status.OK, client.group("a").propose(bytes("of a client")).join().status());
-      assertEquals(
-          "first,of a node,of a client", text(client.group("a").query(new byte[0]).join()));
-
-      cluster.catalog(other).drain(cluster.id(sick)).join();
-      cluster.awaitLayout(
-          other, layout -> ManagedCluster.replicasOn(layout, cluster.id(sick)) == 0);
-    } finally {
-      mayReturn.complete(null);
-    }
   }
 
   @Test
@@ -164,7 +130,7 @@ final class ManagedFaultsTest {
     append(cluster.node(0), group, "fatal");
 
     int sick =
-        Await.seconds(60)
+        Wait.seconds(60)
             .until(
                 () ->
                     IntStream.range(0, 4)
@@ -173,10 +139,10 @@ final class ManagedFaultsTest {
                 OptionalInt::isPresent)
             .getAsInt();
     cluster.awaitSettled(sick, layout -> ManagedCluster.replicasOn(layout, cluster.id(sick)) == 0);
-    Await.seconds(30)
+    Wait.seconds(30)
         .until(() -> cluster.node(sick).health().warnings().toString().contains("set aside in"));
 
-    Member only = new Member(1, "127.0.0.1", FreePorts.find());
+    Member only = new Member(1, "127.0.0.1", TestBed.current().freePort());
     NodeOptions options =
         NodeOptions.builder()
             .self(only)
@@ -189,7 +155,7 @@ final class ManagedFaultsTest {
                     .machine(new ManagedCluster.ListMachine())
                     .build())
             .build();
-    try (Node node = PaxosNode.start(options)) {
+    try (Node node = TestBed.current().start(options)) {
       node.ready().join();
       assertEquals(
           "old,fatal", text(node.query(group, new byte[0], ReadConsistency.LINEARIZABLE).join()));

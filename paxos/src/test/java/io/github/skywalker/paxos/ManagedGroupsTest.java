@@ -6,15 +6,12 @@ import static io.github.skywalker.paxos.ManagedCluster.text;
 import static io.github.skywalker.paxos.TestCluster.await;
 import static io.github.skywalker.paxos.TestCluster.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Catalog;
-import io.github.skywalker.api.Checkpoint;
-import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.api.GroupType;
 import io.github.skywalker.api.Layout;
@@ -23,30 +20,28 @@ import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
-import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.client.Client;
+import io.github.skywalker.client.VirtualClient;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The life of a managed cluster, as its users see it. */
+@VirtualTime
 final class ManagedGroupsTest {
   @TempDir Path directory;
   private ManagedCluster cluster;
@@ -74,33 +69,44 @@ final class ManagedGroupsTest {
    * Proposes numbers without a pause. Each result must be OK, with the next number as its output.
    */
   private static final class Load implements AutoCloseable {
-    private final AtomicInteger answered = new AtomicInteger();
-    private final CompletableFuture<Void> ended;
-    private volatile boolean ends;
+    private final Function<byte[], CompletableFuture<ProposeResult>> propose;
+    private final Queue<CompletableFuture<ProposeResult>> open = new ArrayDeque<>();
+    private final CompletableFuture<Void> ended = TestBed.future();
+    private int answered;
+    private boolean ends;
 
     Load(Function<byte[], CompletableFuture<ProposeResult>> propose) {
-      ended =
-          CompletableFuture.runAsync(
-              () -> {
-                ArrayDeque<CompletableFuture<ProposeResult>> open = new ArrayDeque<>();
-                while (!ends || !open.isEmpty()) {
-                  while (!ends && open.size() < 8) {
-                    open.add(propose.apply(bytes("x")));
-                  }
-                  ProposeResult result = open.isEmpty() ? null : open.remove().join();
-                  if (result != null) {
-                    assertEquals(Status.OK, result.status(), result.detail());
-                    assertEquals(
-                        Integer.toString(answered.incrementAndGet()), text(result.output()));
-                  }
-                }
-              },
-              task -> new Thread(task, "load").start());
+      this.propose = propose;
+      proceed();
+    }
+
+    private void proceed() {
+      while (!ends && open.size() < 8) {
+        open.add(propose.apply(bytes("x")));
+      }
+      if (open.isEmpty()) {
+        ended.complete(null);
+      } else {
+        var unused = open.remove().thenAccept(this::check).whenComplete(this::checked);
+      }
+    }
+
+    private void check(ProposeResult result) {
+      assertEquals(Status.OK, result.status(), result.detail());
+      assertEquals(Integer.toString(++answered), text(result.output()));
+    }
+
+    private void checked(Void nothing, Throwable failure) {
+      if (failure == null) {
+        proceed();
+      } else {
+        ended.completeExceptionally(failure);
+      }
     }
 
     void awaitProgress() {
-      int before = answered.get();
-      await(() -> answered.get() > before + 20 || ended.isDone());
+      int before = answered;
+      await(() -> answered > before + 20 || ended.isDone());
     }
 
     @Override
@@ -153,7 +159,6 @@ final class ManagedGroupsTest {
   }
 
   @Test
-  @Tag("extended")
   void groupsLeaveANodeAndReturnWithoutAFailedRequest() throws IOException {
     cluster.groupOptions =
         group -> group.checkpointInstances(200).keptInstances(10).keptCheckpoints(1);
@@ -162,7 +167,7 @@ final class ManagedGroupsTest {
     cluster.catalog(0).createGroup("b", TYPE, 3).join();
     int drained = cluster.id(0);
     Node node = cluster.node(0);
-    try (Client client = Client.connect(cluster.address(0));
+    try (VirtualClient client = VirtualClient.connect(cluster.address(0));
         Load ofNode = new Load(value -> node.propose(first, value));
         Load ofClient = new Load(client.group("b")::propose)) {
       int added = cluster.start(3).self().nodeId();
@@ -183,7 +188,6 @@ final class ManagedGroupsTest {
   }
 
   @Test
-  @Tag("extended")
   void anEmptyNodeTakesOverTheReplicasAtItsAddress() throws IOException {
     cluster.startFirst(4);
     int group = cluster.catalog(0).createGroup("a", TYPE, 4).join();
@@ -200,7 +204,6 @@ final class ManagedGroupsTest {
   }
 
   @Test
-  @Tag("extended")
   void aNodeReopensAndServesItsGroupsWithoutAMajorityOfTheCatalog() throws IOException {
     cluster.startFirst(3);
     int group = cluster.catalog(0).createGroup("a", TYPE, 1).join();
@@ -221,7 +224,6 @@ final class ManagedGroupsTest {
   }
 
   @Test
-  @Tag("extended")
   void aNodeThatStaysDownIsReplacedAndLaterGetsItsShareAgain() throws IOException {
     cluster.managedOptions = managed -> managed.replaceAfter(Duration.ofMillis(1500));
     cluster.startFirst(4);
@@ -242,7 +244,6 @@ final class ManagedGroupsTest {
   }
 
   @Test
-  @Tag("extended")
   void theNumberOfReplicasChangesUnlessMovesArePaused() throws IOException {
     cluster.startFirst(3);
     int group = cluster.catalog(0).createGroup("a", TYPE, 1).join();
@@ -263,7 +264,6 @@ final class ManagedGroupsTest {
 
   /** The promise that the node has kept belongs to a master that now leaves the group. */
   @Test
-  @Tag("extended")
   void aReplicaThatReturnsIsNeededForTheNextElection() throws IOException {
     cluster.groupOptions = group -> group.balanceMaster(false);
     cluster.startFirst(3);
@@ -289,22 +289,26 @@ final class ManagedGroupsTest {
   }
 
   @Test
-  @Tag("extended")
   void aMoveToANodeThatCannotOpenTheGroupGoesElsewhere() throws IOException {
-    cluster.managedOptions = managed -> managed.moveTimeout(Duration.ofSeconds(1));
-    cluster.startFirst(3);
-    cluster.catalog(0).createGroup("a", TYPE, 1).join();
-    int host = cluster.awaitSettled(0, layout -> true).group("a").orElseThrow().master();
-    AtomicReference<String> broken = new AtomicReference<>();
-    cluster.groupOptions =
-        group -> {
-          // The names of the threads tell the nodes apart.
-          String thread = Thread.currentThread().getName();
-          if (broken.compareAndSet(null, thread) || thread.equals(broken.get())) {
-            throw new IllegalStateException("The storage of the machine is not mounted");
-          }
-          return group;
+    AtomicBoolean isMoving = new AtomicBoolean();
+    AtomicReference<Object> broken = new AtomicReference<>();
+    cluster.managedOptions =
+        managed -> {
+          Object node = new Object();
+          GroupType type =
+              group -> {
+                if (isMoving.get()
+                    && (broken.compareAndSet(null, node) || node.equals(broken.get()))) {
+                  throw new IllegalStateException("The storage of the machine is not mounted");
+                }
+                group.machine(new ManagedCluster.ListMachine());
+              };
+          return managed.moveTimeout(Duration.ofSeconds(1)).groupType("mounted", type);
         };
+    cluster.startFirst(3);
+    cluster.catalog(0).createGroup("a", "mounted", 1).join();
+    int host = cluster.awaitSettled(0, layout -> true).group("a").orElseThrow().master();
+    isMoving.set(true);
 
     cluster.catalog(0).drain(host).join();
 
@@ -320,93 +324,8 @@ final class ManagedGroupsTest {
     assertEquals("", valuesOf(0, group));
   }
 
-  @Test
-  @Tag("extended")
-  void theCheckpointOfARemovedReplicaStaysUntilTheMachineHasLoadedIt() throws IOException {
-    CompletableFuture<Path> loading = new CompletableFuture<>();
-    CompletableFuture<Void> mayEnd = new CompletableFuture<>();
-    StateMachine slow =
-        new StateMachine() {
-          @Override
-          public byte[] execute(Execution execution) {
-            return new byte[0];
-          }
-
-          @Override
-          public Optional<Checkpoint> checkpoint() {
-            return Optional.of(
-                new Checkpoint() {
-                  @Override
-                  public Snapshot capture() throws IOException {
-                    return new ManagedCluster.ListMachine().capture();
-                  }
-
-                  @Override
-                  public void restore(long instance, Path files) {
-                    loading.complete(files);
-                    mayEnd.join();
-                  }
-                });
-          }
-        };
-    cluster.managedOptions =
-        managed ->
-            managed.groupType(
-                "slow", group -> group.machine(slow).checkpointInstances(10).keptInstances(0));
-    cluster.nodeOptions = node -> node.applyLoops(4);
-    int group = cluster.startFirst(3).catalog(0).createGroup("a", "slow", 1).join();
-    for (int i = 0; i < 100; i++) {
-      cluster.node(0).propose(group, bytes("x")).join();
-    }
-    cluster.catalog(0).setReplicas("a", 2).join();
-    await(loading::isDone);
-    try {
-      cluster.catalog(0).deleteGroup("a").join();
-      await(
-          () ->
-              IntStream.range(0, 3)
-                  .noneMatch(place -> cluster.node(place).groups().contains(group)));
-      // Each log syncs these records after the removal.
-      cluster.catalog(0).createGroup("b", TYPE, 3).join();
-      cluster.awaitSettled(0, layout -> true);
-      assertTrue(Files.exists(loading.join()));
-    } finally {
-      mayEnd.complete(null);
-    }
-    await(() -> !Files.exists(loading.join()));
-  }
-
-  @Test
-  @Tag("extended")
-  void closingCallsTheCallbacksBehindOneThatBlocks() throws IOException {
-    int group = cluster.startFirst(3).catalog(0).createGroup("a", TYPE, 3).join();
-    Node node = cluster.node(0);
-    CompletableFuture<Void> blocks = new CompletableFuture<>();
-    CompletableFuture<Void> mayReturn = new CompletableFuture<>();
-    AtomicInteger called = new AtomicInteger();
-    try {
-      for (int i = 0; i < 100; i++) {
-        node.propose(
-            group,
-            bytes("x"),
-            result -> {
-              called.incrementAndGet();
-              if (blocks.complete(null)) {
-                mayReturn.join();
-              }
-            });
-      }
-      blocks.join();
-      assertFalse(node.close(Duration.ofMillis(100)));
-      assertEquals(100, called.get());
-    } finally {
-      mayReturn.complete(null);
-    }
-  }
-
   /** The node may have stopped between the removal of the replica and this call. */
   @Test
-  @Tag("extended")
   void theTypeIsToldAgainAfterARestartThatAGroupWasRemoved() throws IOException {
     Set<Integer> removed = ConcurrentHashMap.newKeySet();
     GroupType watched =

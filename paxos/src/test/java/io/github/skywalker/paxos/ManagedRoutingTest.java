@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The routers of a node with several group loops, whose groups are all on another node. */
 @Tag("extended")
+@Tag("real-time")
 final class ManagedRoutingTest {
   private static final int LOOPS = 3;
   private static final ExecutorService POOL = Executors.newCachedThreadPool();

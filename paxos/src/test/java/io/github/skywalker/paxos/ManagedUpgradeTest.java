@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs nodes and clients of the last release and of this build in one managed cluster. */
 @Tag("upgrade")
+@Tag("real-time")
 class ManagedUpgradeTest {
 
   private static final AnyLibrary PRESENT = new LibraryAdapter();

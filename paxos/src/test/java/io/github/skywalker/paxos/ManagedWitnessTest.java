@@ -12,9 +12,8 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.client.Client;
-import io.github.skywalker.client.RemoteGroup;
-import io.github.skywalker.util.Await;
+import io.github.skywalker.client.VirtualClient;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,12 +21,11 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Managed clusters with witnesses. Rules W6 to W9. */
-@Tag("extended")
+@VirtualTime
 final class ManagedWitnessTest {
   private static final int WITNESS = 2;
 
@@ -54,9 +52,9 @@ final class ManagedWitnessTest {
     assertTrue(layout.isWitness(cluster.id(WITNESS)));
     assertFalse(layout.isWitness(cluster.id(0)));
 
-    try (Client client =
-        Client.builder(cluster.address(WITNESS)).timeout(Duration.ofSeconds(60)).connect()) {
-      RemoteGroup list = client.group("list");
+    try (VirtualClient client =
+        VirtualClient.connect(Duration.ofSeconds(60), cluster.address(WITNESS))) {
+      VirtualClient.Group list = client.group("list");
       for (int lost = 0; lost < WITNESS; lost++) {
         cluster.stop(lost);
         assertEquals(Status.OK, list.propose(bytes("without " + lost)).join().status());
@@ -91,7 +89,7 @@ final class ManagedWitnessTest {
     catalog.createGroup("pair", TYPE, 2).join();
     cluster.awaitSettled(0, layout -> layout.group("pair").isPresent());
     // A late heartbeat makes the call fail with UNAVAILABLE.
-    Await.slowly(45, "the refusal of the move")
+    Wait.slowly(45, "the refusal of the move")
         .until(
             () -> statusOf(catalog.moveReplica("pair", cluster.id(3), cluster.id(WITNESS))),
             Status.CONFLICT::equals);

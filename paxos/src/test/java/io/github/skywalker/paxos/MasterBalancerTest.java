@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * with the default heartbeat period, and checks the longest wait of a proposal.
  */
 @Tag("extended")
+@Tag("real-time")
 final class MasterBalancerTest {
 
   private static final int GROUPS = 30;

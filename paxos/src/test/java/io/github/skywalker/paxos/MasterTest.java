@@ -18,6 +18,7 @@ import io.github.skywalker.paxos.core.Message;
 import io.github.skywalker.paxos.core.Ready;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.proto.Envelope.MessageCase;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Elections, hand-overs, and requests that depend on a mastership. */
+@VirtualTime
 final class MasterTest {
 
   @TempDir Path directory;

@@ -21,6 +21,7 @@ import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.Ready;
 import io.github.skywalker.paxos.core.Replica;
 import io.github.skywalker.paxos.group.Probe;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,13 +33,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Membership changes of one group. */
+@VirtualTime
 final class MembershipTest {
 
   @TempDir Path directory;
@@ -166,14 +167,14 @@ final class MembershipTest {
   /** If the halted member counted, only one of two members could vote after the change. Rule M4. */
   @Test
   void aMemberWhoseGroupHasHaltedHasNotCaughtUp() throws Exception {
-    CountDownLatch told = new CountDownLatch(1);
+    CompletableFuture<Boolean> told = TestBed.future();
     TestCluster watched = new TestCluster(directory, 3, 3).withStableMasters();
     watched.probe =
         new Probe() {
           @Override
           public void stepped(int group, Replica replica, Event event, Ready ready) {
             if (!replica.prepared().isZero() && !replica.notVoting().isEmpty()) {
-              told.countDown();
+              told.complete(true);
             }
           }
         };
@@ -184,7 +185,7 @@ final class MembershipTest {
       cluster.machine(master).failsAt = "nothing";
       cluster.machine(third).failsAt = "nothing";
       assertEquals(Status.OK, cluster.propose(master, "fail").status());
-      assertTrue(told.await(30, TimeUnit.SECONDS));
+      assertTrue(told.get(30, TimeUnit.SECONDS));
       ControlResult refused = change(cluster, master, 0, new MembershipChange.Remove(third));
       assertEquals(Status.NOT_CAUGHT_UP, refused.status());
       assertEquals(Status.OK, cluster.propose(third, "the group goes on").status());
@@ -238,7 +239,7 @@ final class MembershipTest {
                   true)
               .get(30, TimeUnit.SECONDS);
       assertEquals(Status.OK, forced.status(), forced.detail());
-      CompletableFuture<ProposeResult> waits = new CompletableFuture<>();
+      CompletableFuture<ProposeResult> waits = TestBed.future();
       ProposeOptions soon = ProposeOptions.DEFAULT.withTimeout(Duration.ofMillis(300));
       cluster.node(1).propose(0, TestCluster.bytes("too early"), soon, waits::complete);
       assertNotEquals(Status.OK, waits.get(30, TimeUnit.SECONDS).status());

@@ -17,6 +17,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.TestCluster.Recorder;
 import io.github.skywalker.paxos.backup.ClusterBackup;
 import io.github.skywalker.paxos.backup.Restore;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -24,14 +25,13 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Nodes that hold different groups: warnings, the check before a stop, and calls for all groups.
  */
-@Tag("extended")
+@VirtualTime
 final class MissingReplicaTest {
 
   private static final int OTHER = 7;

@@ -15,9 +15,9 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.backup.ClusterBackup;
 import io.github.skywalker.paxos.backup.Restore;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.GroupMark;
-import io.github.skywalker.util.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Machines that are added to a group, or removed from it, by a new release of the application. */
+@VirtualTime
 final class NewMachineTest {
 
   private static final ProposeOptions SECOND = ProposeOptions.DEFAULT.withMachine(SecondMachine.ID);
@@ -58,7 +59,7 @@ final class NewMachineTest {
 
   private static ProposeResult propose(
       TestCluster cluster, int node, ProposeOptions how, String value) throws Exception {
-    CompletableFuture<ProposeResult> result = new CompletableFuture<>();
+    CompletableFuture<ProposeResult> result = TestBed.future();
     cluster.node(node).propose(0, TestCluster.bytes(value), how, result::complete);
     return result.get(30, TimeUnit.SECONDS);
   }
@@ -235,7 +236,7 @@ final class NewMachineTest {
       cluster.propose(1, "before");
       ClusterBackup.of(cluster.node(1)).writeTo(backup);
     }
-    Member founder = new Member(7, "127.0.0.1", FreePorts.find());
+    Member founder = new Member(7, "127.0.0.1", TestBed.current().freePort());
     Path data = directory.resolve("restored");
     try (Restore restore = Restore.fromBackup(backup)) {
       restore.createNode("restored", List.of(founder), 7, data);
@@ -256,8 +257,8 @@ final class NewMachineTest {
             .diskReserveBytes(0)
             .group(group)
             .build();
-    try (Node node = PaxosNode.start(options)) {
-      CompletableFuture<ProposeResult> result = new CompletableFuture<>();
+    try (Node node = TestBed.current().start(options)) {
+      CompletableFuture<ProposeResult> result = TestBed.future();
       node.propose(0, TestCluster.bytes("a"), SECOND, result::complete);
       ProposeResult answer = result.get(30, TimeUnit.SECONDS);
       assertEquals(Status.OK, answer.status(), answer.detail());

@@ -30,6 +30,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ import org.slf4j.LoggerFactory;
 
 /** Tests that a node closes in time although code of the application does not return. */
 @Timeout(120)
+@Tag("real-time")
 final class NodeCloseTest {
 
   private static final Duration TIMEOUT = Duration.ofMillis(200);

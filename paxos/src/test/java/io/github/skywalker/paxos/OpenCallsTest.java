@@ -9,6 +9,7 @@ import com.google.common.base.Throwables;
 import io.github.skywalker.api.NodeControl;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Closing a node ends the calls of an operator that wait for other nodes. */
+@VirtualTime
 final class OpenCallsTest {
 
   @TempDir Path directory;
@@ -29,7 +31,7 @@ final class OpenCallsTest {
   @Test
   void callsEndWhenTheNodeCloses() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 2, 2).startFounders()) {
-      PaxosNode node = (PaxosNode) cluster.node(1);
+      PaxosNode node = cluster.inside(1);
       await(() -> node.peerAdmission().startOf(2) != null);
       cluster.world(2).drops = message -> message.hasControlRequest() || message.hasUpgrade();
       NodeControl other = node.control().on(2);

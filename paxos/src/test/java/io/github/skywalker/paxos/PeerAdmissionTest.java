@@ -7,36 +7,22 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.AppenderBase;
 import io.github.skywalker.api.GroupReport.Phase;
-import io.github.skywalker.api.Node;
-import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status.Fate;
-import io.github.skywalker.paxos.admission.OwnExclusion;
-import io.github.skywalker.paxos.core.Replica;
-import io.github.skywalker.paxos.group.Probe;
-import io.github.skywalker.util.FreePorts;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 /**
  * Nodes refuse a peer whose data directory was rolled back, copied or emptied. Rules S1, S2, S3.
  */
+@VirtualTime
 final class PeerAdmissionTest {
 
   @TempDir Path directory;
@@ -47,15 +33,14 @@ final class PeerAdmissionTest {
     return cluster;
   }
 
-  private static void propose(TestCluster cluster, int node, String what, int count)
-      throws Exception {
+  static void propose(TestCluster cluster, int node, String what, int count) throws Exception {
     for (int i = 0; i < count; i++) {
       ProposeResult result = cluster.propose(node, what + " " + i);
       assertEquals(Fate.APPLIED, result.status().fate(), result::detail);
     }
   }
 
-  private static void delete(Path directory) throws IOException {
+  static void delete(Path directory) throws IOException {
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path file :
           (Iterable<Path>) files.sorted(java.util.Comparator.reverseOrder())::iterator) {
@@ -65,8 +50,7 @@ final class PeerAdmissionTest {
   }
 
   /** Checks that a node has halted, reports the reason, and executes no proposal. */
-  private static void assertExcluded(TestCluster cluster, int node, String reason)
-      throws Exception {
+  static void assertExcluded(TestCluster cluster, int node, String reason) throws Exception {
     ProposeResult result = cluster.propose(node, "after it was put back");
     assertNotEquals(Fate.APPLIED, result.status().fate());
     await(() -> cluster.node(node).report(0).phase() == Phase.HALTED);
@@ -105,7 +89,7 @@ final class PeerAdmissionTest {
       copy(
           cluster.dataDirectory(2), backup); // While the node runs, so the copy has the same start.
       propose(cluster, 2, "after the copy", 200);
-      long reported = ((PaxosNode) cluster.node(2)).log().syncedBatch();
+      long reported = cluster.inside(2).log().syncedBatch();
       await(() -> batchOfNode2(cluster, 1) >= reported - 1);
       cluster.stop(2);
       await(() -> storedBatchOfNode2(cluster, 1) >= reported - 1);
@@ -130,37 +114,11 @@ final class PeerAdmissionTest {
   }
 
   private static long batchOfNode2(TestCluster cluster, int by) {
-    return ((PaxosNode) cluster.node(by)).peerAdmission().reportedBy(2);
+    return cluster.inside(by).peerAdmission().reportedBy(2);
   }
 
   private static long storedBatchOfNode2(TestCluster cluster, int by) {
-    return ((PaxosNode) cluster.node(by)).peerAdmission().storedOf(2).batch();
-  }
-
-  @Test
-  void aSecondProcessOnACopyIsRefusedAndTheFirstContinues() throws Exception {
-    try (TestCluster cluster = cluster()) {
-      propose(cluster, 2, "before the copy", 5);
-      Path copied = directory.resolve("copied");
-      copy(cluster.dataDirectory(2), copied);
-      int port = FreePorts.find();
-      TestCluster.Recorder machine = new TestCluster.Recorder();
-      try (Node second =
-          PaxosNode.start(
-              NodeOptions.builder()
-                  .self(cluster.member(2))
-                  .listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
-                  .dataDirectory(copied)
-                  .diskReserveBytes(0)
-                  .group(cluster.group(0, 2, machine))
-                  .build())) {
-        await(() -> second.report(0).phase() == Phase.HALTED);
-        String why = second.report(0).haltReason().orElseThrow();
-        assertTrue(why.contains("another running process of node 2"), why);
-      }
-      propose(cluster, 2, "the first process goes on", 5);
-      assertEquals(List.of(), cluster.node(2).report(0).haltReason().stream().toList());
-    }
+    return cluster.inside(by).peerAdmission().storedOf(2).batch();
   }
 
   @Test
@@ -179,80 +137,6 @@ final class PeerAdmissionTest {
       }
       assertEquals(5, cluster.machine(3).executed.size());
       assertFalse(cluster.node(3).report(0).haltReason().isPresent());
-    }
-  }
-
-  @Test
-  void aNodeThatIsRefusedWhileOpeningItsGroupsHaltsThem() throws Exception {
-    startRefused(
-        (cluster, excluded) ->
-            cluster.probe =
-                new Probe() {
-                  @Override
-                  public void recovered(int group, Replica replica) {
-                    await(() -> excluded.getCount() == 0);
-                  }
-                });
-  }
-
-  /** The node knows no peer yet, and connects to those that take it for the earlier one. */
-  @Test
-  void aNodeThatIsRefusedWhileItStartsClosesItsNetwork() throws Exception {
-    startRefused(
-        (cluster, excluded) -> {
-          cluster.world(1).expectsAnyDirectory = true;
-          cluster.world(3).expectsAnyDirectory = true;
-          cluster.world(2).networkOpened =
-              () -> {
-                await(() -> excluded.getCount() == 0);
-                boolean shared = TestCluster.GROUP_LOOPS == 1;
-                passThrough(cluster, shared ? "skywalker-2-groups-0" : "skywalker-2-network");
-                passThrough(cluster, "skywalker-2-background-0");
-              };
-        });
-  }
-
-  /** Waits until a loop of node 2 has run all tasks that it has now. */
-  private static void passThrough(TestCluster cluster, String loop) {
-    CountDownLatch passed = new CountDownLatch(1);
-    cluster.world(2).loopNamed(loop).execute(passed::countDown);
-    await(() -> passed.getCount() == 0);
-  }
-
-  /** Starts node 2 with an empty directory, and lets a test delay a step until it is refused. */
-  private void startRefused(BiConsumer<TestCluster, CountDownLatch> delay) throws Exception {
-    CountDownLatch excluded = new CountDownLatch(1);
-    AppenderBase<ILoggingEvent> watch =
-        new AppenderBase<>() {
-          @Override
-          protected void append(ILoggingEvent event) {
-            if (event.getFormattedMessage().contains("halts all its groups")) {
-              excluded.countDown();
-            }
-          }
-        };
-    Logger logger = (Logger) LoggerFactory.getLogger(OwnExclusion.class);
-    watch.start();
-    logger.addAppender(watch);
-    try (TestCluster cluster = cluster()) {
-      cluster.stop(2);
-      delete(cluster.dataDirectory(2));
-      delay.accept(cluster, excluded);
-
-      cluster.start(2);
-
-      assertExcluded(cluster, 2, "with another data directory");
-      await(() -> isFree(cluster.member(2).port()));
-    } finally {
-      logger.detachAppender(watch);
-    }
-  }
-
-  private static boolean isFree(int port) {
-    try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-      return probe.isBound();
-    } catch (IOException taken) {
-      return false;
     }
   }
 

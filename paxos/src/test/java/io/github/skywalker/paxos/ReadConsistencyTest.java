@@ -11,6 +11,7 @@ import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.proto.Envelope;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests for each {@link ReadConsistency} whether a read needs other nodes, the disk or a lease. */
+@VirtualTime
 class ReadConsistencyTest {
 
   @TempDir Path directory;

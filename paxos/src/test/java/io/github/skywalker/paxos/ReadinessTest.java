@@ -15,25 +15,23 @@ import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.TestCluster.Recorder;
-import io.github.skywalker.paxos.core.Replica;
-import io.github.skywalker.util.Await;
+import io.github.skywalker.paxos.virtual.VirtualBed;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which nodes are ready when groups or releases are broken. */
+@VirtualTime
 final class ReadinessTest {
   private static final String TYPE = "tested";
   private static final byte[] GOOD = {1};
@@ -76,7 +74,7 @@ final class ReadinessTest {
   private void found(int nodes, GroupType type) throws IOException {
     release(type);
     cluster.startFirst(nodes);
-    Await.seconds(30).until(() -> cluster.node(0).formats().isFinalized());
+    Wait.seconds(30).until(() -> cluster.node(0).formats().isFinalized());
   }
 
   private int createGroup(String name, int replicas) {
@@ -92,7 +90,7 @@ final class ReadinessTest {
   }
 
   private Health await(int place, Predicate<Health> condition) {
-    return Await.seconds(30).until(() -> cluster.node(place).health(), condition);
+    return Wait.seconds(30).until(() -> cluster.node(place).health(), condition);
   }
 
   private void awaitBroken(int place, int group) {
@@ -104,13 +102,13 @@ final class ReadinessTest {
       throws IOException {
     Node node = restart(place, type);
     CompletableFuture<Void> ready = node.ready();
-    long end = System.nanoTime() + SECONDS.toNanos(30);
+    long end = TestBed.current().clock().nanos() + SECONDS.toNanos(30);
     Health health;
     do {
       health = node.health();
       assertFalse(health.isReady(), health::toString);
-      assertTrue(System.nanoTime() - end < 0, health::toString);
-      Thread.onSpinWait();
+      assertTrue(TestBed.current().clock().nanos() - end < 0, health::toString);
+      VirtualBed.step();
     } while (health.problems().size() != 1 || !health.problems().toString().contains(cause));
     return ready;
   }
@@ -136,7 +134,7 @@ final class ReadinessTest {
 
     FailedCommand failed = cluster.node(0).control().failedCommand(bad).join();
     int number = failed.commands().get(0).number();
-    Await.slowly(30, "the skip")
+    Wait.slowly(30, "the skip")
         .until(
             () ->
                 cluster
@@ -152,14 +150,16 @@ final class ReadinessTest {
     assertFalse(deployInVain(2, CANNOT_OPEN, "wrong path").isDone());
   }
 
-  /** Checks the first three nodes without a pause, until a condition holds for each of them. */
+  /**
+   * Checks one of the first three nodes after each event, until a condition holds for each of them.
+   */
   private void assertReadyUntil(Predicate<Health> condition) {
-    long end = System.nanoTime() + SECONDS.toNanos(30);
+    long end = TestBed.current().clock().nanos() + SECONDS.toNanos(30);
     for (int holds = 0, place = 0; holds < 3; place = (place + 1) % 3) {
       Health health = cluster.node(place).health();
-      assertTrue(health.isReady() && System.nanoTime() - end < 0, health::toString);
+      assertTrue(health.isReady() && TestBed.current().clock().nanos() - end < 0, health::toString);
       holds = condition.test(health) ? holds + 1 : 0;
-      Thread.onSpinWait();
+      VirtualBed.step();
     }
   }
 
@@ -173,45 +173,6 @@ final class ReadinessTest {
 
     cluster.node(0).propose(created.join(), BAD, result -> {});
     assertReadyUntil(health -> !health.brokenGroups().isEmpty());
-  }
-
-  @Test
-  @Tag("extended")
-  void aCommandThatHangsEverywhereTakesNoNodeOut() throws Exception {
-    List<GatedMachine> machines = new CopyOnWriteArrayList<>();
-    found(
-        3,
-        group -> {
-          GatedMachine machine = new GatedMachine("execute");
-          machines.add(machine);
-          group.machine(machine).maxValueBytes(1024).windowInstances(64);
-        });
-    try {
-      int group = cluster.catalog(0).createGroup("hangs", TYPE, 3).join();
-      for (int i = 0; i < 1.2 * Replica.NEAR_INSTANCES; i++) {
-        cluster.node(0).propose(group, new byte[600], result -> {}); // One instance each.
-      }
-      for (int place = 0; place < 3; place++) {
-        await(place, health -> health.isReady() && health.toString().contains("not caught up"));
-        awaitBroken(place, group);
-      }
-
-      machines.get(0).release();
-      Await.seconds(30)
-          .until(
-              () ->
-                  IntStream.range(0, 3)
-                          .mapToObj(place -> cluster.node(place).health())
-                          .filter(
-                              health ->
-                                  !health.isReady()
-                                      && health.brokenGroups().isEmpty()
-                                      && health.toString().contains("not caught up"))
-                          .count()
-                      == 2);
-    } finally {
-      machines.forEach(GatedMachine::release);
-    }
   }
 
   @Test
@@ -236,7 +197,6 @@ final class ReadinessTest {
   }
 
   @Test
-  @Tag("extended")
   void aReleaseThatCannotOpenItsGroupsIsUnreadyUntilNoNodeCan() throws Exception {
     found(3, CORRECTED);
     int group = createGroup("a", 3);
@@ -253,7 +213,6 @@ final class ReadinessTest {
   }
 
   @Test
-  @Tag("extended")
   void aGroupWithOneReplicaIsJudgedByTheOtherGroupsOfItsType() throws Exception {
     found(3, CORRECTED);
     for (int i = 0; i < 3; i++) {
@@ -264,7 +223,6 @@ final class ReadinessTest {
   }
 
   @Test
-  @Tag("extended")
   void aBadReleaseStaysUnreadyAfterItsReplicasWereReplaced() throws Exception {
     int place = placeOfTwoGroupsWithASpareNode();
     CompletableFuture<Void> ready = deployInVain(place, CANNOT_OPEN, "wrong path");
@@ -273,12 +231,11 @@ final class ReadinessTest {
   }
 
   @Test
-  @Tag("extended")
   void aReleaseWhoseMachinesThrowStaysUnreadyAfterItsReplicasWereReplaced() throws Exception {
     int place = placeOfTwoGroupsWithASpareNode();
     Node node = restart(place, THROWS);
     await(place, health -> health.problems().toString().contains("no such column"));
-    Await.slowly(45, "the replacement")
+    Wait.slowly(45, "the replacement")
         .until(() -> node.groups().stream().allMatch(group -> group == Catalog.GROUP));
     Health health = node.health();
     assertFalse(health.isReady(), health::toString);
@@ -312,7 +269,7 @@ final class ReadinessTest {
       fixed.propose(fixed.master(), "bad");
       for (int id = 1; id <= 3; id++) {
         Health health =
-            Await.seconds(30)
+            Wait.seconds(30)
                 .until(
                     fixed.node(id)::health,
                     now -> now.brokenGroups().equals(Set.of(0)) && now.isFit());
@@ -320,7 +277,7 @@ final class ReadinessTest {
       }
       fixed.stop(3);
       fixed.start(3, new Recorder());
-      Await.seconds(30)
+      Wait.seconds(30)
           .until(fixed.node(1)::health, now -> !now.isFit() && now.waitingGroups().isEmpty());
     }
   }

@@ -27,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests that this build restores the backups of released versions, and reads their values with
  * times and request ids. {@link ReleasedBackupWriter} has written the data.
  */
+@Tag("real-time")
 class ReleasedBackupTest {
 
   @TempDir Path directory;

@@ -44,6 +44,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -52,6 +53,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests that this build can open data directories that released versions have written, and finds
  * all values in them. {@link ReleasedDataWriter} describes and writes these directories.
  */
+@Tag("real-time")
 class ReleasedDataTest {
 
   @TempDir Path directory;

@@ -52,6 +52,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests that this build opens the managed clusters of released versions, and restores their
  * backups. {@link ReleasedManagedWriter} describes and writes the data.
  */
+@Tag("real-time")
 class ReleasedManagedTest {
 
   @TempDir Path directory;

@@ -20,6 +20,7 @@ import io.github.skywalker.api.NodeStatistics;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.monitoring.StatisticsCodec;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reports and orders that one node of a cluster passes on to the others. */
+@VirtualTime
 final class RemoteControlTest {
 
   private static final int GROUPS = 12;

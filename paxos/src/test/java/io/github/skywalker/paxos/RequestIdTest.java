@@ -13,6 +13,7 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.RequestId;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A request that is sent several times is executed once. */
+@VirtualTime
 final class RequestIdTest {
 
   @TempDir Path directory;
@@ -42,7 +44,7 @@ final class RequestIdTest {
       int id = node;
       await(() -> cluster.node(id).formats().isFinalized());
     }
-    await(() -> send(1, RequestId.create(), "begin").status() == Status.OK);
+    await(() -> send(1, TestBed.current().requestId(), "begin").status() == Status.OK);
   }
 
   @AfterEach
@@ -62,7 +64,7 @@ final class RequestIdTest {
 
   @Test
   void eachNodeExecutesTheRequestOnce() throws Exception {
-    RequestId request = RequestId.create();
+    RequestId request = TestBed.current().requestId();
     ProposeResult first = send(1, request, "pay");
     assertEquals(Status.OK, first.status());
     assertTrue(first.isOutputKnown());
@@ -77,13 +79,13 @@ final class RequestIdTest {
 
   @Test
   void aRestartForgetsNoRequest() throws Exception {
-    RequestId before = RequestId.create();
+    RequestId before = TestBed.current().requestId();
     send(1, before, "before the checkpoint");
     for (int node = 1; node <= 3; node++) {
       cluster.catchUp(node);
       cluster.node(node).control().local().checkpoint(0).get(30, TimeUnit.SECONDS);
     }
-    RequestId after = RequestId.create();
+    RequestId after = TestBed.current().requestId();
     send(2, after, "after the checkpoint");
     for (int node = 1; node <= 3; node++) {
       cluster.stop(node);
@@ -100,7 +102,7 @@ final class RequestIdTest {
   @Test
   void aNodeThatLoadsACheckpointKnowsTheRequests() throws Exception {
     cluster.stop(3);
-    RequestId request = RequestId.create();
+    RequestId request = TestBed.current().requestId();
     send(1, request, "pay");
     for (int node = 1; node <= 2; node++) {
       cluster.catchUp(node);
@@ -113,7 +115,7 @@ final class RequestIdTest {
 
   @Test
   void anOldRequestIsNotExecuted() throws Exception {
-    long old = System.currentTimeMillis() - Duration.ofHours(1).toMillis();
+    long old = TestBed.current().clock().wallMillis() - Duration.ofHours(1).toMillis();
     ProposeResult result = send(2, new RequestId(old, 1), "late");
     assertEquals(Status.TIMEOUT, result.status());
     assertTrue(result.detail().contains("too old"), result.detail());
@@ -145,7 +147,7 @@ final class RequestIdTest {
     for (int node = 1; node <= 3; node++) {
       cluster.node(node).ready().get(30, TimeUnit.SECONDS);
     }
-    RequestId request = RequestId.create();
+    RequestId request = TestBed.current().requestId();
     ProposeOptions how = ProposeOptions.DEFAULT.withMachine(1002).withRequestId(request);
     await(() -> cluster.node(1).propose(0, bytes("x"), how).join().status() == Status.OK);
     for (int node = 1; node <= 3; node++) {

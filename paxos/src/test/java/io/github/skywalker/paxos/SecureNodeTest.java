@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests nodes that connect only to nodes with a certificate for their id. */
+@Tag("real-time")
 final class SecureNodeTest {
 
   private static final String CLUSTER = "skywalker";

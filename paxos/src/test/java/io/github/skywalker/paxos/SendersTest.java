@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients and nodes as senders, with real sockets. Rules J5, Q9. */
+@Tag("real-time")
 final class SendersTest {
   private static final Duration PATIENT = Duration.ofMinutes(1);
 

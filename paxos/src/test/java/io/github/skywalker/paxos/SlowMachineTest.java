@@ -19,10 +19,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a node whose state machine is slower than the group. */
+@Tag("real-time")
 final class SlowMachineTest {
 
   private static final int BOUND = 64 << 10;

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * even with large values.
  */
 @Tag("extended")
+@Tag("real-time")
 final class SmallHeapTest {
 
   @TempDir Path directory;

@@ -12,6 +12,7 @@ import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** The comparison of the states of real nodes. */
+@VirtualTime
 final class StateComparisonTest {
 
   private static final ProposeOptions SECOND = ProposeOptions.DEFAULT.withMachine(SecondMachine.ID);
@@ -81,14 +83,14 @@ final class StateComparisonTest {
     return cluster;
   }
 
-  private static void start(TestCluster cluster, int node, SecondMachine machine) throws Exception {
+  static void start(TestCluster cluster, int node, SecondMachine machine) throws Exception {
     cluster.groupOptions = group -> group.digestInstances(10).machine(machine);
     cluster.start(node);
   }
 
-  private static void propose(TestCluster cluster, int count) throws Exception {
+  static void propose(TestCluster cluster, int count) throws Exception {
     for (int i = 0; i < count; i++) {
-      CompletableFuture<ProposeResult> result = new CompletableFuture<>();
+      CompletableFuture<ProposeResult> result = TestBed.future();
       cluster.node(1).propose(0, TestCluster.bytes("value " + i), SECOND, result::complete);
       assertEquals(Status.OK, result.get(30, TimeUnit.SECONDS).status());
     }
@@ -99,7 +101,7 @@ final class StateComparisonTest {
     try (TestCluster cluster = cluster()) {
       start(cluster, 1, new SecondMachine());
       start(cluster, 2, new SecondMachine());
-      start(cluster, 3, new SecondMachine(" at " + System.nanoTime()));
+      start(cluster, 3, new SecondMachine(" at " + TestBed.current().clock().nanos()));
       propose(cluster, 20);
 
       await(() -> observed.contains(Set.of(3)));
@@ -114,31 +116,6 @@ final class StateComparisonTest {
                           && line.contains("skywalker replace-member")),
           lines::toString);
       propose(cluster, 1); // The group continues.
-    }
-  }
-
-  @Test
-  void aLongDigestDoesNotDelayACheckpoint() throws Exception {
-    CompletableFuture<Boolean> begun = new CompletableFuture<>();
-    CompletableFuture<Boolean> released = new CompletableFuture<>();
-    SecondMachine slow = new SecondMachine();
-    slow.whileDigesting =
-        () -> {
-          begun.complete(true);
-          released.join();
-        };
-    try (TestCluster cluster = cluster()) {
-      start(cluster, 1, slow);
-      start(cluster, 2, new SecondMachine());
-      start(cluster, 3, new SecondMachine());
-      try {
-        while (!begun.isDone()) {
-          propose(cluster, 10);
-        }
-        assertTrue(cluster.node(1).control().local().checkpoint(0).get(30, TimeUnit.SECONDS) >= 10);
-      } finally {
-        released.complete(true);
-      }
     }
   }
 

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that no vote and no callback with OK comes before the sync that covers it. The test blocks
  * the disks of real nodes during a sync, and observes the messages of the nodes.
  */
+@Tag("real-time")
 final class SyncBoundaryTest {
 
   /** A gate that blocks all threads that sync while it is closed. */

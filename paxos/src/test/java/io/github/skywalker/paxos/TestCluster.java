@@ -13,8 +13,6 @@ import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.paxos.group.Probe;
 import io.github.skywalker.storage.disk.DurableFiles;
-import io.github.skywalker.util.Await;
-import io.github.skywalker.util.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -36,7 +34,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 
-/** Nodes in this process, with real threads, sockets and files. */
+/** Nodes in this process, on the {@link TestBed} of the test. */
 public final class TestCluster implements AutoCloseable {
 
   /** A machine that stores the executed values in order, and returns their number. */
@@ -150,6 +148,7 @@ public final class TestCluster implements AutoCloseable {
    */
   static final int GROUP_LOOPS = Integer.getInteger("groupLoops", 1);
 
+  private final TestBed bed = TestBed.current();
   private final Path directory;
   private final Map<Integer, Member> members = new TreeMap<>();
   private final Map<Integer, Node> nodes = new TreeMap<>();
@@ -175,7 +174,7 @@ public final class TestCluster implements AutoCloseable {
   public TestCluster(Path directory, int founders, int all) throws IOException {
     this.directory = directory;
     for (int id = 1; id <= all; id++) {
-      members.put(id, new Member(id, "127.0.0.1", FreePorts.find()));
+      members.put(id, new Member(id, "127.0.0.1", bed.freePort()));
     }
     this.founding = Membership.founding(members.values().stream().limit(founders).toList());
   }
@@ -233,14 +232,14 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private Node start(int id, NodeOptions.Builder options) throws IOException {
-    nodes.put(id, new PaxosNode(nodeOptions.apply(options).build(), world(id), probe));
+    nodes.put(id, bed.start(nodeOptions.apply(options).build(), world(id), probe));
     return node(id);
   }
 
   /** Waits until the running nodes use the newest format. Before, a failed command halts them. */
   void awaitFinalized() {
     for (Node node : nodes.values()) {
-      Await.seconds(30).until(() -> node.formats().isFinalized());
+      Wait.seconds(30).until(() -> node.formats().isFinalized());
     }
   }
 
@@ -311,6 +310,11 @@ public final class TestCluster implements AutoCloseable {
 
   public Node node(int id) {
     return nodes.get(id);
+  }
+
+  /** Returns the implementation of a node; see {@link TestBed#inside}. */
+  PaxosNode inside(int id) {
+    return bed.inside(node(id));
   }
 
   public Recorder machine(int id) {
@@ -400,7 +404,7 @@ public final class TestCluster implements AutoCloseable {
 
   /** Waits for a condition for at most 30 seconds. */
   public static void await(BooleanSupplier condition) {
-    Await.seconds(30).until(condition::getAsBoolean);
+    Wait.seconds(30).until(condition::getAsBoolean);
   }
 
   /** Closes all nodes. Releases blocked machines first, since closing waits for them. */

@@ -18,19 +18,18 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.backup.ClusterBackup;
 import io.github.skywalker.paxos.backup.Restore;
 import io.github.skywalker.paxos.time.TimeCheck;
-import io.github.skywalker.util.FreePorts;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.util.LogLines;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes whose clocks were a year ahead. */
-@Tag("extended")
+@VirtualTime
 final class TimeResetTest {
 
   private static final long YEAR = Duration.ofDays(365).toMillis();
@@ -48,7 +47,7 @@ final class TimeResetTest {
   }
 
   private static boolean executesNewRequests(Node node) {
-    return request(node, RequestId.create()).status() == Status.OK;
+    return request(node, TestBed.current().requestId()).status() == Status.OK;
   }
 
   private static void reset(Node node) {
@@ -84,7 +83,9 @@ final class TimeResetTest {
   @Test
   void aTimeThatIsAheadIsReportedAndResetAfterARestoreAndTheResetSurvivesAnother()
       throws Exception {
-    RequestId early = new RequestId(Instant.now().toEpochMilli() + YEAR, 1);
+    RequestId early =
+        new RequestId(
+            Instant.ofEpochMilli(TestBed.current().clock().wallMillis()).toEpochMilli() + YEAR, 1);
     try (TestCluster cluster = new TestCluster(directory, 3, 3).startFounders()) {
       for (int id = 1; id <= 3; id++) {
         cluster.node(id).ready().get(30, SECONDS);
@@ -100,7 +101,7 @@ final class TimeResetTest {
       await(() -> lines.count("ERROR", "group 0", "365 days ahead", "skywalker reset-time") == 1);
       assertTrue(
           node.health().toString().contains("skywalker reset-time"), node.health()::toString);
-      assertEquals(Status.TIMEOUT, request(node, RequestId.create()).status());
+      assertEquals(Status.TIMEOUT, request(node, TestBed.current().requestId()).status());
       reset(node);
       assertEquals(List.of(), node.health().warnings());
       assertTrue(executesNewRequests(node));
@@ -116,22 +117,26 @@ final class TimeResetTest {
   }
 
   private Node restore(String backup, StateMachine machine) throws Exception {
-    Member self = new Member(7, "127.0.0.1", FreePorts.find());
+    Member self = new Member(7, "127.0.0.1", TestBed.current().freePort());
     Path data = directory.resolve(backup + "-node");
     try (Restore restore = Restore.fromBackup(directory.resolve(backup))) {
       restore.createNode(backup, List.of(self), 7, data);
     }
     Node node =
-        PaxosNode.start(
-            NodeOptions.builder()
-                .self(self)
-                .clusterName(backup)
-                .dataDirectory(data)
-                .segmentBytes(4 << 20)
-                .diskReserveBytes(1 << 20)
-                .group(
-                    GroupOptions.builder(0).foundingMembers(List.of(self)).machine(machine).build())
-                .build());
+        TestBed.current()
+            .start(
+                NodeOptions.builder()
+                    .self(self)
+                    .clusterName(backup)
+                    .dataDirectory(data)
+                    .segmentBytes(4 << 20)
+                    .diskReserveBytes(1 << 20)
+                    .group(
+                        GroupOptions.builder(0)
+                            .foundingMembers(List.of(self))
+                            .machine(machine)
+                            .build())
+                    .build());
     node.ready().get(30, SECONDS);
     return node;
   }

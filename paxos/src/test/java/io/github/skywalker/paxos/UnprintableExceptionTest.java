@@ -15,10 +15,12 @@ import io.github.skywalker.util.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A command whose exception cannot be logged, because its message throws. */
+@Tag("real-time")
 final class UnprintableExceptionTest {
   @TempDir Path directory;
 

@@ -13,7 +13,7 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.util.Await;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,11 +22,11 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a static group of the full nodes 1 and 2, and the witness 3. */
+@VirtualTime
 final class WitnessTest {
   private static final int WITNESS = 3;
   private static final int SEGMENT_BYTES = 1 << 20;
@@ -98,7 +98,7 @@ final class WitnessTest {
     write(1, 2);
     cluster.stop(2);
     write(1, 20);
-    Await.seconds(30).until(() -> report(WITNESS).checkpointInstance() > 10);
+    Wait.seconds(30).until(() -> report(WITNESS).checkpointInstance() > 10);
     cluster.stop(1);
     cluster.stop(WITNESS);
 
@@ -123,7 +123,7 @@ final class WitnessTest {
         assertThrows(
             CompletionException.class, () -> witness.readBarrier(0, ReadConsistency.LOCAL).join());
     assertTrue(read.getMessage().contains("is a witness"), read::getMessage);
-    Await.slowly(30, "the refusal of the master")
+    Wait.slowly(30, "the refusal of the master")
         .until(
             () -> cluster.node(1).control().local().moveMaster(0, WITNESS).join(),
             result -> result.detail().contains("is a witness"));
@@ -140,15 +140,15 @@ final class WitnessTest {
       cluster.catchUp(node);
       cluster.node(node).control().local().checkpoint(0).join();
       int each = node;
-      Await.seconds(30).until(() -> deletedUpTo(each) > 0);
+      Wait.seconds(30).until(() -> deletedUpTo(each) > 0);
     }
 
     cluster.startWitness(WITNESS);
-    Await.slowly(30, "the addition")
+    Wait.slowly(30, "the addition")
         .until(
             () -> change(new MembershipChange.Add(cluster.member(WITNESS))),
             result -> result.status() == Status.OK);
-    Await.seconds(30)
+    Wait.seconds(30)
         .until(
             () ->
                 cluster.node(WITNESS).groups().contains(0)
@@ -166,7 +166,6 @@ final class WitnessTest {
   }
 
   @Test
-  @Tag("extended")
   void aFullLogDeletesTheOldestValuesAndTheGroupWaitsForTheReplicaThatHasThem() throws Exception {
     startAll();
     write(1, 1);
@@ -179,27 +178,25 @@ final class WitnessTest {
     assertTrue(deletedUpTo(WITNESS) < missed);
 
     write(1, 80);
-    Await.seconds(30)
-        .until(() -> report(WITNESS).logInstances() * PADDING.length() < MAX_LOG_BYTES);
+    Wait.seconds(30).until(() -> report(WITNESS).logInstances() * PADDING.length() < MAX_LOG_BYTES);
     awaitWarning("node 2 lacks values");
 
     cluster.stop(1);
     Node behind = cluster.start(2);
-    Await.seconds(30).until(() -> report(2).peers().getOrDefault(WITNESS, 0L) > 100);
+    Wait.seconds(30).until(() -> report(2).peers().getOrDefault(WITNESS, 0L) > 100);
     assertFalse(behind.health().isReady());
     assertTrue(report(2).chosenUpTo() < missed);
-    Await.seconds(30)
+    Wait.seconds(30)
         .until(
             cluster.node(WITNESS)::health,
             health -> health.problems().toString().contains("no full member works"));
 
     cluster.start(1);
     assertHasAll(2);
-    Await.seconds(30).until(() -> cluster.node(WITNESS).health().warnings().isEmpty());
+    Wait.seconds(30).until(() -> cluster.node(WITNESS).health().warnings().isEmpty());
   }
 
   @Test
-  @Tag("extended")
   void aWitnessTakesNoValuesWhileItCannotCleanItsLogInTime() throws Exception {
     startAll();
     cluster.node(WITNESS).control().local().pauseLogCleaner(0).join();
@@ -210,11 +207,11 @@ final class WitnessTest {
     assertTrue(report(WITNESS).chosenUpTo() < stoppedAt + 10);
 
     cluster.node(WITNESS).control().local().resumeLogCleaner(0).join();
-    Await.seconds(60).until(() -> report(WITNESS).chosenUpTo() >= stoppedAt + 20);
+    Wait.seconds(60).until(() -> report(WITNESS).chosenUpTo() >= stoppedAt + 20);
   }
 
   private void awaitWarning(String text) {
-    Await.seconds(30)
+    Wait.seconds(30)
         .until(
             () -> cluster.node(WITNESS).health().warnings().toString(),
             warnings -> warnings.contains(text));

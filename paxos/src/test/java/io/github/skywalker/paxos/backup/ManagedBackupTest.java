@@ -14,7 +14,8 @@ import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.paxos.ManagedCluster;
-import io.github.skywalker.util.Await;
+import io.github.skywalker.paxos.Wait;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,12 +30,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups of managed clusters, and the clusters that are made from them. */
-@Tag("extended")
+@VirtualTime
 final class ManagedBackupTest {
 
   @TempDir Path directory;
@@ -170,7 +170,7 @@ final class ManagedBackupTest {
                   if (progress.bytes() > large.length() && !isDisturbed.getAndSet(true)) {
                     cluster.catalog(door).deleteGroup("deleted").join();
                     cluster.catalog(door).drain(host).join();
-                    Await.seconds(30).until(() -> !source.groups().contains(moved));
+                    Wait.seconds(30).until(() -> !source.groups().contains(moved));
                   }
                 })
             .writeTo(backup);

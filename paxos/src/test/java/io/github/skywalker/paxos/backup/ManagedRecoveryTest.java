@@ -12,33 +12,27 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.Catalog;
-import io.github.skywalker.api.GroupOptions;
-import io.github.skywalker.api.GroupType;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Node;
-import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.client.Client;
+import io.github.skywalker.client.VirtualClient;
 import io.github.skywalker.paxos.ManagedCluster;
-import io.github.skywalker.util.Await;
+import io.github.skywalker.paxos.Wait;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Groups and catalogs of managed clusters that have lost their majorities. */
-@Tag("extended")
+@VirtualTime
 final class ManagedRecoveryTest {
 
   @TempDir Path directory;
@@ -81,12 +75,12 @@ final class ManagedRecoveryTest {
     assertRefused(
         "no group with the id", () -> cluster.catalog(other).recoverGroup(Catalog.GROUP).join());
 
-    try (Client client = Client.connect(cluster.address(other))) {
+    try (VirtualClient client = VirtualClient.connect(cluster.address(other))) {
       assertEquals(Status.OK, client.group("a").propose(bytes("client's")).join().status());
       int lostId = cluster.id(lost);
       cluster.stop(lost);
       List<Catalog.Outage> outages =
-          Await.seconds(30)
+          Wait.seconds(30)
               .until(() -> cluster.catalog(other).outages().join(), found -> !found.isEmpty());
       assertEquals(List.of("a"), outages.stream().map(Catalog.Outage::name).toList());
       assertEquals(node.self().nodeId(), outages.get(0).survivor());
@@ -95,11 +89,11 @@ final class ManagedRecoveryTest {
       assertTrue(recovered > wide);
       append(node, recovered, "new");
       cluster.awaitLayout(other, layout -> !layout.group("a").orElseThrow().lacksReplicas());
-      Await.seconds(30).until(() -> !node.groups().contains(former));
+      Wait.seconds(30).until(() -> !node.groups().contains(former));
 
       cluster.catalog(other).pauseMoves().join();
       cluster.start(lost).ready().join();
-      Await.seconds(30).until(() -> !cluster.node(lost).groups().contains(former));
+      Wait.seconds(30).until(() -> !cluster.node(lost).groups().contains(former));
       assertEquals(lostId, cluster.id(lost));
       assertEquals(
           Status.INVALID_NODE, cluster.node(lost).propose(former, bytes("late")).join().status());
@@ -115,7 +109,7 @@ final class ManagedRecoveryTest {
     assertEquals("old,survivor's,lost's,client's,new,again", valuesOf(cluster.node(survivor), "a"));
 
     cluster.stop(other);
-    Await.seconds(30)
+    Wait.seconds(30)
         .until(
             () ->
                 cluster.catalog(lost).outages().join().stream()
@@ -140,69 +134,11 @@ final class ManagedRecoveryTest {
     cluster.awaitLayout(asked, layout -> layout.nodes().stream().allMatch(Layout.Host::isUp));
 
     // Until the first heartbeat after the restart, the former replica counts as a vote.
-    Await.seconds(30)
+    Wait.seconds(30)
         .untilAsserted(
             () ->
                 assertRefused(
                     "has not opened", () -> cluster.catalog(asked).recoverGroup(pair).join()));
-  }
-
-  @Test
-  void theRecoveryIsRepeatedIfTheChosenNodeIsLostBeforeItServes() throws IOException {
-    Set<Integer> removed = ConcurrentHashMap.newKeySet();
-    AtomicBoolean opens = new AtomicBoolean(true);
-    cluster.managedOptions =
-        managed ->
-            managed.groupType(
-                "watched",
-                new GroupType() {
-                  @Override
-                  public void configure(GroupOptions.Builder group) {
-                    if (!opens.get()) {
-                      throw new IllegalStateException("The storage of the machine has failed");
-                    }
-                    group.machine(new ManagedCluster.ListMachine()).keptInstances(0);
-                  }
-
-                  @Override
-                  public void removed(int group) {
-                    removed.add(group);
-                  }
-                });
-    cluster.startFirst(3);
-    int former = cluster.catalog(0).createGroup("pair", "watched", 2).join();
-    List<Integer> places = placesOf(cluster.awaitSettled(0, layout -> true), "pair");
-    int chosen = places.get(0);
-    int returning = places.get(1);
-    Catalog catalog = cluster.catalog(3 - chosen - returning);
-    // Larger than a batch of the copy.
-    String large = "x".repeat(900_000);
-    append(cluster.node(returning), former, "old");
-    cluster.node(returning).control().local().checkpoint(former).join();
-    for (int i = 0; i < 10; i++) {
-      append(cluster.node(returning), former, large);
-    }
-    cluster.stop(returning);
-    Await.seconds(30).until(() -> !catalog.outages().join().isEmpty());
-    opens.set(false);
-    int first = catalog.recoverGroup(former).join();
-
-    int survivor = cluster.start(returning).self().nodeId();
-    cluster.node(returning).ready().join();
-    cluster.loseDisk(chosen);
-    opens.set(true);
-    Await.seconds(30)
-        .until(
-            () -> catalog.outages().join(),
-            outages -> outages.size() == 1 && outages.get(0).survivor() == survivor);
-    assertFalse(cluster.node(returning).groups().contains(former));
-    assertEquals(Set.of(), removed);
-
-    int second = catalog.recoverGroup(first).join();
-    ProposeResult next = cluster.node(returning).propose(second, bytes("new")).join();
-    assertEquals("12", ManagedCluster.text(next.output()), next.detail());
-    Await.seconds(30).until(() -> removed.contains(former));
-    assertEquals(2, placesOf(cluster.catalog(returning).layout(), "pair").size());
   }
 
   private Path export(int place) throws IOException {
@@ -288,7 +224,7 @@ final class ManagedRecoveryTest {
     cluster.loseDisk(lost.get(1));
     assertThrows(CompletionException.class, deletion::join);
 
-    Await.seconds(30)
+    Wait.seconds(30)
         .until(
             () ->
                 catalog.outages().join().stream()

@@ -15,10 +15,10 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.client.Client;
-import io.github.skywalker.client.RemoteGroup;
+import io.github.skywalker.client.VirtualClient;
 import io.github.skywalker.paxos.ManagedCluster;
-import io.github.skywalker.util.Await;
+import io.github.skywalker.paxos.Wait;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,12 +29,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Rollouts and rollbacks of a machine with versions in a managed cluster. Rules U1 to U6. */
-@Tag("extended")
+@VirtualTime
 final class ManagedVersionsTest {
   private static final String TYPE = "versioned";
   private static final ProposeOptions NEW = ProposeOptions.DEFAULT.withRequiredVersion(1);
@@ -100,7 +99,7 @@ final class ManagedVersionsTest {
   }
 
   private static void awaitText(String part, Callable<String> text) {
-    Await.slowly(45, part).until(text, found -> found.contains(part));
+    Wait.slowly(45, part).until(text, found -> found.contains(part));
   }
 
   /** Waits until a proposal is refused for a reason. It must not be admitted meanwhile. */
@@ -116,13 +115,13 @@ final class ManagedVersionsTest {
 
   private static void awaitOk(Supplier<CompletableFuture<ProposeResult>> call) {
     ProposeResult result =
-        Await.slowly(45, "the proposal")
+        Wait.slowly(45, "the proposal")
             .until(() -> call.get().join(), each -> each.status() != Status.UNAVAILABLE);
     assertEquals(Status.OK, result.status(), result.detail());
   }
 
   private void awaitRaise(int place, int group) {
-    Await.slowly(45, "the raise")
+    Wait.slowly(45, "the raise")
         .until(
             () -> cluster.node(place).control().raiseVersions(group).join(),
             result -> result.status() == Status.OK);
@@ -131,8 +130,8 @@ final class ManagedVersionsTest {
   @Test
   void aClientIsRefusedWithTheOldNodesUntilTheRolloutEnds() throws IOException {
     int group = create(0, 3);
-    try (Client client = Client.connect(cluster.address(0), cluster.address(1))) {
-      RemoteGroup remote = client.group("g");
+    try (VirtualClient client = VirtualClient.connect(cluster.address(0), cluster.address(1))) {
+      VirtualClient.Group remote = client.group("g");
       awaitOk(() -> remote.propose(bytes("a")));
 
       deploy(0, 1).ready().join();
@@ -198,7 +197,7 @@ final class ManagedVersionsTest {
             + ": this node cannot take the group, because its machine of the type \"versioned\" is"
             + " too old",
         () -> old.health().toString());
-    Await.slowly(45, "the end of the move").until(() -> !old.groups().contains(group));
+    Wait.slowly(45, "the end of the move").until(() -> !old.groups().contains(group));
     Layout layout = cluster.awaitSettled(1, any -> true);
     assertEquals(1, replicasOn(layout, drained));
     assertEquals(0, replicasOn(layout, cluster.id(3)));
@@ -221,7 +220,7 @@ final class ManagedVersionsTest {
 
     deploy(3, 1);
     cluster.awaitSettled(1, layout -> replicasOn(layout, cluster.id(0)) == 0);
-    Await.slowly(45, "the deletion").until(() -> !old.groups().contains(group));
+    Wait.slowly(45, "the deletion").until(() -> !old.groups().contains(group));
 
     deploy(0, 1).ready().join();
     cluster.catalog(1).drain(cluster.id(3)).join();
@@ -243,7 +242,7 @@ final class ManagedVersionsTest {
     assertEquals("a@0,b@1", valuesOf(node, "g"));
 
     cluster.stop(lost);
-    Await.slowly(45, "the outage")
+    Wait.slowly(45, "the outage")
         .until(() -> !cluster.catalog(survivor).outages().join().isEmpty());
     int recovered = cluster.catalog(survivor).recoverGroup(former).join();
     append(node, recovered, "c");

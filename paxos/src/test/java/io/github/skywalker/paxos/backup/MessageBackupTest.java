@@ -19,7 +19,9 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.paxos.CorrespondentMachine;
 import io.github.skywalker.paxos.ManagedCluster;
-import io.github.skywalker.util.Await;
+import io.github.skywalker.paxos.TestBed;
+import io.github.skywalker.paxos.Wait;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,12 +31,11 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.function.IntConsumer;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups and recoveries of groups that exchange messages. */
-@Tag("extended")
+@VirtualTime
 final class MessageBackupTest {
   @TempDir Path directory;
 
@@ -139,7 +140,7 @@ final class MessageBackupTest {
 
   private void awaitMoreReplies(String sender) {
     int before = texts(node, sender, "EXECUTED").size();
-    Await.seconds(20).until(() -> texts(node, sender, "EXECUTED").size() > before + 2);
+    Wait.seconds(20).until(() -> texts(node, sender, "EXECUTED").size() > before + 2);
   }
 
   private void assertExactlyOnce(String sender, String target) {
@@ -225,8 +226,7 @@ final class MessageBackupTest {
     exchange(node, sender, target, "late");
     catalog().deleteGroup(target).join();
     tell(node, sender, "send " + target + " undelivered");
-    Await.seconds(30)
-        .until(() -> node.feeds().group(sender).status().join().unanswered().isEmpty());
+    Wait.seconds(30).until(() -> node.feeds().group(sender).status().join().unanswered().isEmpty());
   }
 
   @Test
@@ -265,7 +265,7 @@ final class MessageBackupTest {
                 () -> {
                   exchange(node, "failing", "target", "first");
                   var unused = node.propose(failing, bytes("fail"));
-                  Await.seconds(30).until(() -> node.report(failing).haltReason().isPresent());
+                  Wait.seconds(30).until(() -> node.report(failing).haltReason().isPresent());
                 }));
     assertEquals(List.of("first"), texts(node, "target", "got"));
   }
@@ -275,10 +275,10 @@ final class MessageBackupTest {
     start(1, "a", "b");
     assertRefused("0 to 60 minutes", () -> catalog().holdMessages(1, Duration.ofHours(2)).join());
     Duration time = Duration.ofMillis(500);
-    long began = System.nanoTime();
+    long began = TestBed.current().clock().nanos();
     catalog().holdMessages(1, time).join();
     exchange(node, "a", "b", "late");
-    assertTrue(System.nanoTime() - began >= time.toNanos());
+    assertTrue(TestBed.current().clock().nanos() - began >= time.toNanos());
   }
 
   @Test
@@ -312,7 +312,7 @@ final class MessageBackupTest {
     cluster.stop(members.get(1));
     cluster.stop(members.get(2));
     cluster.start(members.get(0));
-    Await.seconds(45)
+    Wait.seconds(45)
         .until(
             () ->
                 catalog().outages().exceptionally(noMajority -> List.of()).join().stream()

@@ -7,9 +7,8 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
-import io.github.skywalker.paxos.PaxosNode;
+import io.github.skywalker.paxos.TestBed;
 import io.github.skywalker.paxos.TestCluster.Recorder;
-import io.github.skywalker.util.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -34,7 +33,7 @@ final class NewNodes implements AutoCloseable {
     this.directory = directory;
     this.groups = groups;
     for (int id : founders) {
-      members.put(id, new Member(id, "127.0.0.1", FreePorts.find()));
+      members.put(id, new Member(id, "127.0.0.1", TestBed.current().freePort()));
     }
   }
 
@@ -67,7 +66,9 @@ final class NewNodes implements AutoCloseable {
 
   /** Starts a node that follows all groups. */
   void follow(int id) throws IOException {
-    start(new Member(id, "127.0.0.1", FreePorts.find()), group -> group.follow(founders()));
+    start(
+        new Member(id, "127.0.0.1", TestBed.current().freePort()),
+        group -> group.follow(founders()));
   }
 
   private interface Role {
@@ -88,7 +89,7 @@ final class NewNodes implements AutoCloseable {
       machines.put(self.nodeId() + "/" + group, machine);
       options.group(role.of(GroupOptions.builder(group).machine(machine)).build());
     }
-    nodes.put(self.nodeId(), PaxosNode.start(options.build()));
+    nodes.put(self.nodeId(), TestBed.current().start(options.build()));
   }
 
   Node node(int id) {

@@ -18,7 +18,8 @@ import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.FragileMachine;
 import io.github.skywalker.paxos.ManagedCluster;
-import io.github.skywalker.util.Await;
+import io.github.skywalker.paxos.Wait;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,12 +31,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A command that throws in a managed cluster: the report, the skip, moves and backups. */
-@Tag("extended")
+@VirtualTime
 final class SkippedCommandTest {
   @TempDir Path directory;
 
@@ -89,7 +89,7 @@ final class SkippedCommandTest {
   }
 
   private FailedCommand await(Node node, State... states) {
-    return Await.slowly(45, "the failure")
+    return Wait.slowly(45, "the failure")
         .ignoreException(CompletionException.class)
         .until(
             () -> node.control().failedCommand(group).join(),
@@ -118,12 +118,12 @@ final class SkippedCommandTest {
   }
 
   private void skip(Node node, FailedCommand found, Integer... down) {
-    Await.slowly(45, "the skip")
+    Wait.slowly(45, "the skip")
         .until(() -> trySkip(node, found, down), result -> result.status() == Status.OK);
   }
 
   private void awaitValues(Node node, ReadConsistency consistency, String expected) {
-    Await.slowly(45, "the values")
+    Wait.slowly(45, "the values")
         .ignoreException(CompletionException.class)
         .until(
             () -> ManagedCluster.text(node.query(group, new byte[0], consistency).join()),
@@ -133,7 +133,7 @@ final class SkippedCommandTest {
   private void awaitEverywhere(String expected, int... places) {
     for (int place : places) {
       Node node = cluster.node(place);
-      Await.seconds(45)
+      Wait.seconds(45)
           .until(() -> node.groups().contains(group) && node.report(group).haltReason().isEmpty());
       awaitValues(node, ReadConsistency.LOCAL, expected);
     }
@@ -208,7 +208,7 @@ final class SkippedCommandTest {
     var unused = cluster.node(2).propose(group, bytes("bad"));
     await(cluster.node(0), State.FAILED, State.FAILED, State.EXECUTED);
     cluster.node(2).control().local().checkpoint(group).join();
-    Await.slowly(45, "the cleaning").until(() -> cluster.node(2).report(group).logInstances() == 0);
+    Wait.slowly(45, "the cleaning").until(() -> cluster.node(2).report(group).logInstances() == 0);
     int absent = cluster.id(2);
     cluster.close();
 
@@ -236,7 +236,7 @@ final class SkippedCommandTest {
 
   private void awaitReason(int place, String part) {
     Node node = cluster.node(place);
-    Await.slowly(45, part)
+    Wait.slowly(45, part)
         .until(
             () -> node.groups().contains(group) ? node.report(group).haltReason().orElse("") : "",
             reason -> reason.contains(part));

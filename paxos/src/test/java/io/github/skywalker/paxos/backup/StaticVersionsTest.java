@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Rollouts and rollbacks of a machine with versions in a static group. Rules U1 to U6. */
 @Tag("extended")
+@Tag("real-time")
 final class StaticVersionsTest {
   @TempDir Path directory;
 

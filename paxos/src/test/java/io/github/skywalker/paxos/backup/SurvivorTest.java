@@ -15,6 +15,7 @@ import io.github.skywalker.machine.Value;
 import io.github.skywalker.paxos.TestCluster;
 import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.core.Write;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.storage.Journal;
 import io.github.skywalker.storage.JournalOptions;
 import io.github.skywalker.storage.OfflineLog;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** New clusters that are made from the data directory of the last node. */
+@VirtualTime
 final class SurvivorTest {
 
   @TempDir Path directory;

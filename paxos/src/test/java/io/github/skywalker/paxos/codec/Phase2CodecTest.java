@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares {@link Phase2Codec} with the generated classes, which earlier versions use. */
+@Tag("real-time")
 class Phase2CodecTest {
   private static List<Message> messages(long number, Value value) {
     int small = (int) Math.min(number, Integer.MAX_VALUE - 2);

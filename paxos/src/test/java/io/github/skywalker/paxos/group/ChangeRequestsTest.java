@@ -8,6 +8,7 @@ import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.paxos.TestCluster;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.runtime.GroupContext;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.storage.StepLoop;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Tests the numbers of requests for membership changes. */
+@VirtualTime
 class ChangeRequestsTest {
 
   private static long firstNumber(int boot) {

@@ -19,6 +19,7 @@ import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.WaitingReads;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.NodeQuota;
+import io.github.skywalker.paxos.virtual.VirtualTime;
 import io.github.skywalker.util.RunLoop;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -29,6 +30,7 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
 /** The bound, the deadlines and the answers of reads. At most three may wait. */
+@VirtualTime
 class GroupReadsTest {
 
   private static final Duration LONG = Duration.ofSeconds(10);

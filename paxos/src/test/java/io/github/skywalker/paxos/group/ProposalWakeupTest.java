@@ -3,9 +3,11 @@ package io.github.skywalker.paxos.group;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.github.skywalker.paxos.StillLoop;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** When the group loop is woken for proposals, from callbacks and from other threads. */
+@Tag("real-time")
 final class ProposalWakeupTest {
 
   private final StillLoop loop = new StillLoop();

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("extended")
 @Tag("model")
+@Tag("real-time")
 class ModelTest {
 
   private static final Path BASE = Path.of(System.getProperty("basedir", ""));

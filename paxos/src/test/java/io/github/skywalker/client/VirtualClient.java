@@ -1,0 +1,113 @@
+package io.github.skywalker.client;
+
+import io.github.skywalker.api.Address;
+import io.github.skywalker.api.Feeds;
+import io.github.skywalker.api.ProposeOptions;
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.network.VirtualDialer;
+import io.github.skywalker.network.feed.FeedCalls;
+import io.github.skywalker.network.feed.RoutedFeeds;
+import io.github.skywalker.network.requests.ClientDestinations;
+import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.network.requests.RequestRouter;
+import io.github.skywalker.paxos.virtual.VirtualBed;
+import io.github.skywalker.util.RunLoop;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** The parts of a {@link Client} in virtual time, with the same calls. */
+public final class VirtualClient implements AutoCloseable {
+  private static final RequestRouter.Limits LIMITS = new RequestRouter.Limits(1 << 16, 64L << 20);
+
+  private final VirtualBed bed = VirtualBed.current();
+  private final RunLoop loop = bed.clock().loop("client");
+  private final RunLoop callbacks = bed.clock().loop("client-callbacks");
+  private final Duration timeout;
+  private final ClientDestinations destinations;
+  private final RoutedFeeds feeds;
+  private boolean isClosed;
+
+  private VirtualClient(Duration timeout, String... addresses) {
+    this.timeout = timeout;
+    long seed = bed.clock().random().nextLong();
+    this.destinations =
+        new ClientDestinations(
+            loop,
+            bed.clock(),
+            new VirtualDialer(bed.ports(), loop),
+            callbacks,
+            new ClientDestinations.Options(Address.parseAll(addresses), "", "", LIMITS, seed));
+    this.feeds =
+        new RoutedFeeds(
+            loop,
+            bed.clock(),
+            FeedCalls.through(destinations.router(), timeout),
+            destinations.watches(),
+            bed.clock().loop("client-subscribers"));
+    loop.execute(destinations::start);
+  }
+
+  /** Starts a client with the default timeout, and waits until it is connected. */
+  public static VirtualClient connect(String... addresses) {
+    return connect(Duration.ofSeconds(10), addresses);
+  }
+
+  /** Starts a client, and waits until it is connected. */
+  public static VirtualClient connect(Duration timeout, String... addresses) {
+    VirtualClient client = new VirtualClient(timeout, addresses);
+    client.bed.awaitable(client.destinations.connectWithin(timeout.toNanos())).join();
+    return client;
+  }
+
+  public Group group(String name) {
+    return new Group(new RemoteGroup(GroupKey.of(name), destinations.router(), timeout));
+  }
+
+  public Feeds feeds() {
+    return bed.awaitable(feeds);
+  }
+
+  @Override
+  public void close() {
+    if (!isClosed) {
+      isClosed = true;
+      feeds.close("the client was closed");
+      bed.awaitable(destinations.router().close("the client was closed"))
+          .thenRunAsync(destinations::close, loop)
+          .join();
+      loop.close();
+      callbacks.close();
+    }
+  }
+
+  /** A {@link RemoteGroup} for whose futures the test can wait. */
+  public final class Group {
+    private final RemoteGroup group;
+
+    private Group(RemoteGroup group) {
+      this.group = group;
+    }
+
+    public CompletableFuture<ProposeResult> propose(byte[] value) {
+      return bed.awaitable(group.propose(value));
+    }
+
+    public CompletableFuture<ProposeResult> propose(byte[] value, ProposeOptions options) {
+      return bed.awaitable(group.propose(value, options));
+    }
+
+    public CompletableFuture<byte[]> query(byte[] question) {
+      return bed.awaitable(group.query(question));
+    }
+
+    public CompletableFuture<byte[]> query(byte[] question, ReadConsistency consistency) {
+      return bed.awaitable(group.query(question, consistency));
+    }
+
+    public CompletableFuture<byte[]> query(
+        int machineId, byte[] question, ReadConsistency consistency) {
+      return bed.awaitable(group.query(machineId, question, consistency));
+    }
+  }
+}

@@ -1,0 +1,134 @@
+package io.github.skywalker.network;
+
+import io.github.skywalker.api.Address;
+import io.github.skywalker.api.ManagedOptions;
+import io.github.skywalker.network.requests.ClientTransport;
+import io.github.skywalker.network.requests.Requester;
+import io.github.skywalker.paxos.virtual.Wire;
+import io.github.skywalker.proto.GroupReply;
+import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.proto.Hello;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+
+/** The connections of a client in virtual time; see {@link Dialer}. */
+public final class VirtualDialer implements ClientTransport {
+  private final VirtualPorts ports;
+  private final Executor loop;
+  private final List<ClientLine> lines = new ArrayList<>();
+
+  /** Creates the transport of a client, whose listeners a loop calls. */
+  public VirtualDialer(VirtualPorts ports, Executor loop) {
+    this.ports = ports;
+    this.loop = loop;
+  }
+
+  @Override
+  public Line connect(Address address, Listener listener) {
+    ClientLine line = new ClientLine(ports.at(address.port()), listener);
+    lines.add(line);
+    line.open();
+    return line;
+  }
+
+  @Override
+  public void close() {
+    List.copyOf(lines).forEach(line -> line.close("the connection was closed"));
+  }
+
+  private final class ClientLine implements Line, Requester {
+    private final VirtualNetwork node;
+    private final Listener listener;
+    private final int ownPort = ports.next();
+    private final Wire back = new Wire(ports.timeline(), loop);
+    private final Runnable nodeCloses = this::endByNode;
+    private Wire forth;
+    private boolean isClosed;
+
+    ClientLine(VirtualNetwork node, Listener listener) {
+      this.node = node;
+      this.listener = listener;
+    }
+
+    void open() {
+      if (node == null) {
+        end(VirtualPorts.REFUSED);
+        return;
+      }
+      node.atClose.add(nodeCloses);
+      forth = node.wire();
+      forth.carry(this::greeted);
+    }
+
+    private void greeted() {
+      Visitors visitors = node.handshake.visitors();
+      Optional<ManagedOptions> managed = node.options.managed();
+      if (visitors == null || managed.isEmpty() || managed.get().maxClients() == 0) {
+        end("it serves no clients");
+        return;
+      }
+      Hello answer =
+          Hello.newBuilder()
+              .setCard(visitors.card())
+              .setMaxValueBytes(managed.get().maxClientValueBytes())
+              .setNamesNodes(true)
+              .setTakesRuns(true)
+              .build();
+      tell(() -> listener.opened(answer));
+    }
+
+    private void tell(Runnable news) {
+      back.carry(
+          () -> {
+            if (!isClosed) {
+              news.run();
+            }
+          });
+    }
+
+    private void endByNode() {
+      end("it has closed the connection");
+    }
+
+    private void end(String reason) {
+      tell(() -> close(reason));
+    }
+
+    @Override
+    public void send(List<GroupRequest> requests) {
+      List<GroupRequest> sent = List.copyOf(requests);
+      forth.carry(() -> node.handshake.visitors().received(this, sent));
+    }
+
+    @Override
+    public boolean hasRoom(long maxBytes) {
+      return true;
+    }
+
+    @Override
+    public void close(String reason) {
+      if (!isClosed) {
+        isClosed = true;
+        lines.remove(this);
+        listener.closed(reason);
+      }
+    }
+
+    @Override
+    public boolean isClient() {
+      return true;
+    }
+
+    @Override
+    public long owner() {
+      return 1L << Integer.SIZE | ownPort;
+    }
+
+    @Override
+    public void reply(GroupReply reply) {
+      tell(() -> listener.received(List.of(reply)));
+    }
+  }
+}

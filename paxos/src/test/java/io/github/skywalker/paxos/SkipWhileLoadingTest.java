@@ -1,0 +1,64 @@
+package io.github.skywalker.paxos;
+
+import static io.github.skywalker.paxos.FailedCommandTest.fragile;
+import static io.github.skywalker.paxos.FailedCommandTest.skip;
+
+import io.github.skywalker.api.Node;
+import io.github.skywalker.paxos.TestCluster.Recorder;
+import io.github.skywalker.util.Await;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A failed command is skipped while a machine is blocked in loading a checkpoint. */
+@Tag("real-time")
+class SkipWhileLoadingTest {
+  @TempDir Path directory;
+
+  private static void awaitReason(Node node, String part) {
+    Await.seconds(30)
+        .until(() -> node.report(0).haltReason().orElse(""), reason -> reason.contains(part));
+  }
+
+  @Test
+  @Tag("extended")
+  void aStateThatIsLoadedWhileTheSkipArrivesIsNotUsed() throws Exception {
+    Recorder loading = new Recorder();
+    loading.mayRestore = new CompletableFuture<>();
+    try (TestCluster cluster = new TestCluster(directory, 3, 3)) {
+      cluster.start(1, fragile());
+      cluster.start(2, fragile());
+      Node robust = cluster.start(3, new Recorder());
+      cluster.awaitFinalized();
+      cluster.node(cluster.master()).propose(0, TestCluster.bytes("bad"), result -> {});
+      awaitReason(cluster.node(1), "has executed this instance");
+      awaitReason(cluster.node(2), "has executed this instance");
+      robust.control().local().checkpoint(0).join();
+      for (int id = 1; id <= 3; id++) {
+        cluster.stop(id);
+      }
+      cluster.start(1, fragile());
+      cluster.start(2, fragile());
+      skip(cluster, 3);
+      cluster.stop(1);
+      cluster.stop(2);
+
+      cluster.start(3, loading);
+      Path skipped = cluster.dataDirectory(3).resolve("groups/0/skipped");
+      try {
+        Await.seconds(30).until(() -> loading.wasBlocked);
+        cluster.start(1, fragile());
+        cluster.start(2, fragile());
+        Await.seconds(30).until(() -> Files.exists(skipped));
+      } finally {
+        loading.mayRestore.complete(null);
+      }
+      Await.seconds(30).until(() -> loading.executed.contains("bad"));
+      cluster.stop(3);
+      awaitReason(cluster.start(3, loading.stored()), "Delete the files of the machines");
+    }
+  }
+}

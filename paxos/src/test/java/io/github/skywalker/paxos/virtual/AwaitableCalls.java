@@ -1,0 +1,72 @@
+package io.github.skywalker.paxos.virtual;
+
+import com.google.common.reflect.TypeToken;
+import io.github.skywalker.api.Node;
+import io.github.skywalker.paxos.runtime.CallClock;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Passes the calls of an interface of the API on, and makes each returned future an {@link
+ * AwaitableFuture}. A returned interface, such as the control of a node, is treated alike.
+ */
+record AwaitableCalls(Object target, Timeline timeline) implements InvocationHandler {
+
+  /** Returns the handler behind an object from {@link #proxy}. */
+  static AwaitableCalls of(Object proxy) {
+    return (AwaitableCalls) Proxy.getInvocationHandler(proxy);
+  }
+
+  /**
+   * Returns an object with those interfaces of the target that belong to the API, and its clock.
+   */
+  Object proxy() {
+    Class<?>[] interfaces =
+        TypeToken.of(target.getClass()).getTypes().rawTypes().stream()
+            .filter(type -> isOfApi(type) || type == CallClock.Owner.class)
+            .toArray(Class<?>[]::new);
+    return Proxy.newProxyInstance(Node.class.getClassLoader(), interfaces, this);
+  }
+
+  private static boolean isOfApi(Class<?> type) {
+    return type.isInterface()
+        && !type.isSealed()
+        && type.getPackageName().equals(Node.class.getPackageName());
+  }
+
+  @Override
+  public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+    if (method.getName().equals("equals")) {
+      Object other = arguments[0];
+      return other != null
+          && Proxy.isProxyClass(other.getClass())
+          && target.equals(of(other).target);
+    }
+
+    Object result = call(proxy, method, arguments);
+    if (result instanceof CompletableFuture<?> future) {
+      return AwaitableFuture.of(future, timeline);
+    }
+    return result != null
+            && isOfApi(method.getReturnType())
+            && !Proxy.isProxyClass(result.getClass())
+        ? new AwaitableCalls(result, timeline).proxy()
+        : result;
+  }
+
+  private Object call(Object proxy, Method method, Object[] arguments) throws Throwable {
+    if (method.isDefault()
+        && target.getClass().getMethod(method.getName(), method.getParameterTypes()).isDefault()) {
+      // A default method may wait for the future of another method.
+      return InvocationHandler.invokeDefault(proxy, method, arguments);
+    }
+    try {
+      return method.invoke(target, arguments);
+    } catch (InvocationTargetException failed) {
+      throw failed.getCause();
+    }
+  }
+}

@@ -1,0 +1,30 @@
+package io.github.skywalker.paxos.virtual;
+
+import io.github.skywalker.testkit.sim.world.Scheduler;
+import java.util.SplittableRandom;
+import java.util.concurrent.Executor;
+
+/** One direction of a connection. It delivers in order, with the delays of a local network. */
+public final class Wire {
+  private static final long MIN_DELAY_NANOS = 50 * Scheduler.MICROS;
+  private static final long MAX_DELAY_NANOS = 250 * Scheduler.MICROS;
+
+  private final Timeline timeline;
+  private final Executor receiver;
+  private final SplittableRandom delays;
+  private long lastArrival;
+
+  /** Creates a wire that ends at the loop of a receiver. */
+  public Wire(Timeline timeline, Executor receiver) {
+    this.timeline = timeline;
+    this.receiver = receiver;
+    this.delays = timeline.random();
+  }
+
+  /** Runs a task of the receiver after a delay, and after those that were carried before. */
+  public void carry(Runnable arrival) {
+    long delay = delays.nextLong(MIN_DELAY_NANOS, MAX_DELAY_NANOS);
+    lastArrival = Math.max(lastArrival, timeline.nanos() + delay);
+    timeline.at(lastArrival, () -> receiver.execute(arrival));
+  }
+}
