@@ -12,7 +12,6 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.api.StreamCheckpoint;
-import io.github.skywalker.util.Await;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.util.Optional;
@@ -30,7 +29,7 @@ public final class EffectsMachine implements StateMachine, StreamCheckpoint {
     cluster.managedOptions =
         managed -> managed.groupType(TYPE, group -> group.machine(new EffectsMachine()));
     cluster.startFirst(nodes);
-    Await.seconds(30).until(() -> cluster.node(0).formats().isFinalized());
+    Wait.seconds(30).until(() -> cluster.node(0).formats().isFinalized());
   }
 
   /** Executes commands, one after the other. */

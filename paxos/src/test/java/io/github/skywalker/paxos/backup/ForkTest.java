@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Node 2 is rolled back while node 1, the only other node with its last votes, is down. Nodes 2 and
  * 3 choose other values. Then node 1 returns, and refuses node 2. Rules V1, V3, V6.
  */
+@Tag("extended")
 @VirtualTime
 final class ForkTest {
 

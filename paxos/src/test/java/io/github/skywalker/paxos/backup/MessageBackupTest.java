@@ -21,6 +21,7 @@ import io.github.skywalker.paxos.CorrespondentMachine;
 import io.github.skywalker.paxos.ManagedCluster;
 import io.github.skywalker.paxos.TestBed;
 import io.github.skywalker.paxos.Wait;
+import io.github.skywalker.paxos.runtime.CallClock;
 import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,10 +32,12 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.function.IntConsumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups and recoveries of groups that exchange messages. */
+@Tag("extended")
 @VirtualTime
 final class MessageBackupTest {
   @TempDir Path directory;
@@ -43,7 +46,7 @@ final class MessageBackupTest {
   private Node node;
 
   /** A node that is disturbed before the checkpoints of a backup. */
-  private final class Source implements BackupSource {
+  private final class Source implements BackupSource, CallClock.Owner {
     final NodeSource real = new NodeSource(node);
     IntConsumer beforeCheckpoint = group -> {};
     boolean canHold = true;
@@ -61,6 +64,11 @@ final class MessageBackupTest {
             }
           };
       return this;
+    }
+
+    @Override
+    public CallClock callClock() {
+      return real.callClock();
     }
 
     @Override
