@@ -37,6 +37,9 @@ class ManagedUpgradeTest {
   /** The group that is deleted and created again. */
   private static final String REUSED = "reused";
 
+  /** Without a new format, the finalization changes nothing, and the release can always return. */
+  private static final boolean HAS_NEW_FORMAT = NodeDirectory.NEWEST_FORMAT > Releases.LAST_FORMAT;
+
   private static AnyLibrary released;
 
   @TempDir Path directory;
@@ -81,7 +84,11 @@ class ManagedUpgradeTest {
     changeGroups(3, 2, 4);
     assertBackupIsComplete(2);
     assertBackupIsComplete(3);
-    assertRefused("upgrade that node first", cluster.node(1)::finalizeUpgrade);
+    if (HAS_NEW_FORMAT) {
+      assertRefused("upgrade that node first", cluster.node(1)::finalizeUpgrade);
+    } else {
+      cluster.node(1).finalizeUpgrade();
+    }
 
     // The release must read the checkpoint and the log that this build writes on its own.
     restart(PRESENT, 3, 4);
@@ -95,10 +102,15 @@ class ManagedUpgradeTest {
     cluster.node(4).finalizeUpgrade();
     cluster.assertAllUse(NodeDirectory.NEWEST_FORMAT);
     changeGroups(3, 1, 4);
-    cluster.stop(2);
-    assertRefused("reads formats up to " + Releases.LAST_FORMAT, () -> cluster.start(2, released));
-    cluster.start(2, PRESENT);
-    cluster.awaitSettled();
+    if (HAS_NEW_FORMAT) {
+      cluster.stop(2);
+      assertRefused(
+          "reads formats up to " + Releases.LAST_FORMAT, () -> cluster.start(2, released));
+      cluster.start(2, PRESENT);
+      cluster.awaitSettled();
+    } else {
+      restart(released, 2);
+    }
 
     assertNoValueOfTheLoadsIsLost();
     assertGroupsHoldTheirValues();
@@ -179,8 +191,6 @@ class ManagedUpgradeTest {
     create(caller, resized, 1);
     node.setReplicas(resized, 3);
     node.deleteGroup(REUSED);
-    // A replica of the release serves a deleted group until it learns of the deletion.
-    cluster.awaitSettled();
     create(caller, REUSED, 3);
 
     node.drain(drained);

@@ -171,7 +171,7 @@ class ReleasedManagedTest {
     assertEquals(recovery.clusterId(), recovered.control().catalog().layout().clusterId());
     assertEquals(lines(CONTENT), ReleasedNodes.content(recovered));
     ClusterBackup.of(recovered).writeTo(directory.resolve("new-backup"));
-    assertTrue(recovered.formats().used() <= Releases.LAST_FORMAT);
+    assertEquals(Releases.formatOf(release), recovered.formats().used());
     stopAll();
 
     assertEquals(lines(CONTENT), ReleasedNodes.content(restore(directory.resolve("new-backup"))));

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -15,10 +16,17 @@ import java.util.zip.ZipInputStream;
 public final class Releases {
 
   /** The version of the last release. {@code .ci/released-build} names its commit. */
-  public static final String LAST_VERSION = "0.3.0";
+  public static final String LAST_VERSION = "0.4.0";
 
   /** The newest format that the last release knows. */
-  public static final int LAST_FORMAT = 3;
+  public static final int LAST_FORMAT = 4;
+
+  /** The commit of version 0.3.0, the last one without versions of machines and without feeds. */
+  public static final String COMMIT_OF_0_3_0 = "29fa508a";
+
+  /** The newest format of each release. */
+  private static final Map<String, Integer> FORMATS =
+      Map.of("0.1.0", 1, "0.2.0", 2, "0.3.0", 3, LAST_VERSION, LAST_FORMAT);
 
   private Releases() {}
 
@@ -27,6 +35,12 @@ public final class Releases {
     try (Stream<Path> files = Files.list(Path.of("src/test/resources", directory))) {
       return files.sorted().toList().stream();
     }
+  }
+
+  /** Returns the newest format of the release that has written the archive VERSION.zip. */
+  public static int formatOf(Path archive) {
+    String version = archive.getFileName().toString().replace(".zip", "");
+    return Objects.requireNonNull(FORMATS.get(version), "Add the format of " + version);
   }
 
   /** Unpacks an archive into an existing directory. */
@@ -44,7 +58,8 @@ public final class Releases {
   }
 
   /**
-   * Returns the path of a jar of the last release. Builds it if necessary, which takes minutes.
+   * Returns the path of a jar of a release, by default of the last one. Builds it if necessary,
+   * which takes minutes.
    *
    * @param arguments the arguments of {@code .ci/released-build}
    */

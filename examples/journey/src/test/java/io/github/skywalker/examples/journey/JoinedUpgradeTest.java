@@ -8,6 +8,7 @@ import com.google.common.io.Closer;
 import io.github.skywalker.examples.journey.keyspace.SlotPlan;
 import io.github.skywalker.examples.journey.server.Conditions;
 import io.github.skywalker.examples.journey.server.RawClient;
+import io.github.skywalker.examples.journey.store.ManagedReplica;
 import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.util.FreePorts;
 import io.github.skywalker.util.Jvm;
@@ -25,9 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Upgrades servers with {@code --join} from the last release, while their clients wait for events.
- */
+/** Upgrades servers with {@code --join} from a release, while their clients wait for events. */
 @Tag("upgrade")
 class JoinedUpgradeTest {
 
@@ -53,22 +52,32 @@ class JoinedUpgradeTest {
     closer.close();
   }
 
+  @Test
+  void eachEventArrivesOnceDuringAnUpgradeFromTheLastRelease() throws Exception {
+    assertEachEventArrivesOnce(Releases.jar());
+  }
+
+  /** Version 0.3.0 has no feed, so the finalization changes the source of the events. */
+  @Test
+  void eachEventArrivesOnceWhileAGroupOfVersion030GetsItsFeed() throws Exception {
+    assertEachEventArrivesOnce(Releases.jar(Releases.COMMIT_OF_0_3_0));
+  }
+
   /**
    * First, only one server holds the group, and each release has that role once. Then both hold it,
    * and each release is master once.
    */
-  @Test
-  void eachEventArrivesOnceBeforeDuringAndAfterTheFinalization() throws Exception {
+  private void assertEachEventArrivesOnce(String released) throws Exception {
     for (int server = 0; server < 2; server++) {
       ports[server] = FreePorts.findBase(0, Addresses.CLIENT_PORT_OFFSET);
     }
-    start(0, Releases.jar());
+    start(0, released);
     start(1, Jvm.CLASS_PATH);
     connectClients();
     causeEvents();
 
     start(0, Jvm.CLASS_PATH);
-    start(1, Releases.jar());
+    start(1, released);
     connectClients();
     causeEvents();
 
@@ -90,8 +99,10 @@ class JoinedUpgradeTest {
         "the version with the feed",
         () -> {
           causeEvents();
-          return (operator.call("JOURNEY VERSIONS") + other.call("JOURNEY VERSIONS"))
-              .contains("groupVersion=2");
+          return Pattern.compile("groupVersion=(\\d+)")
+              .matcher(operator.call("JOURNEY VERSIONS") + other.call("JOURNEY VERSIONS"))
+              .results()
+              .anyMatch(found -> Integer.parseInt(found.group(1)) >= ManagedReplica.FEED_VERSION);
         });
     causeEventsWithEachMaster();
   }

@@ -61,7 +61,7 @@ class ReleasedJoinedTest {
       assertHolds(client, DATA);
       ReleasedTypesTest.changeEveryType(client);
       changed = KeyDump.of(client);
-      assertTrue(server.node().formats().used() <= Releases.LAST_FORMAT);
+      assertEquals(Releases.formatOf(release), server.node().formats().used());
       assertTrue(server.node().control().finalizeUpgrade().get(30, SECONDS).isFinalized());
     }
 

@@ -33,6 +33,9 @@ class UpgradeTest {
       new Program(
           System.getProperty("java.class.path"), PaxosNode.version(), NodeDirectory.NEWEST_FORMAT);
 
+  /** Without a new format, the finalization changes nothing, and the release can always return. */
+  private static final boolean HAS_NEW_FORMAT = NodeDirectory.NEWEST_FORMAT > Releases.LAST_FORMAT;
+
   private static final int MILLIS = 30_000;
 
   private static Program released;
@@ -77,17 +80,20 @@ class UpgradeTest {
       ask(1, "JOURNEY", "FINALIZE");
       processes.await("the newest format", () -> allUse(PRESENT.format(), 1, 2, 3));
       awaitWrites(load);
-      restart(load, 2, PRESENT);
+      restart(load, 2, HAS_NEW_FORMAT ? PRESENT : released);
       assertReplicasAreEqual(load);
       load.stop();
       assertEquals(List.of(), load.failures());
       load.assertThere(servers);
     }
 
-    processes.stop(3);
-    start(released, 3);
-    processes.await(
-        "the refusal", () -> processes.logs().contains("reads formats up to " + released.format()));
+    if (HAS_NEW_FORMAT) {
+      processes.stop(3);
+      start(released, 3);
+      processes.await(
+          "the refusal",
+          () -> processes.logs().contains("reads formats up to " + released.format()));
+    }
   }
 
   /** The founder with the lowest id chooses the format. Each version has this role once. */
@@ -98,8 +104,9 @@ class UpgradeTest {
     found(isFirstReleased ? released : PRESENT, isFirstReleased ? PRESENT : released, released);
     assertTrue(allUse(released.format(), 1, 2, 3), processes::logs);
 
-    String refusal = ask(isFirstReleased ? 2 : 1, "JOURNEY", "FINALIZE");
-    assertTrue(refusal.contains("upgrade that node first"), refusal);
+    String reply = ask(isFirstReleased ? 2 : 1, "JOURNEY", "FINALIZE");
+    String expected = HAS_NEW_FORMAT ? "upgrade that node first" : "format=" + released.format();
+    assertTrue(reply.contains(expected), reply);
 
     processes.start(4, "--follow", processes.joined(3), "--address", address(4));
     processes.await("node 4 to use the format", () -> allUse(released.format(), 1, 2, 3, 4));

@@ -4,7 +4,6 @@ import static io.github.skywalker.examples.ledger.TextFormat.CODECS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.FeedSubscription;
 import io.github.skywalker.api.ProposeOptions;
@@ -26,15 +25,17 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Takes real servers from the last release to this build, with their data, backups and clients. */
+/** Takes real servers from a release to this build, with their data, backups and clients. */
 @Tag("upgrade")
 final class UpgradeTest {
   private static final int PATIENCE_SECONDS = 120;
@@ -55,57 +56,93 @@ final class UpgradeTest {
   }
 
   @Test
-  void theAccountsSurviveARollbackARolloutAndARestore() throws Exception {
+  void theAccountsAndEventsOfTheLastReleaseSurviveARollbackARolloutAndARestore() throws Exception {
     String released = Releases.jar("--ledger");
+    found(released);
+    try (Client client = connect(1)) {
+      RemoteGroup acme = client.group("acme");
+      awaitNewVersion(acme);
+      upgradeAllButNode3(released, acme, "format-3");
+      finishUpgrade(released, client, 0);
+    }
+    nodes.close();
+    restore();
+    assertEquals(List.of("a0 1"), restoredBalances());
+  }
+
+  /** Version 0.3.0 has the machine in version 0, which keeps its accounts in memory. */
+  @Test
+  void theAccountsOfVersion030SurviveARollbackARolloutOfTheMachineAndARestore() throws Exception {
+    String released = Releases.jar("--ledger", Releases.COMMIT_OF_0_3_0);
+    found(released);
+    try (Client client = connect(1)) {
+      RemoteGroup acme = client.group("acme");
+      open(acme, 0, 10_000);
+      upgradeAllButNode3(released, acme, "state");
+      assertThrows(RefusedException.class, () -> open(acme, 10_000, 10_001));
+      assertThrows(RefusedException.class, () -> transferToNobody(acme));
+      // The feed begins with version 1, so its first event is the next deposit.
+      finishUpgrade(released, client, deposited + 1);
+    }
+    nodes.close();
+    restore();
+    try (Client client = connect(RESTORED)) {
+      awaitNewVersion(client.group("acme"));
+      open(client.group("acme"), 10_000, Ledger.MAX_AT_ONCE + 1);
+    }
+    List<String> balances = restoredBalances();
+    assertEquals("a0 1", balances.get(0));
+    assertEquals(Ledger.MAX_AT_ONCE + 1, balances.size());
+  }
+
+  private void found(String released) throws IOException {
     Files.writeString(directory.resolve("token"), TOKEN);
     for (int node = 1; node <= 3; node++) {
       start(node, released);
     }
     operate("create-group?name=acme&type=ledger&replicas=3");
-    try (Client client = connect(1)) {
-      RemoteGroup acme = client.group("acme");
-      open(acme, 0, 10_000);
-      checkpointAndDeposit(acme);
-      run(
-          released,
-          TOOL,
-          "backup",
-          "--to=backup",
-          "--admin=" + admin(1),
-          "--admin-token-file=token");
-      deposit(acme);
+  }
 
-      restart(1, Jvm.CLASS_PATH);
-      checkpointAndDeposit(acme);
-      restart(1, released);
-      deposit(acme);
-      restart(1, Jvm.CLASS_PATH);
-      restart(2, Jvm.CLASS_PATH);
+  /**
+   * Takes a backup, upgrades the nodes 1 and 2 with a step back, and empties node 3.
+   *
+   * @param checkpointFile the name of a file that the checkpoints of the tenant have
+   */
+  private void upgradeAllButNode3(String released, RemoteGroup acme, String checkpointFile)
+      throws Exception {
+    checkpointAndDeposit(acme);
+    run(released, TOOL, "backup", "--to=backup", "--admin=" + admin(1), "--admin-token-file=token");
+    deposit(acme);
 
-      // An empty node of the release gets a checkpoint of the new nodes, whose logs are short.
-      checkpointAndDeposit(acme);
-      checkpointAndDeposit(acme);
-      nodes.stop(3, PATIENCE_SECONDS);
-      Files.move(directory.resolve("node-3"), directory.resolve("lost"));
-      start(3, released);
-      Await.slowly(PATIENCE_SECONDS, "a checkpoint on node 3")
-          .ignoreExceptions()
-          .until(this::node3HasCheckpoint);
-      await(3, "GET", "/health/ready");
-      assertThrows(RefusedException.class, () -> open(acme, 10_000, 10_001));
-      assertThrows(RefusedException.class, () -> transferToNobody(acme));
+    restart(1, Jvm.CLASS_PATH);
+    checkpointAndDeposit(acme);
+    restart(1, released);
+    deposit(acme);
+    restart(1, Jvm.CLASS_PATH);
+    restart(2, Jvm.CLASS_PATH);
 
-      restart(3, Jvm.CLASS_PATH);
-      operate("finalize-upgrade");
-      awaitNewVersion(acme);
-      checkpointAndDeposit(acme);
-      assertRefundIsWatched(client);
-      assertEquals(
-          "more 0",
-          run(released, Main.class, "open", "acme", "more", "--nodes=" + address(1)).strip());
-    }
-    nodes.close();
-    restoreAndGrow();
+    // An empty node of the release gets a checkpoint of the new nodes, whose logs are short.
+    checkpointAndDeposit(acme);
+    checkpointAndDeposit(acme);
+    nodes.stop(3, PATIENCE_SECONDS);
+    Files.move(directory.resolve("node-3"), directory.resolve("lost"));
+    start(3, released);
+    Await.slowly(PATIENCE_SECONDS, "a checkpoint on node 3")
+        .ignoreExceptions()
+        .until(() -> node3Has(checkpointFile));
+    await(3, "GET", "/health/ready");
+  }
+
+  private void finishUpgrade(String released, Client client, long firstWatched) throws Exception {
+    RemoteGroup acme = client.group("acme");
+    restart(3, Jvm.CLASS_PATH);
+    operate("finalize-upgrade");
+    awaitNewVersion(acme);
+    checkpointAndDeposit(acme);
+    assertRefundIsWatched(client, firstWatched);
+    assertEquals(
+        "more 0",
+        run(released, Main.class, "open", "acme", "more", "--nodes=" + address(1)).strip());
   }
 
   private static void transferToNobody(RemoteGroup tenant) {
@@ -113,8 +150,11 @@ final class UpgradeTest {
     assertEquals(1, CODECS.result(tenant.propose(transfer).join()).get(0).outgoing());
   }
 
-  /** The feed begins with version 1, so its first event is the last deposit. */
-  private void assertRefundIsWatched(Client client) {
+  /** Checks that the feed has each balance from the given one on, and then a refund. */
+  private void assertRefundIsWatched(Client client, long firstBalance) {
+    List<String> expected = new ArrayList<>();
+    LongStream.rangeClosed(firstBalance, deposited).forEach(amount -> expected.add("a0 " + amount));
+    expected.addAll(List.of("a0 " + (deposited - 1) + " outgoing 1", "a0 " + deposited));
     List<String> events = new CopyOnWriteArrayList<>();
     transferToNobody(client.group("acme"));
     FeedSubscription watch =
@@ -124,14 +164,12 @@ final class UpgradeTest {
             .fromOldest()
             .listen(event -> events.add(new String(event.value(), UTF_8)));
     try (watch) {
-      Await.slowly(PATIENCE_SECONDS, "the refund").until(() -> events.size() >= 3);
+      Await.slowly(PATIENCE_SECONDS, "the refund").until(() -> events.size() >= expected.size());
     }
-    assertEquals(
-        List.of("a0 " + deposited, "a0 " + (deposited - 1) + " outgoing 1", "a0 " + deposited),
-        events);
+    assertEquals(expected, events);
   }
 
-  private void restoreAndGrow() throws Exception {
+  private void restore() throws Exception {
     String only = address(RESTORED);
     run(
         Jvm.CLASS_PATH,
@@ -143,26 +181,26 @@ final class UpgradeTest {
         "--data=node-4");
     start(RESTORED, Jvm.CLASS_PATH);
     await(RESTORED, "GET", "/health/ready");
-    try (Client client = connect(RESTORED)) {
-      awaitNewVersion(client.group("acme"));
-      open(client.group("acme"), 10_000, Ledger.MAX_AT_ONCE + 1);
-    }
+  }
+
+  private List<String> restoredBalances() {
     StringWriter output = new StringWriter();
     assertEquals(
         0,
         Main.program()
             .setOut(new PrintWriter(output))
-            .execute("balance", "acme", "--nodes=" + only));
-    assertTrue(output.toString().startsWith("a0 1" + System.lineSeparator()));
-    assertEquals(Ledger.MAX_AT_ONCE + 1, output.toString().lines().count());
+            .execute("balance", "acme", "--nodes=" + address(RESTORED)));
+    return output.toString().lines().toList();
   }
 
-  private boolean node3HasCheckpoint() throws IOException {
+  private boolean node3Has(String checkpointFile) throws IOException {
     try (var files = Files.walk(directory.resolve("node-3"))) {
-      return files.anyMatch(file -> file.endsWith("state") && file.toString().contains("1000001"));
+      return files.anyMatch(
+          file -> file.endsWith(checkpointFile) && file.toString().contains("1000001"));
     }
   }
 
+  /** Also opens the account a0, unless it exists. */
   private static void awaitNewVersion(RemoteGroup tenant) {
     byte[] harmless = CODECS.command(new Change.Open("a0"));
     ProposeOptions how = ProposeOptions.DEFAULT.withRequiredVersion(1);

@@ -51,6 +51,9 @@ class UpgradeTest {
       "The upgrade to format " + NodeDirectory.NEWEST_FORMAT + " is finalized";
   private static final String ROOT = "/load";
 
+  /** Without a new format, the finalization changes nothing, and the release can always return. */
+  private static final boolean HAS_NEW_FORMAT = NodeDirectory.NEWEST_FORMAT > Releases.LAST_FORMAT;
+
   @TempDir Path directory;
 
   @Test
@@ -69,19 +72,25 @@ class UpgradeTest {
         // Server 1 asks for the finalization too early, and must wait for the other two.
         Files.writeString(cluster.home(1).resolve("zoo.cfg"), "finalizeUpgrade=true\n", APPEND);
         restart(cluster, load, 1, PRESENT);
-        Await.until("it is refused", () -> cluster.log(1).contains("upgrade that node first"));
+        if (HAS_NEW_FORMAT) {
+          Await.until("it is refused", () -> cluster.log(1).contains("upgrade that node first"));
+        }
         restart(cluster, load, 2, PRESENT);
-        assertFalse(cluster.log(1).contains(FINALIZED));
+        if (HAS_NEW_FORMAT) {
+          assertFalse(cluster.log(1).contains(FINALIZED));
+        }
         restart(cluster, load, 3, PRESENT);
-        Await.until("the upgrade is finalized", () -> cluster.log(1).contains(FINALIZED));
-        restart(cluster, load, 2, PRESENT);
+        awaitFinalization(cluster, 1);
+        restart(cluster, load, 2, HAS_NEW_FORMAT ? PRESENT : released);
       }
 
-      stop(cluster, 3);
-      cluster.launch(3, released.classPath());
-      assertNotEquals(0, cluster.process(3).waitFor());
-      assertTrue(
-          cluster.log(3).contains("has format " + NodeDirectory.NEWEST_FORMAT), cluster.log(3));
+      if (HAS_NEW_FORMAT) {
+        stop(cluster, 3);
+        cluster.launch(3, released.classPath());
+        assertNotEquals(0, cluster.process(3).waitFor());
+        assertTrue(
+            cluster.log(3).contains("has format " + NodeDirectory.NEWEST_FORMAT), cluster.log(3));
+      }
     }
   }
 
@@ -102,8 +111,14 @@ class UpgradeTest {
       restart(cluster, load, 1, PRESENT);
       Files.writeString(cluster.home(2).resolve("zoo.cfg"), "finalizeUpgrade=true\n", APPEND);
       restart(cluster, load, 2, PRESENT);
-      Await.until("the upgrade is finalized", () -> cluster.log(2).contains(FINALIZED));
+      awaitFinalization(cluster, 2);
       restart(cluster, load, 1, PRESENT);
+    }
+  }
+
+  private static void awaitFinalization(ProcessCluster cluster, int server) throws Exception {
+    if (HAS_NEW_FORMAT) {
+      Await.until("the upgrade is finalized", () -> cluster.log(server).contains(FINALIZED));
     }
   }
 

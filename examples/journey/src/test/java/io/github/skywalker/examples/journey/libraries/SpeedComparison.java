@@ -39,10 +39,6 @@ class SpeedComparison {
   private static final int ROUNDS = Integer.getInteger("rounds", 3);
   private static final int WARM_UP_ROUNDS = Integer.getInteger("warmup", 12);
 
-  /** The options for the compiler that the launcher script of the last release sets. */
-  private static final String RELEASED_OPTIONS =
-      "-XX:FreqInlineSize=100 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6";
-
   /** A load, which is a row of the table. */
   record Row(String command, int clients, int pipeline) {}
 
@@ -113,7 +109,7 @@ class SpeedComparison {
   void withTheLastRelease() throws Exception {
     List<Column> columns =
         List.of(
-            startJourney("last release", Releases.jar(), RELEASED_OPTIONS, false).get(0),
+            startJourney("last release", Releases.jar(), launcherOptions(), false).get(0),
             startThisBuild("this build").get(0));
     for (int i = 0; i < WARM_UP_ROUNDS; i++) {
       round(columns);
@@ -189,7 +185,7 @@ class SpeedComparison {
     return startJourney(name, System.getProperty("java.class.path"), launcherOptions(), false);
   }
 
-  /** Returns the options of jvm.sh that affect the speed. */
+  /** Returns the options of jvm.sh that affect the speed. The last release has the same ones. */
   private static String launcherOptions() throws IOException {
     Path mode = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
     boolean asksForHugePages = Files.exists(mode) && Files.readString(mode).contains("[madvise]");

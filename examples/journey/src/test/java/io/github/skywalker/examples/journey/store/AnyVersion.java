@@ -19,7 +19,15 @@ import java.util.HexFormat;
 public interface AnyVersion extends AutoCloseable {
 
   /** Executes a value. Returns the replies, if it has any, and the steps that it has counted. */
-  String execute(byte[] value, long time) throws Exception;
+  String execute(byte[] value, long time, int version) throws Exception;
+
+  /** Executes a value in version 0 of the machine. */
+  default String execute(byte[] value, long time) throws Exception {
+    return execute(value, time, 0);
+  }
+
+  /** Returns the newest version of the machine. */
+  int version();
 
   String digest() throws IOException;
 
@@ -69,13 +77,23 @@ public interface AnyVersion extends AutoCloseable {
     }
 
     @Override
-    public String execute(byte[] value, long time) throws Exception {
+    public String execute(byte[] value, long time, int version) throws Exception {
       long before = work();
       Object output =
           database.execute(
               new Execution(
-                  0, executedUpTo() + 1, 1, ByteBuffer.wrap(value), Instant.ofEpochMilli(time)));
+                  0,
+                  executedUpTo() + 1,
+                  1,
+                  ByteBuffer.wrap(value),
+                  Instant.ofEpochMilli(time),
+                  version));
       return output instanceof Replies ? output + " in " + (work() - before) + " steps" : "";
+    }
+
+    @Override
+    public int version() {
+      return database.version();
     }
 
     private long work() throws ReflectiveOperationException {

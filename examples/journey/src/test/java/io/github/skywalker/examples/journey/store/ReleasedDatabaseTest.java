@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that a database of this build and one of the last release can be replicas of one group:
@@ -59,6 +58,9 @@ class ReleasedDatabaseTest {
   /** The format of the proposed commands. */
   private int format = 2;
 
+  /** The version of the machine that executes them. */
+  private int version;
+
   @BeforeAll
   static void findRelease() throws Exception {
     release = AnyVersion.loaderOf(Releases.jar());
@@ -82,10 +84,12 @@ class ReleasedDatabaseTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"2, false", "3, true"})
-  void bothVersionsExecuteCommandsEqually(int format, boolean isLarge) throws Exception {
+  @CsvSource({"2, false, false", "3, true, false", "3, true, true"})
+  void bothVersionsExecuteCommandsEqually(int format, boolean isLarge, boolean isRaised)
+      throws Exception {
     this.format = format;
     AnyVersion old = released("old", 0, 1);
+    version = isRaised ? old.version() : 0;
     AnyVersion present = new AnyVersion.Adapter(present("present", 0, 1));
     CommandGenerator generator = new CommandGenerator(SEED, isLarge);
     Random random = new Random(SEED);
@@ -103,10 +107,11 @@ class ReleasedDatabaseTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {2, 3})
-  void bothVersionsRunScriptsAndApplyLimitsEqually(int format) throws Exception {
+  @CsvSource({"2, false", "3, false", "3, true"})
+  void bothVersionsRunScriptsAndApplyLimitsEqually(int format, boolean isRaised) throws Exception {
     this.format = format;
     AnyVersion old = released("old", 0, 1);
+    version = isRaised ? old.version() : 0;
     AnyVersion present = new AnyVersion.Adapter(present("present", 0, 1));
     for (String line : CommandGenerator.lines("scripts.txt")) {
       String script = line.replace("<LF>", "\n");
@@ -182,7 +187,9 @@ class ReleasedDatabaseTest {
     }
     time++;
     assertEquals(
-        old.execute(value, time), present.execute(value, time), () -> Arrays.toString(words));
+        old.execute(value, time, version),
+        present.execute(value, time, version),
+        () -> Arrays.toString(words));
   }
 
   private void exchangeCheckpoints(AnyVersion one, AnyVersion other) throws IOException {
