@@ -17,8 +17,10 @@ import io.github.skywalker.paxos.virtual.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -98,7 +100,7 @@ final class ManagedWitnessTest {
 
   @Test
   void witnessesAloneFoundNoCluster() throws IOException {
-    cluster.witnesses = Set.of(0, 1, WITNESS);
+    cluster.witnesses = new TreeSet<>(List.of(0, 1, WITNESS));
     for (int place : cluster.witnesses) {
       cluster.start(place);
     }

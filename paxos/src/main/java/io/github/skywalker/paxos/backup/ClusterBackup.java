@@ -10,9 +10,9 @@ import io.github.skywalker.paxos.managed.CatalogImages;
 import io.github.skywalker.paxos.runtime.CallClock;
 import io.github.skywalker.storage.disk.DurableFiles;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
@@ -201,13 +201,13 @@ public final class ClusterBackup {
 
   private BackupManifest writeNew(Path directory) throws IOException {
     try (TargetDirectory target = TargetDirectory.open(directory)) {
-      byte[] id = new byte[ID_BYTES];
-      new SecureRandom().nextBytes(id);
+      CallClock clock = CallClock.of(source);
+      byte[] id =
+          ByteBuffer.allocate(ID_BYTES).putLong(clock.randomId()).putLong(clock.randomId()).array();
       Instant began = GroupCopier.now();
       boolean isManaged = source.isManaged();
       SortedMap<Integer, BackupManifest.Group> groups = new TreeMap<>();
       SortedMap<Integer, String> omitted = new TreeMap<>();
-      CallClock clock = CallClock.of(source);
       GroupCopier copier =
           new GroupCopier(GuardedSource.of(source), clock, target, base, bytesPerSecond, progress);
       IntPredicate isStatic = group -> true;

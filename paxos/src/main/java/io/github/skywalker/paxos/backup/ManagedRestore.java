@@ -264,7 +264,8 @@ public final class ManagedRestore {
     return restore;
   }
 
-  private static ManagedRestore read(
+  /** Reads a backup for a cluster whose id begins with the given random digits. */
+  static ManagedRestore read(
       Path backup, Collection<Host> nodes, String random, @Nullable Adoption adoption)
       throws IOException {
     BackupReader reader = new BackupReader(backup);

@@ -104,7 +104,7 @@ final class ManagedBackupTest {
     cluster.close();
 
     List<ManagedRestore.Host> hosts = new ArrayList<>(hosts(4));
-    ManagedRestore whole = ManagedRestore.of(backup, hosts);
+    ManagedRestore whole = ManagedCalls.restoreOf(backup, hosts);
     for (int place = 0; place < 4; place++) {
       Address address = Address.parse(restored.address(place));
       assertTrue(whole.groupsOf(address).size() <= 2, "6 replicas on 4 nodes");
@@ -133,6 +133,7 @@ final class ManagedBackupTest {
 
     ManagedRestore again = ManagedRestore.of(backup, hosts);
     assertNotEquals(whole.clusterId(), again.clusterId());
+    assertNotEquals(again.clusterId(), ManagedRestore.of(backup, hosts).clusterId());
     hosts.forEach(
         host -> assertEquals(whole.pathsFor(host.address()), again.pathsFor(host.address())));
     assertRefused(
@@ -180,7 +181,7 @@ final class ManagedBackupTest {
     assertEquals(3, manifest.groups().size());
     cluster.close();
 
-    ManagedRestore.of(backup, hosts(1))
+    ManagedCalls.restoreOf(backup, hosts(1))
         .createNode(hosts(1).get(0).address(), restored.dataDirectory(0));
     Node only = restored.start(0);
     only.ready().join();
@@ -212,7 +213,7 @@ final class ManagedBackupTest {
     assertTrue(incomplete.getMessage().contains("\"lost\""), incomplete.getMessage());
     cluster.close();
 
-    ManagedRestore restore = ManagedRestore.of(backup, hosts(1));
+    ManagedRestore restore = ManagedCalls.restoreOf(backup, hosts(1));
     Address address = hosts(1).get(0).address();
     assertRefused(
         "lacks the groups [lost]", () -> restore.createNode(address, restored.dataDirectory(0)));

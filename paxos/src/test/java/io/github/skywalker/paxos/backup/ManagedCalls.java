@@ -10,6 +10,11 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.TestBed;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
 import org.junit.jupiter.api.function.Executable;
 
 /** Calls that the tests of managed backups and recoveries share. */
@@ -29,6 +34,12 @@ final class ManagedCalls {
   static String valuesOf(Node node, String name) {
     int group = node.control().catalog().findGroup(name).join();
     return text(node.query(group, new byte[0], ReadConsistency.LINEARIZABLE).join());
+  }
+
+  /** Like {@link ManagedRestore#of}, but the seed of the test determines the ids of the nodes. */
+  static ManagedRestore restoreOf(Path backup, List<ManagedRestore.Host> hosts) throws IOException {
+    String random = HexFormat.of().toHexDigits(TestBed.current().world().seed());
+    return ManagedRestore.read(backup, hosts, random, null);
   }
 
   static void assertRefused(String text, Executable call) {

@@ -251,7 +251,7 @@ final class ManagedVersionsTest {
     ClusterBackup.of(node).writeTo(directory.resolve("backup"));
     cluster.close();
     cluster = new ManagedCluster(directory.resolve("second"), 1);
-    ManagedRestore.of(
+    ManagedCalls.restoreOf(
             directory.resolve("backup"),
             List.of(ManagedRestore.Host.parse(cluster.address(0) + "=zone-0")))
         .createNode(Address.parse(cluster.address(0)), cluster.dataDirectory(0));

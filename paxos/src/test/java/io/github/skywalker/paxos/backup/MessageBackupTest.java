@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.function.IntConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -142,7 +143,8 @@ final class MessageBackupTest {
     cluster = new ManagedCluster(directory.resolve("new"), 1);
     cluster.managedOptions = CorrespondentMachine::addType;
     ManagedRestore.Host host = ManagedRestore.Host.parse(cluster.address(0) + "=zone-0");
-    ManagedRestore.of(backup, List.of(host)).createNode(host.address(), cluster.dataDirectory(0));
+    ManagedCalls.restoreOf(backup, List.of(host))
+        .createNode(host.address(), cluster.dataDirectory(0));
     node = cluster.start(0);
   }
 
@@ -161,7 +163,7 @@ final class MessageBackupTest {
   @Test
   void steadyMessagesInARingAreExecutedOnceAfterARestore() throws IOException {
     start(3, "a", "b", "c");
-    Map<String, String> ring = Map.of("a", "b", "b", "c", "c", "a");
+    Map<String, String> ring = new TreeMap<>(Map.of("a", "b", "b", "c", "c", "a"));
     ring.forEach((sender, target) -> tell(node, sender, "flow " + target));
     ClusterBackup.of(node).writeTo(directory.resolve("backup")); // The next one replaces it.
     Source source = new Source();

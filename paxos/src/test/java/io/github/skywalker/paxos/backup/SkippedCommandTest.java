@@ -143,7 +143,7 @@ final class SkippedCommandTest {
     restored.close();
     restored = new ManagedCluster(directory.resolve("from-" + name), 1);
     use(restored, FragileMachine::atBad);
-    ManagedRestore.of(
+    ManagedCalls.restoreOf(
             directory.resolve(name),
             List.of(ManagedRestore.Host.parse(restored.address(0) + "=zone-0")))
         .createNode(Address.parse(restored.address(0)), restored.dataDirectory(0));
