@@ -48,10 +48,13 @@
     <!-- Tests with the tag "extended" take long, and run only with -Pextended. Tests with the tag
          "upgrade" need the last release in addition to this build, and run only with -Pupgrade or
          -Pextended. Tests with the tag "long" run only with -Plong. Some other tests run longer with
-         -Plong: they read the property with Boolean.getBoolean("long"). .ci/run runs the tag "model" apart. -->
+         -Plong: they read the property with Boolean.getBoolean("long"). .ci/full runs the tag "model" apart.
+         The tag "real-time" selects no tests; see .mvn/SideBySide.groovy and .ci/steps.sh. -->
     <long>false</long>
     <excluded.tests>long | upgrade | extended</excluded.tests>
     <included.tests/>
+    <!-- The directory for the reports of tests, in the directory "target". Each step of the CI has its own. -->
+    <test.reports>surefire-reports</test.reports>
     <!-- The time limit of each test method, and of each method that runs before or after it. At the
          limit the test fails, and the stacks of all threads are printed. -->
     <test.timeout>10 m</test.timeout>
@@ -364,9 +367,11 @@
             </additionalJOptions>
           </configuration>
           <executions>
+            <!-- "mvn verify" does not need the Javadoc. Each module names maven-install-plugin after this plugin, so that
+                 the jar exists in time. -->
             <execution>
               <id>documentation</id>
-              <phase>verify</phase>
+              <phase>install</phase>
               <goals>
                 <goal>jar</goal>
               </goals>
@@ -453,6 +458,7 @@
           <configuration>
             <!-- The property argLine is empty, unless the profile "coverage" adds the JaCoCo agent. -->
             <argLine>@{argLine} -Xmx2g ${test.compiler}</argLine>
+            <reportsDirectory>${project.build.directory}/${test.reports}</reportsDirectory>
             <trimStackTrace>false</trimStackTrace>
             <groups>${included.tests}</groups>
             <excludedGroups>${excluded.tests}</excludedGroups>
@@ -508,17 +514,26 @@
     </pluginManagement>
 
     <plugins>
-      <!-- Checks the format of all sources. "mvn spotless:apply" formats them. -->
+      <!-- Runs the scripts that shorten the output and schedule the tests. They say when they apply. -->
       <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
+        <groupId>org.codehaus.gmavenplus</groupId>
+        <artifactId>gmavenplus-plugin</artifactId>
+        <inherited>false</inherited>
         <executions>
           <execution>
+            <phase>validate</phase>
             <goals>
-              <goal>check</goal>
+              <goal>execute</goal>
             </goals>
           </execution>
         </executions>
+        <configuration>
+          <includeClasspath>PLUGIN_ONLY</includeClasspath>
+          <scripts>
+            <script>.mvn/ShortOutput.groovy</script>
+            <script>.mvn/SideBySide.groovy</script>
+          </scripts>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -546,8 +561,8 @@
   </build>
 
   <profiles>
-    <!-- Adds the linter Error Prone and the nullness checker NullAway to the compiler. They check only the sources that
-         are compiled, so use it with "clean". .ci/run always does. -->
+    <!-- Checks the format, and adds the linter Error Prone and the nullness checker NullAway to the compiler. They check
+         only the sources that are compiled, so use it with "clean". .ci/run always does. -->
     <profile>
       <id>lint</id>
       <build>
@@ -601,6 +616,20 @@
             </plugin>
           </plugins>
         </pluginManagement>
+        <plugins>
+        <!-- Checks the format of all sources. "mvn spotless:apply" formats them. -->
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <executions>
+            <execution>
+              <goals>
+                <goal>check</goal>
+              </goals>
+            </execution>
+          </executions>
+        </plugin>
+        </plugins>
       </build>
     </profile>
     <!-- Adds the module descriptor to the jar. The build itself uses the class path, because tests and benchmarks of other
@@ -636,7 +665,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- Prints one line for each module. The full output of Maven and of the tests needs -Dtest=… or -P-short-output. -->
+    <!-- Hides the output of plugins and tests; see .mvn/ShortOutput.groovy. -Dtest=… and -P-short-output show it. -->
     <profile>
       <id>short-output</id>
       <activation>
@@ -644,29 +673,6 @@
           <name>!test</name>
         </property>
       </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.gmavenplus</groupId>
-            <artifactId>gmavenplus-plugin</artifactId>
-            <inherited>false</inherited>
-            <executions>
-              <execution>
-                <phase>validate</phase>
-                <goals>
-                  <goal>execute</goal>
-                </goals>
-              </execution>
-            </executions>
-            <configuration>
-              <includeClasspath>PLUGIN_ONLY</includeClasspath>
-              <scripts>
-                <script>.mvn/ShortOutput.groovy</script>
-              </scripts>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
     <!-- -Dtest=… also runs tests with the tag "extended". -->
     <profile>

@@ -1,5 +1,5 @@
 // Shortens the output of Maven to warnings, errors, one line for each module, and the totals.
-// The profile "short-output" of the root module runs this script before all other steps.
+// The root module runs this script before all other steps. jvm.config hides the headings that Maven prints before that.
 
 import java.util.concurrent.atomic.LongAdder
 import java.util.regex.Matcher
@@ -7,12 +7,13 @@ import org.apache.maven.execution.AbstractExecutionListener
 import org.apache.maven.execution.BuildSuccess
 import org.apache.maven.execution.ExecutionEvent
 import org.apache.maven.execution.MavenSession
-import org.apache.maven.plugin.logging.Log
 import org.apache.maven.project.MavenProject
+import org.slf4j.Logger
+import org.slf4j.LoggerFactory
 
 /** Replaces the listener that prints a heading for each module and each step. Thread: any. */
 class ModuleLines extends AbstractExecutionListener {
-  Log log
+  private final Logger log = LoggerFactory.getLogger('build')
   private final LongAdder tests = new LongAdder()
   private final LongAdder failed = new LongAdder()
   private final LongAdder skipped = new LongAdder()
@@ -26,7 +27,7 @@ class ModuleLines extends AbstractExecutionListener {
   void projectFailed(ExecutionEvent event) {
     report(event, 'FAILED')
     if (!reports(event).isEmpty()) {
-      log.error("The output of its tests is in ${folder(event.project)}, in the files *-output.txt.")
+      log.error("The reports of its tests are in ${folder(event)}.".toString())
     }
   }
 
@@ -68,13 +69,14 @@ class ModuleLines extends AbstractExecutionListener {
         (skipped == 0 ? '' : ", $skipped skipped")
   }
 
-  private static File folder(MavenProject project) {
-    return new File(project.build.directory, 'surefire-reports')
+  private static File folder(ExecutionEvent event) {
+    String name = event.session.userProperties['test.reports'] ?: event.project.properties['test.reports'] ?: ''
+    return new File(event.project.build.directory, name)
   }
 
   /** Returns the reports that this build has written for the test classes of a module. */
   private static List<File> reports(ExecutionEvent event) {
-    List<File> files = folder(event.project).listFiles()?.toList() ?: []
+    List<File> files = folder(event).listFiles()?.toList() ?: []
     return files.findAll { File file ->
       file.name.endsWith('.txt') && !file.name.endsWith('-output.txt') && file.lastModified() >= event.session.startTime.time
     }
@@ -82,14 +84,16 @@ class ModuleLines extends AbstractExecutionListener {
 }
 
 MavenSession build = session
+build.request.executionListener = new ModuleLines()
+
 // Long tests print their progress. The options -q and -X keep their meaning.
-List<String> longTests = ['extended', 'long', 'mutants', 'seeds', 'upgrade']
-if (!log.infoEnabled || log.debugEnabled || !longTests.disjoint(build.currentProject.activeProfiles*.id)) {
-  return
+List<String> profiles = build.currentProject.activeProfiles*.id
+Logger output = LoggerFactory.getLogger('build')
+if ('short-output' in profiles && profiles.disjoint(['extended', 'long', 'mutants', 'seeds', 'upgrade']) &&
+    output.infoEnabled && !output.debugEnabled) {
+  // A logger reads its level when it is created. So this concerns the plugins that have not run yet.
+  for (String prefix : ['org', 'com', 'io']) {
+    System.setProperty('org.slf4j.simpleLogger.log.' + prefix, 'warn')
+  }
+  build.userProperties.putIfAbsent('maven.test.redirectTestOutputToFile', 'true')
 }
-// A logger reads its level when it is created. So this concerns the plugins that have not run yet.
-for (String prefix : ['org', 'com', 'io']) {
-  System.setProperty('org.slf4j.simpleLogger.log.' + prefix, 'warn')
-}
-build.userProperties.putIfAbsent('maven.test.redirectTestOutputToFile', 'true')
-build.request.executionListener = new ModuleLines(log: log)

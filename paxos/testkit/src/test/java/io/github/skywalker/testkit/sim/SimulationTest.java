@@ -39,11 +39,8 @@ class SimulationTest {
   /** The smallest number of seeds for which the figures are checked. */
   private static final int ENOUGH_SEEDS = 400;
 
-  /** The number of seeds of each scenario with {@code -Dseeds}, as in the extended tests. */
+  /** The most seeds of each scenario, unless {@code -DscenarioSeeds} sets their number. */
   private static final int SEEDS_OF_EACH_SCENARIO = 40;
-
-  /** The number of seeds of each scenario in a normal build. */
-  private static final int FEW_SEEDS = 2;
 
   @Test
   void noSeedBreaksAnInvariant() throws IOException {
@@ -63,14 +60,15 @@ class SimulationTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SWARM")
+  @Tag("extended")
   void noScenarioBreaksAnInvariantAndEachReachesItsSubject(Scenario scenario) throws IOException {
-    int seeds = Math.min(Integer.getInteger("seeds", FEW_SEEDS), SEEDS_OF_EACH_SCENARIO);
+    int seeds = Integer.getInteger("scenarioSeeds", Math.min(SEEDS, SEEDS_OF_EACH_SCENARIO));
 
     SeedRunner.Outcome outcome = runner(scenario, seeds).run();
 
     System.out.println("  " + scenario + outcome.line());
     assertEquals("", outcome.failures());
-    if (seeds == SEEDS_OF_EACH_SCENARIO) {
+    if (seeds >= SEEDS_OF_EACH_SCENARIO) {
       for (String figure : scenario.subjectFigures()) {
         long many = outcome.figures().of(figure);
         assertTrue(many / 2 >= seeds, () -> scenario + ", " + figure + ": only " + many);
@@ -81,6 +79,7 @@ class SimulationTest {
   /** Without this check, a misspelled name in a bias would have no effect. */
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SWARM")
+  @Tag("extended")
   @Tag("fixed-seeds")
   void eachDrawThatAScenarioNarrowsExists(Scenario scenario) {
     TreeSet<String> narrowed = new TreeSet<>(scenario.bias().names());
