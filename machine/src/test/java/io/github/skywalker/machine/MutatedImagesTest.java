@@ -13,12 +13,14 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Decodes mutated bytes of a {@link GroupImage}. Each input must be the encoding of a valid state,
  * or give a {@link MalformedValueException}.
  */
+@Tag("real-time")
 class MutatedImagesTest {
 
   private static final GroupImage YOUNG =

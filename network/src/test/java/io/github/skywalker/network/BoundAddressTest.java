@@ -14,11 +14,13 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests that a node owns its address before it serves connections there. */
 @ExtendWith(NoLeaks.class)
+@Tag("real-time")
 class BoundAddressTest {
 
   private static final Admission ALL =

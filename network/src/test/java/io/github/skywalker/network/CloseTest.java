@@ -15,11 +15,13 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests what closing a network does to its port, threads and messages. */
 @ExtendWith(NoLeaks.class)
+@Tag("real-time")
 class CloseTest {
 
   @Test

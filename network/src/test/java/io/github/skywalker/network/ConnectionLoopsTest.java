@@ -8,11 +8,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests a node whose open connections have their own loops. */
 @ExtendWith(NoLeaks.class)
+@Tag("real-time")
 class ConnectionLoopsTest {
 
   private static TestNode start(int id, int loops) {

@@ -14,11 +14,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests the exchange of messages between two nodes. */
 @ExtendWith(NoLeaks.class)
+@Tag("real-time")
 class ExchangeTest {
 
   @Test

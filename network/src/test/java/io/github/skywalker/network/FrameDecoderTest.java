@@ -19,11 +19,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests the format of frames, and how they are decoded. */
 @ExtendWith(NoLeaks.class)
+@Tag("real-time")
 class FrameDecoderTest {
 
   private static final int LIMIT = 1_000;

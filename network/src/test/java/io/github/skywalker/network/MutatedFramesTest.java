@@ -13,11 +13,13 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests the decoding of randomly modified frames and handshake messages. */
 @ExtendWith(NoLeaks.class)
+@Tag("real-time")
 class MutatedFramesTest {
 
   private static final Frame FRAME =

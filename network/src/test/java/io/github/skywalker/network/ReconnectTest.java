@@ -9,11 +9,13 @@ import io.github.skywalker.util.FreePorts;
 import io.github.skywalker.util.LogLines;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests how a network connects again after a connection was lost. */
 @ExtendWith(NoLeaks.class)
+@Tag("real-time")
 class ReconnectTest {
 
   @Test

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Damages real files in every possible way and place. Checks the error message, the affected
  * groups, and that no file is overwritten. Each kind of record has a group of its own.
  */
+@Tag("real-time")
 class DamagedDirectoryTest {
 
   private static final int SOUND = 50;

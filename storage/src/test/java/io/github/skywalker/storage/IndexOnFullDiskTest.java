@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * own process, because a write to a mapped file on a full disk can end it with SIGBUS.
  */
 @Tag("extended")
+@Tag("real-time")
 class IndexOnFullDiskTest {
 
   private static final int MEBIBYTE = 1 << 20;

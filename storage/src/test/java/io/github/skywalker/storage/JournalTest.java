@@ -34,9 +34,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the journal on a simulated disk. */
+@Tag("real-time")
 class JournalTest {
 
   private final JournalFixture fixture = new JournalFixture(1);

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that damaged files of LevelDB do not affect the log that uses it as an index. */
+@Tag("real-time")
 class LevelDbFaultTest {
 
   private static final int INSTANCES = 300;

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * disk.
  */
 @Tag("extended")
+@Tag("real-time")
 class LogProcessTest {
 
   private static final int KILLS = Boolean.getBoolean("long") ? 400 : 30;

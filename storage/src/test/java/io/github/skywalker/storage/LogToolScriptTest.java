@@ -11,6 +11,7 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests when the script log-tool builds its jar, with replacements for Maven and Java. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs bash")
+@Tag("real-time")
 class LogToolScriptTest {
 
   private static final Path SCRIPT = Path.of(System.getProperty("basedir", ""), "log-tool");

@@ -17,9 +17,11 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the order of writes, syncs and completions. */
+@Tag("real-time")
 class LogWriterTest {
 
   private final StepLoop loop = new StepLoop();

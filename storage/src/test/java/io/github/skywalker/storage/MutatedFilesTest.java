@@ -22,12 +22,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Reads mutated files. Each input must be refused with a {@link DamagedException}, or be read as
  * valid content.
  */
+@Tag("real-time")
 class MutatedFilesTest {
 
   private static final Path FILE = Path.of("node.meta");

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a process can read a log whose segments are larger than its heap. */
+@Tag("real-time")
 class RecoveryMemoryTest {
 
   private static final int HEAP_MEBIBYTES = 16;

@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests {@link SuspensionDetector} with simulated clocks, and {@link SuspensionClocks} on this
  * machine.
  */
+@Tag("real-time")
 class SuspensionDetectorTest {
 
   private static final long MILLIS = 1_000_000;

@@ -9,9 +9,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@link ThreadLoop}. */
+@Tag("real-time")
 final class ThreadLoopTest {
 
   private final ThreadLoop loop = new ThreadLoop("loop", Clock.SYSTEM);

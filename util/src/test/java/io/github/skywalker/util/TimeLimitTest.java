@@ -15,6 +15,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +30,7 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
  * that exceeds it fails, and all threads are printed. This works wherever the test blocks, and even
  * if it ignores interrupts.
  */
+@Tag("real-time")
 final class TimeLimitTest {
 
   private static final String LIMIT = "junit.jupiter.execution.timeout.default";

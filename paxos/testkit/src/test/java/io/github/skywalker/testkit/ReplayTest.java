@@ -43,6 +43,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
@@ -50,6 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Replays the backups and data directories of real nodes whose group waits at a command. */
 @ExtendWith(SilencedLogs.class)
+@Tag("real-time")
 class ReplayTest {
 
   private static final int GROUP = 7;

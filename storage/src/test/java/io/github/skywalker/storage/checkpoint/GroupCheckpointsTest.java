@@ -16,10 +16,12 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Opens and copies the checkpoints of one group. */
+@Tag("real-time")
 final class GroupCheckpointsTest {
 
   private static final int GROUP = 3;

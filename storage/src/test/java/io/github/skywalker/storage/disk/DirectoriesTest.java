@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests paths with symbolic links. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows resolves .. before it follows links")
+@Tag("real-time")
 class DirectoriesTest {
 
   private Path root;

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Compares {@code api/docs/metrics.md} with the metrics that Prometheus reads, and checks their
  * names by the conventions of Prometheus.
  */
+@Tag("real-time")
 final class MetricsPageTest {
 
   private static final Path PAGE =

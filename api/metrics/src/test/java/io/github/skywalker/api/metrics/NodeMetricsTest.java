@@ -17,10 +17,12 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Causes each event in real nodes, and finds it in the text that Prometheus reads. */
+@Tag("real-time")
 final class NodeMetricsTest {
 
   @TempDir private Path directory;

@@ -8,10 +8,12 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Binds the metrics to a registry other than Prometheus, whose classes may be missing. */
+@Tag("real-time")
 final class OtherRegistriesTest {
 
   @TempDir private Path directory;

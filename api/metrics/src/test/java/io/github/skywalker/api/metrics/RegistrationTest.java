@@ -29,10 +29,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The number and the life of the series in a registry. */
+@Tag("real-time")
 final class RegistrationTest {
 
   private static final String SYNCS = "skywalker_log_sync_duration_seconds_count";

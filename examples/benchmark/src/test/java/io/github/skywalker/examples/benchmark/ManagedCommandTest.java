@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Performs a short run of each part. A run fails if replicas differ, or lack a proposal. */
+@Tag("real-time")
 final class ManagedCommandTest {
   @TempDir private Path data;
 

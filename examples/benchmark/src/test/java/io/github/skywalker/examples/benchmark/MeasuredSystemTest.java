@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how a system of a table is measured. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs sh")
+@Tag("real-time")
 class MeasuredSystemTest {
 
   private static final Table.Case QUICK = new Table.Case(1, 100, 1);

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Performs a short run, which fails if replicas differ, or lack a proposal. */
+@Tag("real-time")
 final class SitesCommandTest {
   @TempDir private Path data;
 

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Performs short runs with real clusters. Each run compares its replicas, and fails if they differ.
  */
 @Tag("extended")
+@Tag("real-time")
 class SmokeTest {
 
   private static final Duration LIMIT_TIME = Duration.ofMillis(90);

@@ -25,6 +25,7 @@ import picocli.CommandLine;
 
 /** Performs a short run of each measurement. A run fails if the store lacks a value at its end. */
 @EnabledOnOs(OS.LINUX)
+@Tag("real-time")
 final class StoreCommandTest {
   @TempDir private Path data;
 

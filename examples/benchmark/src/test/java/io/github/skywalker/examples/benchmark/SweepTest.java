@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.github.skywalker.examples.benchmark.load.WorkloadCommandLine;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Tests the combinations of workloads of the command {@code sweep}. */
+@Tag("real-time")
 final class SweepTest {
 
   @Command

@@ -10,6 +10,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a table whose workers are shell scripts. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs sh")
+@Tag("real-time")
 class TableTest {
 
   /** The throughput grows with each answer, and doubles with the option {@code --fast-failover}. */

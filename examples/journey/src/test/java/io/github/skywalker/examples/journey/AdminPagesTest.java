@@ -29,6 +29,7 @@ import picocli.CommandLine;
 
 /** The admin pages that the command line starts. */
 @Tag("extended")
+@Tag("real-time")
 final class AdminPagesTest {
 
   @TempDir Path directory;

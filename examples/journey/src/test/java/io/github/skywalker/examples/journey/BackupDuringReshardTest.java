@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a backup has every key or fails, while the keys of version 0.1.0 move to slots. */
 @Tag("extended")
+@Tag("real-time")
 class BackupDuringReshardTest {
 
   private static final Path RELEASED = Path.of("src/test/resources/released-store/0.1.0.zip");

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dmebibytes=1024} sets the size of the data.
  */
 @Tag("long")
+@Tag("real-time")
 class BackupLoadTest {
 
   private static final int MEBIBYTES = Integer.getInteger("mebibytes", 1024);

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a cluster of processes with the commands that a user has. */
 @Tag("extended")
+@Tag("real-time")
 class ClusterProcessesTest {
 
   @TempDir Path directory;

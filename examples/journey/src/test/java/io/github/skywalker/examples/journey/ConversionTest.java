@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Converts clusters with {@code --members} in this process. */
 @Tag("extended")
+@Tag("real-time")
 class ConversionTest {
 
   private static final int KEYS = 300;

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that databases and settings reach other servers and restored clusters. */
 @Tag("extended")
+@Tag("real-time")
 class DatabasesBackupTest {
 
   private static final int OFFSET = Addresses.CLIENT_PORT_OFFSET;

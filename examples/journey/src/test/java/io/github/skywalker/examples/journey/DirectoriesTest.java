@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the commands with directories as operators provide them. */
+@Tag("real-time")
 class DirectoriesTest {
 
   private static final int MILLIS = 30_000;

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the number of groups of servers that are started without {@code --groups}. */
+@Tag("real-time")
 class GroupCountTest {
 
   private static final int OFFSET = Addresses.CLIENT_PORT_OFFSET;

@@ -60,6 +60,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code journey import} from redis-server and from files into a server in this process. */
 @Tag("extended")
+@Tag("real-time")
 class ImportTest {
 
   private static final String EQUAL = "the values and expiry times are equal";

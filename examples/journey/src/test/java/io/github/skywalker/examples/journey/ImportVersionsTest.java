@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("long")
 @Timeout(600)
+@Tag("real-time")
 class ImportVersionsTest {
   private static final String PROGRAM = System.getProperty("source", "redis-server");
   private static final String EQUAL = "the values and expiry times are equal";

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the backup of a managed cluster through a server that begins without replicas. */
 @Tag("extended")
+@Tag("real-time")
 class JoinedBackupTest {
 
   private static final int KEYS = 500;

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Follows growing.md with processes that share one certificate. */
 @Tag("long")
+@Tag("real-time")
 class JoinedProcessesTest {
 
   private static final String ZONES = "abcacxy";

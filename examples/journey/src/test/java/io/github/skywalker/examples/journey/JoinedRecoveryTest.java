@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the recovery of a managed cluster with the commands of journey. */
 @Tag("extended")
 @Timeout(600)
+@Tag("real-time")
 class JoinedRecoveryTest {
 
   private static final int KEYS = 300;

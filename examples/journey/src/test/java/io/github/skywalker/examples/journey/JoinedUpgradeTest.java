@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Upgrades servers with {@code --join} from a release, while their clients wait for events. */
 @Tag("upgrade")
+@Tag("real-time")
 class JoinedUpgradeTest {
 
   /** The waiting clients of one server. */

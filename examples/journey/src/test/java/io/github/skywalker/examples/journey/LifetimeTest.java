@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * nodes have deleted the part of the log that it lacks. Then every node is replaced.
  */
 @Tag("long")
+@Tag("real-time")
 class LifetimeTest {
 
   @TempDir Path directory;

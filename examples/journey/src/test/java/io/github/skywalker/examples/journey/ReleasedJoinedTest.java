@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests that this version finds all keys in the data directories and backups of released servers
  * with {@code --join}. {@link ReleasedTypesWriter} describes and writes the data.
  */
+@Tag("real-time")
 class ReleasedJoinedTest {
 
   private static final int MILLIS = 30_000;

@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests that this version reads the data of version 0.1.0. {@link ReleasedStoreWriter} has written
  * the data.
  */
+@Tag("real-time")
 class ReleasedStoreTest {
 
   private static final int MILLIS = 30_000;

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * versions. {@link ReleasedTypesWriter} describes and writes the data. The keys are checked only
  * through the client port.
  */
+@Tag("real-time")
 class ReleasedTypesTest {
 
   private static final int MILLIS = 30_000;

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a cluster of processes that uses TLS. */
 @Tag("extended")
+@Tag("real-time")
 class SecureClusterTest {
 
   private static final int MILLIS = 20_000;

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests when the process of a server ends. */
 @Tag("extended")
+@Tag("real-time")
 class ServerExitTest {
 
   @TempDir Path directory;

@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Runs every data command on a server that has the smallest heap of the manual, and ten times as
  * much data. The server exits if it runs out of memory.
  */
+@Tag("real-time")
 class SmallHeapTest {
   private static final String BIG = "b".repeat(DataLimits.VALUE_BYTES);
   private static final int ELEMENTS = 75_000;

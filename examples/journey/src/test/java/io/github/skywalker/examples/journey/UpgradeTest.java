@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs servers of the last release and of this build in one cluster. */
 @Tag("upgrade")
+@Tag("real-time")
 class UpgradeTest {
 
   /** A build of journey, with the newest format that it knows. */

@@ -38,6 +38,7 @@ import redis.clients.jedis.exceptions.JedisException;
 
 /** Follows witness.md: two servers and {@code skywalker witness}, all as processes. */
 @Tag("extended")
+@Tag("real-time")
 class WitnessTest {
 
   private static final Class<?> SKYWALKER = io.github.skywalker.paxos.tool.Main.class;

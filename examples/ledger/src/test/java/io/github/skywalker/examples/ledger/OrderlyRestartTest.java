@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a rolling restart of a group that has had both a consumer and new clients. Rule O2. */
+@Tag("real-time")
 class OrderlyRestartTest {
 
   @TempDir Path directory;

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Compares the ledger with the machines of releases. */
 @Tag("upgrade")
+@Tag("real-time")
 final class ReleasedMachineTest {
   @TempDir Path directory;
 

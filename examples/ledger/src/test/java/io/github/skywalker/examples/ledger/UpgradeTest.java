@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Takes real servers from a release to this build, with their data, backups and clients. */
 @Tag("upgrade")
+@Tag("real-time")
 final class UpgradeTest {
   private static final int PATIENCE_SECONDS = 120;
   private static final String TOKEN = "0123456789abcdef";

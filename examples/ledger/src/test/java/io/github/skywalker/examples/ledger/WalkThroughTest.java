@@ -38,6 +38,7 @@ import picocli.CommandLine;
  * in this JVM.
  */
 @Tag("extended")
+@Tag("real-time")
 final class WalkThroughTest {
   private static final int NODES = 7;
   private static final int PATIENCE_SECONDS = 90;

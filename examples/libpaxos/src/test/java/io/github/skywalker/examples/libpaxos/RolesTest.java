@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands as processes, and kills some of them. */
 @Tag("extended")
+@Tag("real-time")
 class RolesTest {
 
   @TempDir Path directory;

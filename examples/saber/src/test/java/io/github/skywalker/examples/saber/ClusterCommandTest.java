@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the program as a user does. */
 @Tag("extended")
+@Tag("real-time")
 class ClusterCommandTest {
 
   @Test

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a server whose directory the others refuse as a process, and reads its last line. */
 @Tag("long")
+@Tag("real-time")
 class HaltAdviceTest {
 
   @TempDir Path directory;

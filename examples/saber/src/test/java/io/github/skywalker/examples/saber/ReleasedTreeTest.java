@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * ReleasedTreeWriter} describes and writes the data.
  */
 @SuppressWarnings("try") // The close method of ZooKeeper can throw InterruptedException.
+@Tag("real-time")
 class ReleasedTreeTest {
 
   @TempDir Path directory;

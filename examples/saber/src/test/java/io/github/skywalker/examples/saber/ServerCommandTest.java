@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs one server as a process, without the launcher. */
 @Tag("extended")
+@Tag("real-time")
 class ServerCommandTest {
 
   @TempDir Path directory;

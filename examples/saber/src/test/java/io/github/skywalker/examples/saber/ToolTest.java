@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Backs up, restores and recovers saber with the command {@code skywalker}, all as processes. */
 @Tag("extended")
+@Tag("real-time")
 class ToolTest {
 
   private static final Class<?> SKYWALKER = io.github.skywalker.paxos.tool.Main.class;

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs servers of the last release and of this build in one cluster. */
 @Tag("upgrade")
 @SuppressWarnings("try") // The close method of ZooKeeper can throw InterruptedException.
+@Tag("real-time")
 class UpgradeTest {
 
   /** A build of saber. */

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the program through its command line. */
+@Tag("real-time")
 class MainTest {
 
   private static final Path MOUNTS = Path.of("/proc/mounts");

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * -Dseconds=3600}.
  */
 @EnabledOnOs(OS.LINUX) // uses addresses 127.0.x.y, signals and /proc
+@Tag("real-time")
 class TortureTest {
 
   private static final int SECONDS = Integer.getInteger("seconds", 180);

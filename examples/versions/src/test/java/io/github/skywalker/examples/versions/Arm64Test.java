@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a cluster on a JVM for ARM64, under the emulator that {@code .ci/programs} installs. */
 @Tag("extended")
+@Tag("real-time")
 class Arm64Test {
 
   private static final Path EMULATOR = Path.of("/usr/bin/qemu-aarch64-static");

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * path. There is neither {@code /proc} nor {@code /dev}. Needs Linux and the rights of root.
  */
 @Tag("extended")
+@Tag("real-time")
 class ChrootTest {
 
   private static final Path JAVA = Path.of(System.getProperty("java.home"));

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs a cluster in JVMs with unusual options. */
 @Tag("extended")
+@Tag("real-time")
 class EnvironmentsTest {
 
   private static final Path JAVA = Path.of(System.getProperty("java.home"));

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a cluster with the versions of Netty and protobuf that the pom of this module names. */
 @Tag("extended")
+@Tag("real-time")
 class VersionsTest {
 
   @TempDir Path directory;

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Whole nodes whose state fills small volumes. Rules C13 to C15. */
 @Tag("long")
+@Tag("real-time")
 class FullVolumeTest {
   private static final int VOLUME_MEBIBYTES = 256;
   private static final int VALUE_BYTES = 32 << 10;

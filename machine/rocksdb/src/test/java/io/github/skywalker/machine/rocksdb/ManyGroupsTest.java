@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs a thousand small groups on one node, and prints their use of the process. */
 @Tag("long")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "counts files and threads in /proc")
+@Tag("real-time")
 class ManyGroupsTest {
   private static final int GROUPS = 1000;
   private static final int KEYS = 20;

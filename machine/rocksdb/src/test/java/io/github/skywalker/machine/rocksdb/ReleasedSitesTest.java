@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests that this build opens the state on RocksDB, the feeds, the waiting messages and the witness
  * of released versions. {@link ReleasedSitesWriter} describes and writes the data.
  */
+@Tag("real-time")
 class ReleasedSitesTest {
 
   @TempDir Path directory;

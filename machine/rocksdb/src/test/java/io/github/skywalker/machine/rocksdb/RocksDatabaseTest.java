@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -38,6 +39,7 @@ import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 
 /** Tests databases, and the budget that they share. */
+@Tag("real-time")
 class RocksDatabaseTest {
   private static final int MEMORY_BYTES = 16 << 20;
   private static final int OPEN_FILES = 160;

@@ -40,6 +40,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteOptions;
 
 /** Tests the reaction to each status with which RocksDB refuses a call. */
+@Tag("real-time")
 class RocksFilesTest {
 
   /** With this number of files in level 0, RocksDB delays writes until it has compacted them. */

@@ -34,10 +34,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the view of commands, and the duties that a machine takes from its subclass. */
+@Tag("real-time")
 class RocksMachineTest {
   private static final Codecs<String, String, String> CODECS =
       new Codecs<>(Codec.text(), Codec.text(), Codec.text());

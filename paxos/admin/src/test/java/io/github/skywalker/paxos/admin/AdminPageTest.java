@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * killed. Writes pictures of the page to {@code target/pictures}.
  */
 @Tag("extended")
+@Tag("real-time")
 final class AdminPageTest {
 
   private static final String TOKEN = "0123456789abcdef";

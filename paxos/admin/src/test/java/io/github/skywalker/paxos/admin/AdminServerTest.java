@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Requests to the server of a single node. */
+@Tag("real-time")
 final class AdminServerTest {
 
   private static final String TOKEN = "0123456789abcdef";

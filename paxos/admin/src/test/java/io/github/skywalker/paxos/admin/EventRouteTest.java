@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Requests for the events of a real group. */
 @Tag("extended")
+@Tag("real-time")
 final class EventRouteTest {
   private static CompletableFuture<Response> ask(EventRoute route, String prefix) {
     return route.next(

@@ -46,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The page of a managed cluster in a real browser. Writes pictures to {@code target/pictures}. */
 @Tag("extended")
+@Tag("real-time")
 final class ManagedPageTest {
   private static final String TOKEN = "0123456789abcdef";
   private static final String NAME = "<img src=x onerror=alert(1)> & co";

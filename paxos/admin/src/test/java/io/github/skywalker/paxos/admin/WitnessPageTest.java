@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The page of a managed cluster with a witness, in a real browser. */
 @Tag("extended")
+@Tag("real-time")
 final class WitnessPageTest {
 
   @TempDir Path directory;

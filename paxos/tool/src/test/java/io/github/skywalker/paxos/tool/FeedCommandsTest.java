@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands for feeds in this process, against a managed node with two admin ports. */
 @Tag("extended")
+@Tag("real-time")
 class FeedCommandsTest {
   private static final String TOKEN = "0123456789abcdef";
 

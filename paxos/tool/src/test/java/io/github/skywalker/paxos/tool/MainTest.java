@@ -35,10 +35,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the command in this process, against real nodes with an admin port. */
+@Tag("real-time")
 class MainTest {
 
   private static final String TOKEN = "0123456789abcdef";

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of api/docs/managed-backup.md, against a managed cluster in this process. */
 @Tag("extended")
+@Tag("real-time")
 class ManagedBackupCommandsTest {
   private static final String TOKEN = "0123456789abcdef";
 

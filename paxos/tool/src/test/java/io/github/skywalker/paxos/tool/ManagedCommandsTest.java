@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the command in this process, against a managed cluster with an admin port on its first node.
  */
 @Tag("extended")
+@Tag("real-time")
 class ManagedCommandsTest {
   private static final String TOKEN = "0123456789abcdef";
 

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Backs up, restores and recovers clusters of two full nodes and a witness. */
 @Tag("extended")
+@Tag("real-time")
 class WitnessBackupTest {
   private static final String LARGE = "x".repeat(50_000);
   private static final int WITNESS_PLACE = 2;

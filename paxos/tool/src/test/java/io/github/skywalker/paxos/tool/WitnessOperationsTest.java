@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the operations of the command against static clusters with witnesses. */
 @Tag("extended")
+@Tag("real-time")
 class WitnessOperationsTest {
 
   @TempDir Path directory;

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a workload is distributed over endpoints. */
+@Tag("real-time")
 class LoadTest {
 
   private static final int[] LEADERS = {2, 0, 1, 2};

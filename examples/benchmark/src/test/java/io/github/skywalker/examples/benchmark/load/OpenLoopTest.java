@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the load that does not wait for answers. */
+@Tag("real-time")
 class OpenLoopTest {
 
   /** Answers every third proposal, refuses one, and never knows the outcome of one. */

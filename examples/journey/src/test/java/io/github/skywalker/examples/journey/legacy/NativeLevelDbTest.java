@@ -14,11 +14,13 @@ import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the native LevelDB library in processes that end without cleaning up. */
+@Tag("real-time")
 class NativeLevelDbTest {
 
   @TempDir private Path directory;

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The producers use the master until it is killed, and then the server of the workers.
  */
 @Tag("extended")
+@Tag("real-time")
 class ApplicationsTest {
   private static final String PYTHON = "/usr/bin/python3";
 

@@ -50,6 +50,7 @@ import redis.clients.jedis.UnifiedJedis;
  * keys. Prints the failed requests of each client, and its longest time without a success.
  */
 @Tag("extended")
+@Tag("real-time")
 class RealClientsTest {
 
   private static final String HOST = RunningCluster.HOST;

@@ -30,6 +30,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 
 /** Real cluster clients count in many slots while 3 servers with 1 group become 6 with 12. */
 @Tag("long")
+@Tag("real-time")
 class ReshardClientsTest {
 
   private static final int KEYS = Integer.getInteger("keys", 50_000);

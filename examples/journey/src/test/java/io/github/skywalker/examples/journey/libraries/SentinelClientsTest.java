@@ -50,6 +50,7 @@ import redis.clients.jedis.RedisSentinelClient;
  * HAProxy of the manual. Then kills the server that all of them use and ask first.
  */
 @Timeout(600)
+@Tag("real-time")
 class SentinelClientsTest {
 
   private static final String HOST = "127.0.0.1";

@@ -29,6 +29,7 @@ import org.redisson.config.Config;
 
 /** Runs libraries that rely on the numbers of subscribers, with clients on different servers. */
 @Tag("extended")
+@Tag("real-time")
 class SubscriberCountsTest {
   private static final int ENTRIES = 50;
 

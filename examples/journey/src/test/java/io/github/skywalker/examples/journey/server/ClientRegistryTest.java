@@ -17,10 +17,12 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how a server registers its subscribers and blocked moves in three groups. */
+@Tag("real-time")
 class ClientRegistryTest {
   /** A key of each group. */
   private static final List<String> KEYS = List.of("b", "c", "a");

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests databases, settings and keyspace notifications through the client port. */
+@Tag("real-time")
 class DatabasesAndEventsTest {
 
   @TempDir Path directory;

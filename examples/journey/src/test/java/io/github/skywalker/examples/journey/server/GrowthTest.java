@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A managed cluster whose groups have one replica, so that server 1 begins without any. */
 @Tag("extended")
+@Tag("real-time")
 class GrowthTest {
 
   private static final int RINGS = 5;

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Tests the tracking and the statistics in a managed cluster, also on a server without replicas.
  */
+@Tag("real-time")
 class JoinedClientsTest {
 
   private static final List<String> KEYS = IntStream.range(0, 20).mapToObj(i -> "key" + i).toList();

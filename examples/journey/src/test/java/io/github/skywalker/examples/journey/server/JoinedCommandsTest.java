@@ -3,10 +3,12 @@ package io.github.skywalker.examples.journey.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests commands in the default kind of cluster: three servers with {@code --join}. */
+@Tag("real-time")
 class JoinedCommandsTest {
 
   @TempDir Path data;

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Counts the requests that the servers of a managed cluster send to its groups. */
 @Tag("extended")
+@Tag("real-time")
 class JoinedIdleTest {
 
   private static final Set<String> REQUESTS =

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the servers of a managed cluster answer as those with {@code --members} do. */
 @Tag("extended")
+@Tag("real-time")
 class JoinedRepliesTest {
   private static final int LONG_BYTES = 14 << 20;
 

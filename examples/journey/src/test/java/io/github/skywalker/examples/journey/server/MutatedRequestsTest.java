@@ -8,9 +8,11 @@ import io.github.skywalker.examples.journey.server.wire.RequestParser;
 import io.github.skywalker.util.Mutator;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that mutated requests and commands are either decoded or refused. */
+@Tag("real-time")
 class MutatedRequestsTest {
 
   /** A request was refused. */

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests the order, the batches and the waiting of commands. The keys a, b and c are in three
  * groups.
  */
+@Tag("real-time")
 class PipelineTest {
 
   @TempDir Path directory;

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * "host-N" and the port N, and nothing connects to these addresses.
  */
 @Tag("extended")
+@Tag("real-time")
 class SentinelAndPauseTest {
 
   private static final String ASK = "SENTINEL GET-MASTER-ADDR-BY-NAME shop";

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests INFO, SLOWLOG and MONITOR, whose replies contain times. */
+@Tag("real-time")
 class StatisticsTest {
   @TempDir Path directory;
   private FakeServer server;

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the commands that concern several servers, with three real nodes in this process. */
 @Tag("extended")
+@Tag("real-time")
 class ThreeServersTest {
 
   @TempDir Path directory;

@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests TLS between clients and a server. */
+@Tag("real-time")
 public class TlsTest {
 
   private static final int MILLIS = 20_000;

@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the parts of client tracking that a conversation with Redis cannot show. */
+@Tag("real-time")
 class TrackingTest {
   static final String ALL_KEYS = ">2\r\n$10\r\ninvalidate\r\n_\r\n";
 

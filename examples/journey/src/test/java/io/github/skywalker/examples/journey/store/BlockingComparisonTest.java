@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * connections must have got the same replies, and the keys must have the same values.
  */
 @Tag("extended")
+@Tag("real-time")
 class BlockingComparisonTest {
   private static final int STEPS = Integer.getInteger("steps", 200);
   private static final long SEED = Long.getLong("seed", 1);

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a database while RocksDB flushes and compacts its files, and on a full disk. */
+@Tag("real-time")
 class DatabaseDiskTest {
 
   @TempDir Path directory;

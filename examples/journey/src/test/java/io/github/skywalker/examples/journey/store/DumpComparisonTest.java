@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Exchanges the payloads of DUMP with redis-server 7.0, which validates them completely. */
 @Tag("extended")
+@Tag("real-time")
 class DumpComparisonTest {
 
   @TempDir Path directory;

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the limits for the number of elements that one command processes. */
 @Timeout(600)
+@Tag("real-time")
 class ElementLimitsTest {
   private static final int BATCH = 100_000;
   private static final int COLLECTED = 1_000_000;

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * settings. Compares the keyspace notifications of each command, and the replies.
  */
 @Tag("extended")
+@Tag("real-time")
 class EventsComparisonTest {
 
   private static final int COMMANDS = Integer.getInteger("commands", 4000);

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares the geospatial commands, HyperLogLog and OBJECT with those of redis-server 7.0. */
 @Tag("extended")
+@Tag("real-time")
 class GeoAndHyperLogLogTest {
   private static final int COMMANDS = Integer.getInteger("commands", 3000);
   private static final long SEED = Long.getLong("seed", 1);

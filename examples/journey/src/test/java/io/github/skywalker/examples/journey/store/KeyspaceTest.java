@@ -31,12 +31,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests the behavior that a comparison with Redis cannot show: time, watches, cursors and limits.
  */
+@Tag("real-time")
 class KeyspaceTest {
 
   @TempDir Path directory;

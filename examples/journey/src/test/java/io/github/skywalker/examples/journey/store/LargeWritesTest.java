@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests a conversion, the loading of an old checkpoint, and large commands in a process with the
  * smallest heap of the manual. A write buffer of RocksDB has 8 MiB there.
  */
+@Tag("real-time")
 class LargeWritesTest {
   private static final int ELEMENT_BYTES = 2048;
   private static final int ELEMENTS_PER_MIB = (1 << 20) / ELEMENT_BYTES;

@@ -11,9 +11,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that mutated checkpoint files are either read correctly or refused. */
+@Tag("real-time")
 class MutatedDatabasesTest {
 
   @Test

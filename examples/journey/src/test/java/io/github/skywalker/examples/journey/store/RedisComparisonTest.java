@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends the same commands to redis-server 7.0 and to journey, and compares the replies. */
 @Tag("extended")
+@Tag("real-time")
 class RedisComparisonTest {
 
   private static final int COMMANDS = Integer.getInteger("commands", 5000);

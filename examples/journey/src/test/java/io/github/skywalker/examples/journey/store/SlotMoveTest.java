@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Moves slots between two groups step by step, without nodes. */
+@Tag("real-time")
 class SlotMoveTest {
 
   /** Hash tags of the first slots that move from group 0 to group 1, and of one that stays. */

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the background work of three servers. */
 @Tag("extended")
 @Timeout(180)
+@Tag("real-time")
 class StoreTest {
 
   private static final int KEYS = 200;

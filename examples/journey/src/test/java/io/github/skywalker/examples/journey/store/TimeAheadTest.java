@@ -12,12 +12,14 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the expiry of keys in a group whose time is a year ahead of the clock. */
 @Timeout(60)
+@Tag("real-time")
 class TimeAheadTest {
 
   private static final long YEAR = 365 * 86_400_000L;

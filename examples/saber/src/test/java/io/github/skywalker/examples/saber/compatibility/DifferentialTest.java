@@ -29,10 +29,12 @@ import org.apache.zookeeper.proto.AuthPacket;
 import org.apache.zookeeper.proto.CheckVersionRequest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends the same requests to Apache ZooKeeper and to saber, and compares all frames. */
+@Tag("real-time")
 class DifferentialTest {
 
   private static final int SEEDS =

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the relay of the manual as a process, between a managed node and a broker of Kafka. */
+@Tag("real-time")
 final class KafkaRelayTest {
   private static final int PATIENCE_SECONDS = 120;
   private static final String TOPIC = "changes";

@@ -33,6 +33,7 @@ import scala.Option;
 
 /** Runs two brokers of Apache Kafka in ZooKeeper mode on three processes of saber. */
 @Tag("extended")
+@Tag("real-time")
 class KafkaTest {
 
   static final List<String> JAVA_OPTIONS =

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the Python client kazoo, from the package python3-kazoo, against three servers. */
 @Tag("extended")
+@Tag("real-time")
 class KazooTest {
 
   @Test

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Compares the monitoring commands with those of Apache ZooKeeper. */
 @Tag("extended")
+@Tag("real-time")
 class MonitoringTest {
 
   private static final String ALL_WORDS = "4lw.commands.whitelist=*";

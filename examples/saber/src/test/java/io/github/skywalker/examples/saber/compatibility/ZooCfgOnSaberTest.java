@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs the files on saber. */
 @Tag("extended")
+@Tag("real-time")
 class ZooCfgOnSaberTest extends ZooCfgScenarios {
 
   @Override

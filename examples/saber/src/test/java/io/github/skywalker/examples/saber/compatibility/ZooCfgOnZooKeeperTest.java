@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Shows that the expectations of the scenarios are the behavior of ZooKeeper. */
 @Tag("long")
+@Tag("real-time")
 class ZooCfgOnZooKeeperTest extends ZooCfgScenarios {
 
   @Override

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Starts servers with their ids and files, but without their data. */
 @Tag("extended")
+@Tag("real-time")
 class EmptyVolumeTest {
 
   @TempDir Path directory;

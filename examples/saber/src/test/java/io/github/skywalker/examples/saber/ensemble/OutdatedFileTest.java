@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Restarts servers with their data, and with files that the others do not have. */
 @Tag("extended")
+@Tag("real-time")
 class OutdatedFileTest {
 
   @TempDir Path directory;

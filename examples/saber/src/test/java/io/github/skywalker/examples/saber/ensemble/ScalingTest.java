@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Changes the servers by their files, and by {@code reconfig}. */
 @Tag("extended")
+@Tag("real-time")
 class ScalingTest {
 
   private static final byte[] SUPER = "super:secret".getBytes(UTF_8);

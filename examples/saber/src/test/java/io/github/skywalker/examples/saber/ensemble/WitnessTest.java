@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Follows witness.md: two servers in this process, and {@code skywalker witness} in its own. */
 @Tag("extended")
+@Tag("real-time")
 class WitnessTest {
 
   private static final Class<?> SKYWALKER = io.github.skywalker.paxos.tool.Main.class;

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Starts servers whose data directory or {@code myid} does not fit their ensemble. */
 @Tag("extended")
+@Tag("real-time")
 class WrongDirectoryTest {
 
   @TempDir Path directory;

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs ZooKeeper's client and Curator against three processes, while one of them fails. */
 @Tag("extended")
+@Tag("real-time")
 class FaultTest {
 
   private static final int SESSION_MILLIS = 10_000;

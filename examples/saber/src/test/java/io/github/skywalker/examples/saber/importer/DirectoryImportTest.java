@@ -41,6 +41,7 @@ import picocli.CommandLine;
 
 /** Tests imports from the files that Apache ZooKeeper has written. */
 @Tag("extended")
+@Tag("real-time")
 class DirectoryImportTest {
 
   private static final List<ACL> OPEN = ZooDefs.Ids.OPEN_ACL_UNSAFE;

@@ -33,6 +33,7 @@ import picocli.CommandLine;
 
 /** Tests imports from Apache ZooKeeper. */
 @Tag("extended")
+@Tag("real-time")
 class ImportCommandTest {
 
   private static final List<ACL> OPEN = ZooDefs.Ids.OPEN_ACL_UNSAFE;

@@ -41,6 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends bad input to a server, while another client writes and reads without a pause. */
+@Tag("real-time")
 class BadInputTest {
 
   private static final int MAX_BUFFER = 0xfffff;

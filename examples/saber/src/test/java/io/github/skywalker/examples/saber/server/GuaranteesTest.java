@@ -23,12 +23,14 @@ import org.apache.zookeeper.proto.ConnectRequest;
 import org.apache.zookeeper.proto.WatcherEvent;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks ZooKeeper's guarantees on three servers. {@code FaultTest} adds failures. */
+@Tag("real-time")
 class GuaranteesTest {
 
   private static LocalCluster cluster;

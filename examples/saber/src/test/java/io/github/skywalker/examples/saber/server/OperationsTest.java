@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Replaces servers, restarts them, and protects them with TLS. */
 @Tag("extended")
+@Tag("real-time")
 class OperationsTest {
 
   @TempDir Path directory;

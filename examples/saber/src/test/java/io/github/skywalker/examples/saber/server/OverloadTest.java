@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests slow clients, slow servers, and watches that exceed the heap. */
 @Tag("extended")
+@Tag("real-time")
 class OverloadTest {
 
   private static final int TIMEOUT = 5000;

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Fills a server that has a heap of 1 GB with nodes, and with sessions. */
 @Tag("extended")
+@Tag("real-time")
 class ScaleTest {
 
   private static final List<String> HEAP =

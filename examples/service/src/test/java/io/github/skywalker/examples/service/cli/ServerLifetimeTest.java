@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the exit status of a server that runs without the options of the launcher. */
 @Tag("extended")
+@Tag("real-time")
 class ServerLifetimeTest {
 
   @TempDir Path directory;

@@ -22,10 +22,12 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that mutated commands, checkpoints and histories are either read correctly or refused. */
+@Tag("real-time")
 class MutatedInputsTest {
 
   @TempDir Path directory;
