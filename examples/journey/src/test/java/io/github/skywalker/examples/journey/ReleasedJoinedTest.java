@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests that this version finds all keys in the data directories and backups of released servers
  * with {@code --join}. {@link ReleasedTypesWriter} describes and writes the data.
  */
+@Tag("extended")
 @Tag("real-time")
 class ReleasedJoinedTest {
 
@@ -74,7 +75,6 @@ class ReleasedJoinedTest {
 
   @ParameterizedTest
   @MethodSource("releases")
-  @Tag("extended")
   void slotsMoveBeforeTheUpgradeIsFinalized(Path release) throws Exception {
     Releases.unpack(release, directory);
 
@@ -88,7 +88,6 @@ class ReleasedJoinedTest {
 
   @ParameterizedTest
   @MethodSource("releases")
-  @Tag("extended")
   void aRestoredBackupHoldsEveryKey(Path release) throws Exception {
     Releases.unpack(release, directory);
     run(

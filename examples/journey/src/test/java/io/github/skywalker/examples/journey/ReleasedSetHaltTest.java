@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that a cluster continues with every write after {@code SET} with {@code GET} has halted it
  * in version 0.4.0. {@link ReleasedSetHaltWriter} describes and writes the data.
  */
+@Tag("extended")
 @Tag("real-time")
 class ReleasedSetHaltTest {
   private static final String COMMIT_OF_0_4_0 = "914dd6df";
@@ -74,7 +75,6 @@ class ReleasedSetHaltTest {
   }
 
   @Test
-  @Tag("extended")
   void aClusterContinuesAfterTheCommandHasThrownOnAllServers() throws Exception {
     assertContinues(RESTARTED);
   }

@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests that this version reads the data of version 0.1.0. {@link ReleasedStoreWriter} has written
  * the data.
  */
+@Tag("extended")
 @Tag("real-time")
 class ReleasedStoreTest {
 
@@ -141,7 +142,6 @@ class ReleasedStoreTest {
   /** The converted groups execute their logs again, with the move of the keys to their slots. */
   @ParameterizedTest
   @MethodSource("releases")
-  @Tag("extended")
   void theConversionNeedsHashSlotsAndKeepsEveryKey(Path release) throws Exception {
     Path old = directory.resolve("old");
     Releases.unpack(release, old);

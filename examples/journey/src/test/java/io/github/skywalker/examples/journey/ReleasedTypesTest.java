@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * versions. {@link ReleasedTypesWriter} describes and writes the data. The keys are checked only
  * through the client port.
  */
+@Tag("extended")
 @Tag("real-time")
 class ReleasedTypesTest {
 
@@ -72,7 +73,6 @@ class ReleasedTypesTest {
   /** The commands in the log must have the same effects as in the released version. */
   @ParameterizedTest
   @MethodSource("releases")
-  @Tag("extended")
   void deletedDatabasesAreRebuiltFromCheckpointsAndLog(Path release) throws Exception {
     Releases.unpack(release, directory);
     MoreFiles.deleteRecursively(directory.resolve(DATA).resolve("journey"));
@@ -85,7 +85,6 @@ class ReleasedTypesTest {
 
   @ParameterizedTest
   @MethodSource("releases")
-  @Tag("extended")
   void aRestoredBackupHoldsEveryKeyAlsoAfterResharding(Path release) throws Exception {
     Releases.unpack(release, directory);
     createCluster(BACKUP, "restore");
@@ -103,7 +102,6 @@ class ReleasedTypesTest {
   /** With four servers, the groups are on different ones while their keys move to their slots. */
   @ParameterizedTest
   @MethodSource("releases")
-  @Tag("extended")
   void aBackupIsRestoredAsAManagedCluster(Path release) throws Exception {
     Releases.unpack(release, directory);
     try (ConvertedServers servers = new ConvertedServers(directory, 3, 4)) {
@@ -118,7 +116,6 @@ class ReleasedTypesTest {
 
   @ParameterizedTest
   @MethodSource("releases")
-  @Tag("extended")
   void aNewClusterThatIsMadeFromTheDirectoryHoldsEveryKey(Path release) throws Exception {
     Releases.unpack(release, directory);
     createCluster(DATA, "recover", "--accept-data-loss");

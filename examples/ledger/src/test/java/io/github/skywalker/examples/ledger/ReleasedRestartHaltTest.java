@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that a group continues with every command after version 0.4.0 has halted it at an orderly
  * restart. {@link ReleasedRestartHaltWriter} describes and writes the data.
  */
+@Tag("extended")
 @Tag("real-time")
 class ReleasedRestartHaltTest {
   private static final String COMMIT_OF_0_4_0 = "914dd6df";
@@ -57,7 +58,6 @@ class ReleasedRestartHaltTest {
   }
 
   @Test
-  @Tag("extended")
   void aGroupContinuesAfterOneOfItsHaltedReplicasWasReplaced() throws Exception {
     Path cluster = directory.resolve(ReleasedRestartHaltWriter.REPLACED);
     try (FeedNodes nodes = new FeedNodes(cluster, freeAddresses(4), REPLACE_AFTER)) {

@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * ReleasedTreeWriter} describes and writes the data.
  */
 @SuppressWarnings("try") // The close method of ZooKeeper can throw InterruptedException.
+@Tag("extended")
 @Tag("real-time")
 class ReleasedTreeTest {
 
