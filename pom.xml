@@ -51,7 +51,7 @@
          -Plong: they read the property with Boolean.getBoolean("long"). .ci/full runs the tag "model" apart.
          The tag "real-time" selects no tests; see .mvn/SideBySide.groovy and .ci/steps.sh. -->
     <long>false</long>
-    <excluded.tests>long | upgrade | extended</excluded.tests>
+    <excluded.tests>long | upgrade | extended | lint</excluded.tests>
     <included.tests/>
     <!-- The directory for the reports of tests, in the directory "target". Each step of the CI has its own. -->
     <test.reports>surefire-reports</test.reports>
@@ -565,6 +565,10 @@
          only the sources that are compiled, so use it with "clean". .ci/run always does. -->
     <profile>
       <id>lint</id>
+      <properties>
+        <!-- Adds the tests with the tag "lint". -->
+        <excluded.tests>long | upgrade | extended</excluded.tests>
+      </properties>
       <build>
         <pluginManagement>
           <plugins>

@@ -24,7 +24,7 @@ import org.apache.maven.project.MavenProject
 import org.codehaus.plexus.util.xml.Xpp3Dom
 import org.slf4j.LoggerFactory
 
-/** The postponed execution of Surefire in one module. Thread: one at a time. */
+/** The postponed executions of Surefire in one module. Thread: one at a time. */
 class ModuleTests {
   static final String REAL_TIME = 'real-time'
 
@@ -33,19 +33,13 @@ class ModuleTests {
 
   private final MavenSession session
   private final MavenProject project
-  private final MojoExecution surefire
-  private final Xpp3Dom configuration
+  private final Map<MojoExecution, Xpp3Dom> configurations = [:]
   private long millis
-  private Throwable failure
+  private LifecycleExecutionException failure
 
-  /** Makes the execution that is about to begin skip its tests. */
   ModuleTests(ExecutionEvent event) {
     session = event.session
     project = event.project
-    surefire = event.mojoExecution
-    configuration = new Xpp3Dom(surefire.configuration)
-    surefire.configuration = with(configuration, [skip: 'true'])
-
     List<File> classes = []
     new File(project.build.testSourceDirectory).eachFileRecurse { File file ->
       if (file.name.endsWith('Test.java')) {
@@ -55,12 +49,22 @@ class ModuleTests {
     realTime = classes.count { File file -> file.getText('UTF-8').contains('@Tag("' + REAL_TIME + '")') }
   }
 
+  /** Makes an execution that is about to begin skip its tests. */
+  void postpone(MojoExecution surefire) {
+    configurations[surefire] = surefire.configuration
+    surefire.configuration = changed(surefire.configuration, [skip: 'true'])
+  }
+
   void runDeterministic() {
-    run(excludedGroups: combined('excludedGroups', '|'), forkCount: '1')
+    configurations.each { MojoExecution surefire, Xpp3Dom parameters ->
+      run(surefire, changed(parameters, [excludedGroups: combined(parameters.getChild('excludedGroups'), '|'), forkCount: '1']))
+    }
   }
 
   void runRealTime() {
-    run(groups: combined('groups', '&'))
+    configurations.each { MojoExecution surefire, Xpp3Dom parameters ->
+      run(surefire, changed(parameters, [groups: combined(parameters.getChild('groups'), '&')]))
+    }
   }
 
   boolean hasFailed() {
@@ -77,14 +81,14 @@ class ModuleTests {
       listener.projectSucceeded(built)
     } else {
       session.result.addBuildSummary(new BuildFailure(project, total, failure))
-      session.result.addException(new LifecycleExecutionException(surefire, project, failure))
+      session.result.addException(failure)
       listener.projectFailed(built)
     }
   }
 
-  private void run(Map<String, String> changes) {
+  private void run(MojoExecution surefire, Xpp3Dom parameters) {
     MojoExecution execution = new MojoExecution(surefire.mojoDescriptor, surefire.executionId)
-    execution.configuration = with(configuration, changes)
+    execution.configuration = parameters
     MavenSession own = session.clone()
     own.currentProject = project
     // Later steps of the build have hidden the dependencies that only tests use.
@@ -93,21 +97,21 @@ class ModuleTests {
     try {
       session.container.lookup(BuildPluginManager).executeMojo(own, execution)
     } catch (Throwable thrown) {
-      failure = failure ?: thrown
+      failure = failure ?: new LifecycleExecutionException(surefire, project, thrown)
     }
     millis += TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start)
   }
 
   /** Combines the tags of a parameter with the tag of real time. */
-  private String combined(String parameter, String operator) {
-    String tags = configuration.getChild(parameter)?.value
+  private static String combined(Xpp3Dom parameter, String operator) {
+    String tags = parameter.value
     return tags && !tags.startsWith('${') ? "($tags) $operator $REAL_TIME" : REAL_TIME
   }
 
-  private static Xpp3Dom with(Xpp3Dom parameters, Map<String, String> changes) {
-    Xpp3Dom changed = new Xpp3Dom(parameters)
-    changes.each { String name, String value -> changed.getChild(name).value = value }
-    return changed
+  private static Xpp3Dom changed(Xpp3Dom parameters, Map<String, String> changes) {
+    Xpp3Dom copy = new Xpp3Dom(parameters)
+    changes.each { String name, String value -> copy.getChild(name).value = value }
+    return copy
   }
 }
 
@@ -131,7 +135,7 @@ class TestSchedule implements ExecutionListener {
   @Override
   void mojoStarted(ExecutionEvent event) {
     if (event.mojoExecution.artifactId == 'maven-surefire-plugin' && new File(event.project.build.testSourceDirectory).exists()) {
-      postponed[event.project] = new ModuleTests(event)
+      postponed.computeIfAbsent(event.project) { new ModuleTests(event) }.postpone(event.mojoExecution)
     }
     output.mojoStarted(event)
   }

@@ -314,7 +314,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- Also runs the tests of whole nodes again, with four group loops instead of one. -->
+    <!-- Also runs the tests of whole nodes again, in real time and with four group loops instead of one. -->
     <profile>
       <id>extended</id>
       <properties>
@@ -335,6 +335,8 @@
                   <groups combine.self="override"/>
                   <includes>
                     <include>**/NodeTest.java</include>
+                    <include>**/NodeThreadsTest.java</include>
+                    <include>**/FileSystemFaultTest.java</include>
                     <include>**/MasterTest.java</include>
                     <include>**/MembershipTest.java</include>
                     <include>**/ManyGroupsTest.java</include>
@@ -351,6 +353,7 @@
                   </includes>
                   <systemPropertyVariables>
                     <groupLoops>4</groupLoops>
+                    <realTime>true</realTime>
                   </systemPropertyVariables>
                   <reportNameSuffix>four-group-loops</reportNameSuffix>
                 </configuration>

@@ -59,57 +59,9 @@
 
   <build>
     <plugins>
-      <!-- Runs the tests again with the versions of Spring Boot. The oldest one has no registry for Prometheus here. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>spring-boot</id>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <reportNameSuffix>spring-boot</reportNameSuffix>
-              <classpathDependencyExcludes>
-                <classpathDependencyExclude>io.micrometer:*</classpathDependencyExclude>
-                <classpathDependencyExclude>io.prometheus:*</classpathDependencyExclude>
-              </classpathDependencyExcludes>
-              <additionalClasspathDependencies>
-                <additionalClasspathDependency>
-                  <groupId>io.micrometer</groupId>
-                  <artifactId>micrometer-registry-prometheus</artifactId>
-                  <version>${micrometer.spring-boot.version}</version>
-                </additionalClasspathDependency>
-              </additionalClasspathDependencies>
-              <systemPropertyVariables>
-                <micrometer.version>${micrometer.spring-boot.version}</micrometer.version>
-              </systemPropertyVariables>
-            </configuration>
-          </execution>
-          <execution>
-            <id>oldest</id>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <reportNameSuffix>oldest</reportNameSuffix>
-              <!-- Also with -Dtest, because the other tests cannot be loaded without the classes of Prometheus. -->
-              <test>OtherRegistriesTest</test>
-              <classpathDependencyExcludes>
-                <classpathDependencyExclude>io.micrometer:*</classpathDependencyExclude>
-                <classpathDependencyExclude>io.prometheus:*</classpathDependencyExclude>
-              </classpathDependencyExcludes>
-              <additionalClasspathDependencies>
-                <additionalClasspathDependency>
-                  <groupId>io.micrometer</groupId>
-                  <artifactId>micrometer-core</artifactId>
-                  <version>${micrometer.oldest.version}</version>
-                </additionalClasspathDependency>
-              </additionalClasspathDependencies>
-            </configuration>
-          </execution>
-        </executions>
         <configuration>
           <systemPropertyVariables>
             <micrometer.version>${micrometer.version}</micrometer.version>
@@ -130,4 +82,66 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Runs the tests again with the versions of Spring Boot. The oldest one has no registry for Prometheus here. -->
+    <profile>
+      <id>other-versions</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>spring-boot</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <reportNameSuffix>spring-boot</reportNameSuffix>
+                  <classpathDependencyExcludes>
+                    <classpathDependencyExclude>io.micrometer:*</classpathDependencyExclude>
+                    <classpathDependencyExclude>io.prometheus:*</classpathDependencyExclude>
+                  </classpathDependencyExcludes>
+                  <additionalClasspathDependencies>
+                    <additionalClasspathDependency>
+                      <groupId>io.micrometer</groupId>
+                      <artifactId>micrometer-registry-prometheus</artifactId>
+                      <version>${micrometer.spring-boot.version}</version>
+                    </additionalClasspathDependency>
+                  </additionalClasspathDependencies>
+                  <systemPropertyVariables>
+                    <micrometer.version>${micrometer.spring-boot.version}</micrometer.version>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+              <execution>
+                <id>oldest</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <reportNameSuffix>oldest</reportNameSuffix>
+                  <!-- Also with -Dtest, because the other tests cannot be loaded without the classes of Prometheus. -->
+                  <test>OtherRegistriesTest</test>
+                  <classpathDependencyExcludes>
+                    <classpathDependencyExclude>io.micrometer:*</classpathDependencyExclude>
+                    <classpathDependencyExclude>io.prometheus:*</classpathDependencyExclude>
+                  </classpathDependencyExcludes>
+                  <additionalClasspathDependencies>
+                    <additionalClasspathDependency>
+                      <groupId>io.micrometer</groupId>
+                      <artifactId>micrometer-core</artifactId>
+                      <version>${micrometer.oldest.version}</version>
+                    </additionalClasspathDependency>
+                  </additionalClasspathDependencies>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -15,6 +15,11 @@
   <name>Skywalker architecture</name>
   <description>Checks the compiled classes of all modules: their dependencies, and the released API.</description>
 
+  <properties>
+    <!-- The search for changes warns about a module without main classes. -->
+    <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
+  </properties>
+
   <dependencies>
     <!-- With these, all modules are compiled before this one. -->
     <dependency>

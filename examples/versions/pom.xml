@@ -16,6 +16,8 @@
   <description>Tests a cluster with the newest versions of Netty and protobuf.</description>
 
   <properties>
+    <!-- The search for changes warns about a module without main classes. -->
+    <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
     <!-- These tests must find byte code that does not fit a library. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     <netty.version>4.2.22.Final</netty.version>

@@ -17,6 +17,8 @@
   <description>Tests a cluster with the oldest supported versions of Netty and protobuf.</description>
 
   <properties>
+    <!-- The search for changes warns about a module without main classes. -->
+    <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
     <!-- These tests must find byte code that does not fit a library. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     <!-- The version that Spring Boot 3.0 brings. -->

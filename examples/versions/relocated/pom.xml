@@ -21,6 +21,7 @@
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     <main.class>io.github.skywalker.examples.versions.ClusterProgram</main.class>
     <relocated.jar>${project.build.directory}/relocated.jar</relocated.jar>
+    <relocation.skip>false</relocation.skip>
   </properties>
 
   <dependencies>
@@ -71,6 +72,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
         <configuration>
+          <skip>${relocation.skip}</skip>
           <outputFile>${relocated.jar}</outputFile>
           <relocations>
             <relocation>
@@ -125,4 +127,31 @@
       </plugin>
     </plugins>
   </build>
+
+  <!-- Only the extended tests need the relocated jar. -->
+  <profiles>
+    <profile>
+      <id>normal-tests</id>
+      <activation>
+        <property>
+          <name>!test</name>
+        </property>
+      </activation>
+      <properties>
+        <relocation.skip>true</relocation.skip>
+      </properties>
+    </profile>
+    <profile>
+      <id>extended</id>
+      <properties>
+        <relocation.skip>false</relocation.skip>
+      </properties>
+    </profile>
+    <profile>
+      <id>long</id>
+      <properties>
+        <relocation.skip>false</relocation.skip>
+      </properties>
+    </profile>
+  </profiles>
 </project>

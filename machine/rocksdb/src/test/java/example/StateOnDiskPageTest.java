@@ -97,6 +97,7 @@ class StateOnDiskPageTest {
   }
 
   @Test
+  @Tag("extended")
   void replicasThatCrashAndLagHaveEqualStates() throws IOException {
     try (RocksEngine engine = RocksEngine.builder().build()) {
       SimulationReport report =

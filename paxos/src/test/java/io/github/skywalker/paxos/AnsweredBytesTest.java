@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that nodes release the bytes of answered proposals. It takes a heap dump under steady load,
  * and searches it for these bytes.
  */
+@Tag("extended")
 @Tag("real-time")
 final class AnsweredBytesTest {
 

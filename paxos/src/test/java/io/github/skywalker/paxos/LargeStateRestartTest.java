@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -140,6 +141,7 @@ final class LargeStateRestartTest {
   }
 
   @Test
+  @Tag("extended")
   void theLogWaitsForAStoppedMemberBeforeTheDiskIsNearlyFull() throws Exception {
     create(3);
     cluster.nodeOptions = node -> node.segmentBytes(1 << 20).maxLogBytes(16 << 20);

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,6 +60,7 @@ final class MissingReplicaTest {
   }
 
   @Test
+  @Tag("extended")
   void aGroupThatANodeHasNotOpenedAgainIsAWarningAndForbidsTheNextStop() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, 3).startFounders()) {
       for (int id = 1; id <= 3; id++) {

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a node whose process runs out of memory and continues. */
 @Timeout(180)
+@Tag("extended")
 @Tag("real-time")
 final class OutOfMemoryTest {
 

@@ -27,6 +27,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -223,6 +224,7 @@ final class ReadinessTest {
   }
 
   @Test
+  @Tag("extended")
   void aBadReleaseStaysUnreadyAfterItsReplicasWereReplaced() throws Exception {
     int place = placeOfTwoGroupsWithASpareNode();
     CompletableFuture<Void> ready = deployInVain(place, CANNOT_OPEN, "wrong path");

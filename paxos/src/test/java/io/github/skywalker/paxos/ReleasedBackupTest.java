@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests that this build restores the backups of released versions, and reads their values with
  * times and request ids. {@link ReleasedBackupWriter} has written the data.
  */
+@Tag("extended")
 @Tag("real-time")
 class ReleasedBackupTest {
 

@@ -53,6 +53,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests that this build can open data directories that released versions have written, and finds
  * all values in them. {@link ReleasedDataWriter} describes and writes these directories.
  */
+@Tag("extended")
 @Tag("real-time")
 class ReleasedDataTest {
 

@@ -52,6 +52,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests that this build opens the managed clusters of released versions, and restores their
  * backups. {@link ReleasedManagedWriter} describes and writes the data.
  */
+@Tag("extended")
 @Tag("real-time")
 class ReleasedManagedTest {
 
@@ -106,7 +107,6 @@ class ReleasedManagedTest {
 
   /** Rule W9. */
   @Test
-  @Tag("extended")
   void aWitnessJoinsOnlyWhenFormat4IsFinalized() throws Exception {
     Releases.unpack(
         releases().filter(release -> release.endsWith("0.3.0.zip")).findAny().orElseThrow(),
@@ -153,7 +153,6 @@ class ReleasedManagedTest {
 
   @ParameterizedTest
   @MethodSource("releases")
-  @Tag("extended")
   void theCatalogIsRecoveredAndTheClusterIsBackedUpBeforeTheUpgradeIsFinalized(Path release)
       throws Exception {
     Releases.unpack(release, directory);

@@ -94,6 +94,7 @@ final class StartTest {
   /** The process has reached its limit of open files. */
   @Test
   @EnabledOnOs(value = OS.LINUX, disabledReason = "the limit is read from /proc")
+  @Tag("extended")
   void withoutFileDescriptorsANodeContinuesAndAStartNamesTheLimit() throws Exception {
     int[] ports = {FreePorts.find(), FreePorts.find()};
     Process hungry = FileLimitProcess.start(directory, 300, ports, 40);

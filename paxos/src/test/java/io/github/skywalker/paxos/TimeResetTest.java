@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -81,6 +82,7 @@ final class TimeResetTest {
   }
 
   @Test
+  @Tag("extended")
   void aTimeThatIsAheadIsReportedAndResetAfterARestoreAndTheResetSurvivesAnother()
       throws Exception {
     RequestId early =

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.opentest4j.AssertionFailedError;
 
@@ -22,6 +23,7 @@ import org.opentest4j.AssertionFailedError;
  * Runs the same work on a log again and again, and interrupts it at each single write to the disk
  * or the index. Afterwards no synced record may be missing, and the log must continue to work.
  */
+@Tag("extended")
 class CrashStepsTest {
 
   private static final int SEEDS = Boolean.getBoolean("long") ? 30 : 2;

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Placement by size, without a cluster. Sizes are in gigabytes. */
@@ -349,6 +350,7 @@ final class BalanceTest {
   }
 
   @Test
+  @Tag("extended")
   void randomClustersSettleAndStaySettledWhileTheirSizesVary() {
     for (int seed = 0; seed < (Boolean.getBoolean("long") ? 10_000 : 100); seed++) {
       try {

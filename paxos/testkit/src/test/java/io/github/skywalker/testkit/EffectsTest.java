@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,6 +98,7 @@ class EffectsTest {
   }
 
   @Test
+  @Tag("extended")
   void managedGroupsExchangeMessagesAndReplies() {
     SimulationReport report =
         Simulation.run(1, small(directory -> new Greeter()).managed(true).groups(2).build());
@@ -255,6 +257,7 @@ class EffectsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("extended")
   void aStoredStateContinuesAfterAClose(boolean isManaged) {
     for (long seed = 2; seed < 4; seed++) {
       assertTrue(Simulation.run(seed, stored(true).managed(isManaged).build()).executions() > 0);
@@ -262,6 +265,7 @@ class EffectsTest {
   }
 
   @Test
+  @Tag("extended")
   void aStateThatIsDiscardedInPartIsFound() {
     SimulationOptions withCrashes = stored(false).faults(20).build();
     assertContains(

@@ -28,6 +28,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -219,6 +220,7 @@ class SimulationKitTest {
   }
 
   @Test
+  @Tag("extended")
   void stateThatSurvivesTheLoadingOfACheckpointIsFound() {
     SimulationFailure failure =
         failureOf(
@@ -236,6 +238,7 @@ class SimulationKitTest {
   }
 
   @Test
+  @Tag("extended")
   void aCheckpointThatContainsLaterChangesIsFound() {
     SimulationFailure failure =
         failureOf(
@@ -290,6 +293,7 @@ class SimulationKitTest {
   }
 
   @Test
+  @Tag("extended")
   void aFailureIsTheSameInEachRunOfItsSeed() {
     Supplier<StateMachine> machine =
         () ->

@@ -49,6 +49,7 @@ final class RegistrationTest {
   }
 
   @Test
+  @Tag("extended")
   void tenThousandGroupsHaveAsManySeriesAsOne() throws Exception {
     try (TestNodes small = new TestNodes(directory.resolve("small"), 1).startAll()) {
       new NodeMetrics(small.node(1)).bindTo(registry);

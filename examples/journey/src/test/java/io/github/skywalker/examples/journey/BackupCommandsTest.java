@@ -126,6 +126,7 @@ class BackupCommandsTest {
   }
 
   @Test
+  @Tag("extended")
   void aRestoredClusterHasEveryKeyOfTheBackup() throws IOException {
     startFormerCluster();
     write("saved ");
@@ -169,6 +170,7 @@ class BackupCommandsTest {
   }
 
   @Test
+  @Tag("extended")
   void aRecoveredClusterHasEveryKeyOfTheSurvivor() throws IOException {
     startFormerCluster();
     write("first ");

@@ -68,6 +68,7 @@ class TlsFlagsTest {
   }
 
   @Test
+  @Tag("extended")
   void thePasswordIsReadFromTheEnvironment() throws Exception {
     List<String> words = new ArrayList<>(List.of("shell"));
     words.addAll(ENCRYPTED);

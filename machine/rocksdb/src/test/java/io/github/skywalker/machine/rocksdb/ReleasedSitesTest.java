@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests that this build opens the state on RocksDB, the feeds, the waiting messages and the witness
  * of released versions. {@link ReleasedSitesWriter} describes and writes the data.
  */
+@Tag("extended")
 @Tag("real-time")
 class ReleasedSitesTest {
 

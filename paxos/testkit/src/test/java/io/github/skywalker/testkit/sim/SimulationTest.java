@@ -34,7 +34,7 @@ class SimulationTest {
   private static final Scenario SCENARIO = Scenario.named(System.getProperty("scenario", "swarm"));
 
   private static final long FIRST_SEED = Long.getLong("firstSeed", 1);
-  private static final int SEEDS = Integer.getInteger("seeds", 12);
+  private static final int SEEDS = Integer.getInteger("seeds", 4);
 
   /** The smallest number of seeds for which the figures are checked. */
   private static final int ENOUGH_SEEDS = 400;

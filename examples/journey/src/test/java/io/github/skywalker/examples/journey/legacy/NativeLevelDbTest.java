@@ -35,6 +35,7 @@ class NativeLevelDbTest {
 
   @Test
   @EnabledOnOs(architectures = {"amd64", "x86_64"})
+  @Tag("extended")
   void killedProcessesLeaveOneCopyInTheDataDirectoryAndNoneElsewhere() throws Exception {
     startAndKill();
     Path copy = onlyFileIn(library);

@@ -8,6 +8,7 @@ import io.github.skywalker.examples.journey.store.Database;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -59,13 +60,17 @@ class LargeRequestsTest {
   }
 
   @Test
+  @Tag("extended")
   void aCommandMayHaveAMillionArguments() throws IOException {
-    client.sendWords(
-        Stream.concat(
-                Stream.of("RPUSH", "list"), IntStream.range(0, 1_000_000).mapToObj(i -> "" + i))
-            .toArray(String[]::new));
-    client.expect(":1000000\r\n");
-    assertEquals("$6 765432", client.call("LINDEX list 765432"));
+    // The command needs about eight seconds of processor time, without the optimizing compiler.
+    try (RawClient patient = new RawClient(server.address(), Duration.ofMinutes(3))) {
+      patient.sendWords(
+          Stream.concat(
+                  Stream.of("RPUSH", "list"), IntStream.range(0, 1_000_000).mapToObj(i -> "" + i))
+              .toArray(String[]::new));
+      patient.expect(":1000000\r\n");
+      assertEquals("$6 765432", patient.call("LINDEX list 765432"));
+    }
   }
 
   @Test

@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests TLS between clients and a server. */
+@Tag("extended")
 @Tag("real-time")
 public class TlsTest {
 
@@ -103,7 +104,6 @@ public class TlsTest {
   }
 
   @Test
-  @Tag("extended")
   void redisCliConnectsWithTls() throws Exception {
     TlsOptions files = AUTHORITY.issue(directory.resolve("client"), List.of());
     assertEquals(

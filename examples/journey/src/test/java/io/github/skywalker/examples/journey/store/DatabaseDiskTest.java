@@ -40,6 +40,7 @@ class DatabaseDiskTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("extended")
   void readsAndCheckpointsAreRightWhileKeysAreOverwritten(boolean usesFormat3) throws IOException {
     try (Replica live = new Replica(directory.resolve("live"), Replica.TINY_CACHE);
         Replica loaded = new Replica(directory.resolve("loaded"), Replica.TINY_CACHE)) {

@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,7 @@ class DeterminismTest {
 
   @ParameterizedTest
   @CsvSource({"false, false", "true, false", "true, true"})
+  @Tag("extended")
   void replicasWithDifferentCachesAndHistoriesStayEqual(boolean usesFormat3, boolean isLarge)
       throws IOException {
     CommandGenerator generator = new CommandGenerator(7, isLarge);

@@ -84,11 +84,13 @@ class ScriptsTest {
         "for i = 1, 100 do ARGV[i] = ('x'):rep(1e6) end",
         "('a'):rep(100):gsub('a', function() return ('x'):rep(1e6) end)"
       })
+  @Tag("extended")
   void memoryCountsWhileTheScriptCanReachIt(String script) {
     assertFails("allocated bytes", script);
   }
 
   @Test
+  @Tag("extended")
   void freedMemoryCountsAsSteps() {
     assertEquals("200", eval("local n for i = 1, 200 do n = #('x'):rep(1e6) and i end return n"));
     assertFails("steps", "for i = 1, 2000 do local s = ('x'):rep(1e6) end");

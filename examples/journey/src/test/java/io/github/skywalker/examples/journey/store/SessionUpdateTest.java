@@ -29,6 +29,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -195,6 +196,7 @@ class SessionUpdateTest {
   }
 
   @Test
+  @Tag("extended")
   void aPatternThatTakesTooLongIsAnError() throws IOException {
     String pattern = "*" + "a".repeat(1000) + "b";
     replica.run("set " + "a".repeat(5000) + " 1");
