@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.github.skywalker.api.*;
 import io.github.skywalker.testkit.*;
 import java.util.*;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Shows that the simulator finds a machine whose replicas differ. */
@@ -24,7 +23,6 @@ class AccountsTest {
   }
 
   @Test
-  @Tag("extended")
   void theWrongMachineIsCaught() {
     assertThrows(
         SimulationFailure.class,
