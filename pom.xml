@@ -43,6 +43,7 @@
     <!-- Most test JVMs end before the optimizing compiler and the default collector pay off. The long runs use them.
          Without verification of byte code, a JVM starts sooner. The scripts in .ci and the modules "versions" do verify it. -->
     <test.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.compiler>
+    <test.pages/>
     <!-- Allows -pl paxos -am -Dtest=…, although the other modules do not have this test. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <!-- Tests with the tag "extended" take long, and run only with -Pextended. Tests with the tag
@@ -457,7 +458,7 @@
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
             <!-- The property argLine is empty, unless the profile "coverage" adds the JaCoCo agent. -->
-            <argLine>@{argLine} -Xmx2g ${test.compiler}</argLine>
+            <argLine>@{argLine} -Xmx2g ${test.compiler} ${test.pages}</argLine>
             <reportsDirectory>${project.build.directory}/${test.reports}</reportsDirectory>
             <trimStackTrace>false</trimStackTrace>
             <groups>${included.tests}</groups>
@@ -717,6 +718,18 @@
         <excluded.tests>long</excluded.tests>
         <included.tests>extended | upgrade</included.tests>
         <test.timeout>1 h</test.timeout>
+      </properties>
+    </profile>
+    <!-- Huge pages save test JVMs processor time. -->
+    <profile>
+      <id>huge-pages</id>
+      <activation>
+        <file>
+          <exists>/sys/kernel/mm/transparent_hugepage/enabled</exists>
+        </file>
+      </activation>
+      <properties>
+        <test.pages>-XX:+UseTransparentHugePages -Xlog:pagesize=off</test.pages>
       </properties>
     </profile>
     <profile>

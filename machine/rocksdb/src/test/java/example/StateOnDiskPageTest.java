@@ -48,6 +48,7 @@ class StateOnDiskPageTest {
   }
 
   @Test
+  @Tag("extended")
   void theStateSurvivesARestartAndTheLossOfItsDatabaseAndEndsWithItsGroup() throws Exception {
     assertEquals(100, Payday.run(data, address));
 

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes on a real file system that is full or read-only. */
+@Tag("extended")
 @Tag("real-time")
 final class FileSystemFaultTest {
 

@@ -42,6 +42,7 @@ final class StartTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("extended")
   void aNodeWhoseAddressIsTakenLeavesItsDirectoryAsItWas() throws Exception {
     NodeOptions options = options(1, FreePorts.find());
     useOnce(options);
@@ -65,6 +66,7 @@ final class StartTest {
   }
 
   @Test
+  @Tag("extended")
   void aNodeWhoseDirectoryIsInUseLeavesItAsItWasAndFreesItsAddress() throws Exception {
     NodeOptions options = options(1, FreePorts.find());
     useOnce(options);

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that damaged files of LevelDB do not affect the log that uses it as an index. */
+@Tag("extended")
 @Tag("real-time")
 class LevelDbFaultTest {
 
@@ -225,7 +226,6 @@ class LevelDbFaultTest {
   }
 
   @Test
-  @Tag("extended")
   void entriesAreFoundWhileTablesAreMergedAndDeleted() throws IOException {
     byte[] bytes = new byte[10_000];
     List<SegmentIndex.Entry> entries =

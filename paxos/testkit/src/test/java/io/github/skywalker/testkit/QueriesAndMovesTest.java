@@ -26,11 +26,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests the queries and the managed groups of a simulation. */
 @ExtendWith(SilencedLogs.class)
+@Tag("extended")
 class QueriesAndMovesTest {
 
   /** Tells the votes of an option, and refuses one that has none. */

@@ -22,9 +22,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the module descriptors in the jars of the library with the classes and the manual. */
+@Tag("lint")
 class ModulesTest {
 
   private static final Map<Path, ModuleDescriptor> BY_JAR = new HashMap<>();
