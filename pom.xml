@@ -338,6 +338,20 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
           <version>${maven-install-plugin.version}</version>
+          <!-- The default execution would run before the Javadoc of the same phase. -->
+          <executions>
+            <execution>
+              <id>default-install</id>
+              <phase>none</phase>
+            </execution>
+            <execution>
+              <id>after-documentation</id>
+              <phase>install</phase>
+              <goals>
+                <goal>install</goal>
+              </goals>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -368,8 +382,7 @@
             </additionalJOptions>
           </configuration>
           <executions>
-            <!-- "mvn verify" does not need the Javadoc. Each module names maven-install-plugin after this plugin, so that
-                 the jar exists in time. -->
+            <!-- "mvn verify" does not need the Javadoc. -->
             <execution>
               <id>documentation</id>
               <phase>install</phase>
