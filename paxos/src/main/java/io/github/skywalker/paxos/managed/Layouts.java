@@ -126,19 +126,19 @@ final class Layouts {
                         < group.getReplicas())
             .sorted(Comparator.comparingLong(group -> -group.getSize().getBytes()))
             .limit(MAX_NOTES)
-            .flatMap(group -> nodesWithoutRoom(group, usable, disks));
+            .flatMap(group -> nodesWithoutRoom(state, group, usable, disks));
     return Stream.concat(fullNodes(state), waiting);
   }
 
   private static Stream<String> nodesWithoutRoom(
-      CatalogGroup group, List<Integer> nodes, Map<Integer, DiskLoad> disks) {
+      CatalogState state, CatalogGroup group, List<Integer> nodes, Map<Integer, DiskLoad> disks) {
     List<Integer> small = new ArrayList<>();
     for (int node : nodes) {
       DiskLoad disk = disks.get(node);
-      if (disk != null
-          && disk.hasCapacity()
-          && !disk.fits(group.getSize())
-          && !CatalogState.holds(group, node)) {
+      CatalogNode row = state.node(node);
+      boolean isFull = row != null && row.getLacksSpace();
+      boolean isSmall = disk != null && disk.hasCapacity() && !disk.fits(group.getSize());
+      if ((isFull || isSmall) && !CatalogState.holds(group, node)) {
         small.add(node);
       }
     }
