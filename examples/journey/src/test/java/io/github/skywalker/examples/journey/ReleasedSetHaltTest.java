@@ -120,6 +120,9 @@ class ReleasedSetHaltTest {
       assertEquals("[0, 1, 2]", client.ask("LRANGE", LIST, "0", "-1").toString());
       assertEquals("new", client.ask("GET", "key").toString());
     }
+    // A server answers through the master before it has opened its own replica.
+    Await.slowly(60, "open replicas")
+        .until(() -> replicas.stream().noneMatch(ofServer -> ofServer.databases().isEmpty()));
     Await.slowly(60, "equal replicas").until(this::digests, digests -> digests.size() == 1);
 
     String old = "new";
