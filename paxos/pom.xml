@@ -16,7 +16,7 @@
   <description>The protocol as a pure core, its groups, and the node that hosts them.</description>
 
   <properties>
-    <test.forks>3</test.forks>
+    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>
@@ -156,7 +156,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Many of these tests wait for timeouts, and no other module can be built meanwhile. -->
+          <!-- Many of these tests wait for timeouts. -->
           <forkCount>${test.forks}</forkCount>
         </configuration>
       </plugin>
@@ -313,9 +313,6 @@
     <!-- Also runs the tests of whole nodes again, in real time and with four group loops instead of one. -->
     <profile>
       <id>extended</id>
-      <properties>
-        <test.forks>2</test.forks>
-      </properties>
       <build>
         <plugins>
           <plugin>

@@ -115,6 +115,7 @@ class TlsTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("intruders")
+  @Tag("extended")
   void aClientWithAnInvalidCertificateIsRefusedBeforeItsMessageIsRead(
       String fault,
       TestAuthority by,
@@ -143,6 +144,7 @@ class TlsTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("intruders")
+  @Tag("extended")
   void aServerWithAnInvalidCertificateReceivesNothing(
       String fault,
       TestAuthority by,
@@ -257,6 +259,7 @@ class TlsTest {
   }
 
   @Test
+  @Tag("extended")
   void newConnectionsUseNewFilesAndOpenOnesContinue() throws Exception {
     TlsFiles intruder =
         TlsFiles.read(

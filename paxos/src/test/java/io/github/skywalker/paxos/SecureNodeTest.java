@@ -60,6 +60,7 @@ final class SecureNodeTest {
   }
 
   @Test
+  @Tag("extended")
   void aClusterWithCertificatesWorksAndRefusesConnectionsWithoutThem() throws Exception {
     try (TestCluster cluster = cluster().startFounders()) {
       // At the master, because a forwarded proposal may be repeated and take a further instance.

@@ -126,6 +126,7 @@ class DamagedDirectoryTest {
   }
 
   @Test
+  @Tag("extended")
   void aFlippedBitInARecordAffectsOnlyItsGroup() throws IOException {
     Set<Integer> kinds = new TreeSet<>();
     for (BatchFormat.Header batch : RealNode.batches(first())) {

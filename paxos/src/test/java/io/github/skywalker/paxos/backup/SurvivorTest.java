@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -78,6 +79,7 @@ final class SurvivorTest {
    * on a mastership.
    */
   @Test
+  @Tag("extended")
   void theNewClusterHasEverythingThatTheSurvivorHadExecuted() throws Exception {
     List<String> executed;
     try (TestCluster former = new TestCluster(directory, 3, 3).startFounders()) {

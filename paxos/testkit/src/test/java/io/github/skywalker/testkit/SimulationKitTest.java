@@ -204,6 +204,7 @@ class SimulationKitTest {
   }
 
   @Test
+  @Tag("extended")
   void aFieldThatIsMissingInTheCheckpointIsFound() {
     SimulationFailure failure =
         failureOf(

@@ -156,6 +156,7 @@ class DirectoriesTest {
         "restore --cluster b --id 1 --members 1=127.0.0.1:7001 --data unused --from",
         "recover --cluster b --id 1 --members 1=127.0.0.1:7001 --data unused --from"
       })
+  @Tag("extended")
   void aLinkToAMissingVolumeAndAFileAreNamedInTheError(String command) throws IOException {
     Path link = Platform.symbolicLink(directory.resolve("link"), volume("missing"));
     assertRuns(1, command + " " + link.resolve("data"));

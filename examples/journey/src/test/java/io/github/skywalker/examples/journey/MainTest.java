@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,6 +92,7 @@ class MainTest {
             + "->Give all of --tls-cert, --tls-key and --tls-ca, or none",
         "shell|--servers|here->Expected the address of a server",
       })
+  @Tag("extended")
   void wrongInputIsAnsweredWithOneLine(String inputAndSentence) {
     String[] parts = inputAndSentence.split("->", 2);
     assertEquals(1, program.execute(parts[0].replace("DIR", directory.toString()).split("\\|", 0)));

@@ -169,6 +169,7 @@ class MainTest {
   }
 
   @Test
+  @Tag("extended")
   void aDestructiveCommandSaysWhatItWillDoAndNeedsConsent() throws Exception {
     start(2);
     Member third = new Member(3, "127.0.0.1", FreePorts.find());
@@ -190,6 +191,7 @@ class MainTest {
   }
 
   @Test
+  @Tag("extended")
   void wrongArgumentsAndTokensAreExplained() throws Exception {
     start(1);
     expect(2, "add-member 4", "A member is written id=host:port");

@@ -58,6 +58,7 @@ class DifferentialTest {
   }
 
   @Test
+  @Tag("extended")
   void generatedRequestsHaveEqualResultsEventsAndStats() throws Exception {
     Set<Object> missing =
         new HashSet<>(
