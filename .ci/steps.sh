@@ -55,9 +55,17 @@ real_time() { # arguments: name, command
   timed "$@" || note_for_repetition "$1" "$1" "$results/logs/$1.log" "${@:2}"
 }
 
+# Prints the files that match a pattern in all modules. "find" would fail when another step deletes a directory.
+in_modules() { # argument: the pattern
+  local depth
+  for depth in '*' '*/*' '*/*/*'; do
+    compgen -G "./$depth/$1" || true
+  done
+}
+
 # Prints the summaries of the test classes that a step has run.
 reports() { # argument: the name of the step
-  find . -name src -prune -o -name .git -prune -o -path "*/target/reports/$1/*.txt" ! -name '*-output.txt' -print
+  in_modules "target/reports/$1/*.txt" | sed '/-output\.txt$/d'
 }
 
 # Prints the numbers of passed, failed and skipped tests of a step.
@@ -68,19 +76,20 @@ counts() { # argument: the name of the step
 
 # Prints the failed tests of a report, as values for -Dtest. A class stands for a failure outside its test methods.
 failed_tests() { # argument: the report
-  sed -nE 's/^([A-Za-z0-9_.$]+).* -- Time elapsed: .* <<< (FAILURE|ERROR)!$/\1/p' "$1" | sed -E 's/\.([a-z][A-Za-z0-9_]*)$/#\1/' | sort -u
+  sed -nE 's/^([A-Za-z0-9_.$]+).* -- Time elapsed: .* <<< (FAILURE|ERROR)!$/\1/p' "$1" \
+    | sed -E 's/\.(initialization|execution)Error$//; s/\.([a-z][A-Za-z0-9_]*)$/#\1/' | sort -u
 }
 
 uses_real_time() { # argument: a test, as for -Dtest
   local class="${1%%[#$]*}"
-  [[ -n "$(find . -path "*/src/test/java/${class//.//}.java" -exec grep -lF '@Tag("real-time")' {} +)" ]]
+  [[ -n "$(in_modules "src/test/java/${class//.//}.java" | xargs -r grep -lF '@Tag("real-time")')" ]]
 }
 
 # Runs Maven with its own directories for reports and temporary files. Fails if a test fails, or if none has run.
 # Maven itself ignores failed tests, so that it reaches all modules. Its other failures leave the file NAME.broken.
 maven_tests() { # arguments: name of the step, arguments of Maven
   local passed failed
-  find . -name src -prune -o -name .git -prune -o -path "*/target/reports/$1" -prune -exec rm -r {} +
+  in_modules "target/reports/$1" | xargs -r rm -r
   if ! mvn -B -ntp -Dtest.reports="reports/$1" -DtempDir="surefire-$1" -Dmaven.test.failure.ignore \
     -Dmaven.test.redirectTestOutputToFile "${@:2}"; then
     touch "$results/$1.broken"
@@ -109,7 +118,7 @@ tests() { # arguments: name, options, "--", further arguments
       named="$(failed_tests "$report")"
       [[ -n "$named" ]] || fail "$name: see $report"
       for test in $named; do
-        if uses_real_time "$test"; then
+        if uses_real_time "$test" || [[ " ${options[*]} " == *' -DrealTime=true '* ]]; then
           note_for_repetition "$name" "$test" "$report:${report%.txt}-output.txt" \
             maven_tests "$name-again" "${options[@]}" -pl "${report%/target/*}" "$goal" -Dtest="$test"
         else
@@ -174,4 +183,4 @@ finish() {
   [[ ! -s "$results/failed" ]] || exit 1
 }
 trap finish EXIT
-trap 'exit 130' INT TERM
+trap 'exit 130' HUP INT TERM

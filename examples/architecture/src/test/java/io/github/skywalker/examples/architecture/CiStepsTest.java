@@ -8,18 +8,24 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the steps of the CI with a substitute for Maven, which writes reports as Surefire does. */
 @EnabledOnOs(OS.LINUX)
 class CiStepsTest {
 
   private static final Path STEPS = Path.of("../../.ci/steps.sh").toAbsolutePath();
+
+  private static final String REAL_TIME = "@Tag(\"real-time\")";
 
   /** Each call notes its arguments, and runs the next line of the file "script". */
   private static final String MAVEN =
@@ -49,7 +55,7 @@ class CiStepsTest {
   @BeforeEach
   void writeSources() throws IOException {
     Path sources = Files.createDirectories(root.resolve("module/src/test/java/p"));
-    Files.writeString(sources.resolve("TimedTest.java"), "@Tag(\"real" + "-time\")");
+    Files.writeString(sources.resolve("TimedTest.java"), REAL_TIME);
     Files.writeString(sources.resolve("PureTest.java"), "");
   }
 
@@ -75,11 +81,55 @@ class CiStepsTest {
     assertEquals("the log\n", Files.readString(root.resolve(kept).resolve("output.txt")));
   }
 
-  @Test
-  void aFailureOutsideTheMethodsRepeatsTheClass() throws Exception {
-    assertTrue(runTests("fails TimedTest ''", "passes TimedTest"), output);
+  @ParameterizedTest
+  @ValueSource(strings = {".initializationError", ".executionError"})
+  void aFailureOutsideTheMethodsRepeatsTheClass(String name) throws Exception {
+    assertTrue(runTests("fails TimedTest " + name, "passes TimedTest"), output);
 
     assertTrue(calls().get(1).endsWith("-Dtest=p.TimedTest"), calls().get(1));
+  }
+
+  @Test
+  void aVirtualTestIsRepeatedIfItsStepUsesRealTime() throws Exception {
+    Files.write(root.resolve("script"), List.of("fails PureTest .a", "passes PureTest"));
+
+    assertTrue(run("tests step -DrealTime=true -- verify"), output);
+  }
+
+  /**
+   * The build and the steps look for the tag in the source of a test class. Two runs of a class
+   * would also write the same report, so that the second one could hide a failure of the first.
+   */
+  @Test
+  void onlyWholeTestClassesHaveTheTagOfRealTime() throws IOException {
+    List<Path> tagged = new ArrayList<>();
+    List<Path> misplaced = new ArrayList<>();
+    for (Path source : testSources()) {
+      for (String line : Files.readAllLines(source)) {
+        if (line.contains(REAL_TIME)) {
+          boolean isOfClass = line.equals(REAL_TIME) && source.toString().endsWith("Test.java");
+          (isOfClass ? tagged : misplaced).add(source);
+        }
+      }
+    }
+
+    assertEquals(List.of(), misplaced);
+    assertFalse(tagged.isEmpty());
+  }
+
+  private static List<Path> testSources() throws IOException {
+    List<String> modules = new ArrayList<>(Builds.modules());
+    modules.addAll(List.of("examples/architecture", "examples/versions"));
+    List<Path> sources = new ArrayList<>();
+    for (String module : modules) {
+      Path folder = Builds.ROOT.resolve(module).resolve("src/test/java");
+      if (Files.exists(folder)) {
+        try (Stream<Path> files = Files.walk(folder)) {
+          files.filter(Files::isRegularFile).forEach(sources::add);
+        }
+      }
+    }
+    return sources;
   }
 
   @Test
