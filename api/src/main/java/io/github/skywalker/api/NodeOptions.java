@@ -411,12 +411,24 @@ public final class NodeOptions {
   /**
    * The size, in bytes, of the unanswered {@linkplain Effects#send messages} of all replicas on
    * this node, from which their groups refuse further ones. The messages to one target are refused
-   * from a quarter of this size. Commands that were proposed before can exceed the limit.
+   * from a quarter of this size. Commands that were proposed before can send further messages.
+   * Those above the limit wait in the data directory.
    *
    * <p>Default: an eighth of the heap, between 16 and 256 MiB.
    */
   public long maxBacklogBytes() {
     return values.maxBacklogBytes;
+  }
+
+  /**
+   * The heap, in bytes, for the results of all groups that wait for their receivers: the events of
+   * commands that are being executed, and outputs and answers that are arrays of more than 1 KiB.
+   * Further results wait in the data directory. With {@link Storage#MEMORY}, all wait on the heap.
+   *
+   * <p>Default: an eighth of the heap, between 16 and 256 MiB.
+   */
+  public long maxResultBytes() {
+    return values.maxResultBytes;
   }
 
   /**
@@ -601,6 +613,7 @@ public final class NodeOptions {
     private int maxPendingProposals = 1 << 17;
     private long maxPendingBytes = HeapShare.of(8, 256L << 20);
     private long maxBacklogBytes = HeapShare.of(8, 256L << 20);
+    private long maxResultBytes = HeapShare.of(8, 256L << 20);
     private int maxPendingReads = 1 << 17;
     private int maxConnections = 256;
     private int maxContendingGroups = 256;
@@ -821,6 +834,12 @@ public final class NodeOptions {
     /** Sets {@link NodeOptions#maxBacklogBytes}: at least 1 KiB. */
     public Builder maxBacklogBytes(long bytes) {
       this.maxBacklogBytes = Checks.atLeast("NodeOptions.maxBacklogBytes", bytes, 1 << 10);
+      return this;
+    }
+
+    /** Sets {@link NodeOptions#maxResultBytes}: at least 1 KiB. */
+    public Builder maxResultBytes(long bytes) {
+      this.maxResultBytes = Checks.atLeast("NodeOptions.maxResultBytes", bytes, 1 << 10);
       return this;
     }
 

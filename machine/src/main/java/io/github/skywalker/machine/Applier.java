@@ -502,6 +502,7 @@ public final class Applier {
       fail(instance, "instance " + instance + " cannot be applied: " + fault, fault);
     }
     if (stopped) {
+      feed().abandon();
       reportLost(callers);
       return;
     }

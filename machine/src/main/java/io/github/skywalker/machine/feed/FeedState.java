@@ -11,6 +11,7 @@ import io.github.skywalker.proto.EventPosition;
 import io.github.skywalker.proto.FeedImage;
 import io.github.skywalker.proto.MessageImage;
 import io.github.skywalker.storage.checkpoint.KeptFeed;
+import io.github.skywalker.storage.disk.SpillStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.SortedMap;
@@ -38,9 +39,9 @@ public final class FeedState {
   private volatile Runnable onEvents = () -> {};
   private volatile Runnable onMessages = () -> {};
 
-  /** Creates an empty state whose messages count in no {@link BacklogBudget}. */
+  /** Creates an empty state that counts towards no limit of a node. */
   public FeedState(@Nullable FeedFiles files) {
-    this(files, size -> {});
+    this(files, size -> {}, SpillStore.onHeap(), SpillStore.onHeap());
   }
 
   /**
@@ -48,10 +49,13 @@ public final class FeedState {
    *
    * @param files null to keep all events in memory
    * @param onSent gets the size of each message that enters the backlog
+   * @param results holds the events of a value until all machines have executed it
+   * @param messages holds the commands of the backlog
    */
-  public FeedState(@Nullable FeedFiles files, LongConsumer onSent) {
-    this.sent = new SentTable(onSent);
-    this.effects = new PendingEffects(sent);
+  public FeedState(
+      @Nullable FeedFiles files, LongConsumer onSent, SpillStore results, SpillStore messages) {
+    this.sent = new SentTable(onSent, messages);
+    this.effects = new PendingEffects(sent, results);
     this.files = files;
     this.events = new EventLog(files);
   }
@@ -89,9 +93,8 @@ public final class FeedState {
 
   /** Publishes the events and messages of a value that all machines have executed. */
   public void end(long instance, long millis, FeedOptions options) throws IOException {
-    boolean hasEffects = effects.savepoint() > 0;
-    boolean hasEvents = hasEffects && effects.hasEvents();
-    boolean hasMessages = hasEffects && effects.hasMessages();
+    boolean hasEvents = effects.hasEvents();
+    boolean hasMessages = effects.hasMessages();
     events.trim(
         options, millis, consumers.values()); // First, so that a large value stays complete.
     effects.moveTo(events, instance, millis, options);
@@ -102,6 +105,16 @@ public final class FeedState {
       onMessages.run();
     }
     events.write();
+  }
+
+  /** Frees the events and messages of a value that has failed. */
+  public void abandon() {
+    effects.clear();
+  }
+
+  /** Frees the commands of the backlog, after the last call of the machines. Thread: any. */
+  public void close() {
+    sent.releaseCommands();
   }
 
   /* Consumers. */

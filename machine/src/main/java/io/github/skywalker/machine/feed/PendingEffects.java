@@ -2,29 +2,33 @@ package io.github.skywalker.machine.feed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.protobuf.ByteString;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.FeedOptions;
+import io.github.skywalker.storage.disk.SpillStore;
+import io.github.skywalker.util.HeldBytes;
+import java.io.IOException;
 import java.util.ArrayList;
-import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The events and messages of the value that is being executed. Thread: apply loop. */
 final class PendingEffects implements Effects {
-  /** A message if it has a target, and otherwise an event. */
-  private record Effect(@Nullable String target, ByteString key, ByteString value) {}
+  /** A message, and its index among all events and messages of the value. */
+  private record Message(int index, String target, HeldBytes command) {}
 
   private final SentTable sent;
-  private final ArrayList<Effect> effects = new ArrayList<>(0);
+  private final PendingEvents events;
+  private final ArrayList<Message> messages = new ArrayList<>(0);
 
   /** The thread that executes a value; null between two values. */
   private @Nullable Thread executing;
 
   private FullTargets full = FullTargets.NONE;
 
-  PendingEffects(SentTable sent) {
+  PendingEffects(SentTable sent, SpillStore results) {
     this.sent = sent;
+    this.events = new PendingEvents(results);
   }
 
   void begin(FullTargets marked) {
@@ -51,7 +55,7 @@ final class PendingEffects implements Effects {
               + bytes
               + ". Emit several smaller ones");
     }
-    effects.add(new Effect(null, ByteString.copyFrom(key), ByteString.copyFrom(value)));
+    events.add(key, value);
   }
 
   @Override
@@ -64,50 +68,55 @@ final class PendingEffects implements Effects {
             && group.equals(new String(group.getBytes(UTF_8), UTF_8))
             && sent.reserve(group, command.length, full.contains(group));
     if (isSent) {
-      effects.add(new Effect(group, ByteString.EMPTY, ByteString.copyFrom(command)));
+      messages.add(new Message(savepoint(), group, sent.hold(command.clone())));
     }
     return isSent;
   }
 
   @Override
   public int savepoint() {
-    return effects.size();
+    return events.size() + messages.size();
   }
 
   @Override
   public void rollBack(int savepoint) {
     requireExecution();
-    List<Effect> dropped = effects.subList(savepoint, effects.size());
-    for (Effect effect : dropped) {
-      if (effect.target != null) {
-        sent.release(effect.target, effect.value.size());
-      }
+    Objects.checkFromToIndex(0, savepoint, savepoint());
+    while (!messages.isEmpty() && messages.get(messages.size() - 1).index >= savepoint) {
+      Message dropped = messages.remove(messages.size() - 1);
+      sent.release(dropped.target, dropped.command.length());
+      dropped.command.release();
     }
-    dropped.clear();
+    events.truncate(savepoint - messages.size());
   }
 
   boolean hasEvents() {
-    return effects.stream().anyMatch(effect -> effect.target == null);
+    return events.size() > 0;
   }
 
   boolean hasMessages() {
-    return effects.stream().anyMatch(effect -> effect.target != null);
+    return !messages.isEmpty();
   }
 
-  void moveTo(EventLog events, long instance, long millis, FeedOptions options) {
-    for (Effect effect : effects) {
-      if (effect.target == null) {
-        events.append(instance, millis, effect.key, effect.value, options);
-      } else {
-        sent.add(effect.target, instance, effect.value);
-      }
+  void moveTo(EventLog log, long instance, long millis, FeedOptions options) throws IOException {
+    for (Message message : messages) {
+      SpillStore.requireKept(message.command);
     }
+    if (hasEvents()) {
+      events.passTo((key, value) -> log.append(instance, millis, key, value, options), log);
+    }
+    for (Message message : messages) {
+      sent.add(message.target, instance, message.command);
+    }
+    messages.clear();
     clear();
   }
 
   void clear() {
     executing = null;
-    effects.clear();
-    effects.trimToSize();
+    events.clear();
+    messages.forEach(message -> message.command.release());
+    messages.clear();
+    messages.trimToSize();
   }
 }

@@ -1,6 +1,6 @@
 package io.github.skywalker.machine.feed;
 
-import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.proto.MessageImage;
@@ -8,7 +8,11 @@ import io.github.skywalker.proto.MessageRange;
 import io.github.skywalker.proto.MessageResult;
 import io.github.skywalker.proto.SentMessages;
 import io.github.skywalker.proto.WaitingMessage;
+import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.Checksum;
+import io.github.skywalker.util.HeldBytes;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -39,14 +43,45 @@ public final class SentTable {
   /** The backlog to one of the {@link FullTargets}. Rule O9. */
   private static final long FULL_TARGET_BYTES = 1 << 10;
 
+  /** A message without a reply. Its command may wait on the disk. Rule Q12. */
+  private record Waiting(long instance, HeldBytes command) {
+    WaitingMessage read() {
+      return WaitingMessage.newBuilder()
+          .setInstance(instance)
+          .setCommand(UnsafeByteOperations.unsafeWrap(readCommand()))
+          .build();
+    }
+
+    byte[] readCommand() {
+      try {
+        return command.read();
+      } catch (IOException failed) {
+        throw new UncheckedIOException("A message cannot be read: " + failed.getMessage(), failed);
+      }
+    }
+  }
+
   private static final class Target {
     /** All fields except the waiting messages. */
     final SentMessages.Builder state;
 
-    final ArrayDeque<WaitingMessage> waiting = new ArrayDeque<>(0);
+    final ArrayDeque<Waiting> waiting = new ArrayDeque<>(0);
 
     Target(SentMessages.Builder state) {
       this.state = state;
+    }
+
+    SentMessages read(int messages, long maxBytes) {
+      SentMessages.Builder first = state.clone();
+      long room = maxBytes;
+      for (Waiting message : waiting) {
+        room -= message.command.length();
+        if (room < 0 || first.getWaitingCount() == messages) {
+          break;
+        }
+        first.addWaiting(message.read());
+      }
+      return first.build();
     }
 
     boolean isBoundTo(boolean isBound, int group) {
@@ -60,13 +95,20 @@ public final class SentTable {
   private final Map<String, Long> backlog = new TreeMap<>();
 
   private final LongConsumer onSent;
+  private final SpillStore commands;
   private long bytes;
 
   /** Whether a binding has ever ended. The row may be gone, and a backup must know. Rule G21. */
   private boolean hasDeletedTarget;
 
-  SentTable(LongConsumer onSent) {
+  SentTable(LongConsumer onSent, SpillStore commands) {
     this.onSent = onSent;
+    this.commands = commands;
+  }
+
+  /** Takes the command of a message, for {@link #add}. */
+  HeldBytes hold(byte[] command) {
+    return commands.hold(command);
   }
 
   /**
@@ -106,11 +148,11 @@ public final class SentTable {
     backlog.forEach((target, size) -> byTarget.merge(target, size, Long::sum));
   }
 
-  synchronized void add(String target, long instance, ByteString command) {
+  synchronized void add(String target, long instance, HeldBytes command) {
     targets
         .computeIfAbsent(target, name -> new Target(SentMessages.newBuilder().setTarget(name)))
         .waiting
-        .add(WaitingMessage.newBuilder().setInstance(instance).setCommand(command).build());
+        .add(new Waiting(instance, command));
   }
 
   /** Changes the binding of a name, if it is the expected one. */
@@ -143,10 +185,12 @@ public final class SentTable {
         || target.waiting.isEmpty()
         || !target.isBoundTo(step.hasBound(), step.getBound())
         || step.getNumber() != target.state.getAnswered() + 1
-        || step.getInstance() != target.waiting.element().getInstance()) {
+        || step.getInstance() != target.waiting.element().instance()) {
       return null;
     }
-    byte[] command = target.waiting.remove().getCommand().toByteArray();
+    // A copy, since deliveries and checkpoints may still use the array.
+    byte[] command = target.waiting.element().readCommand().clone();
+    target.waiting.remove().command.release();
     release(step.getTarget(), command.length);
     if (step.hasBound()) {
       extendStream(target.state, step.getSender());
@@ -207,25 +251,30 @@ public final class SentTable {
     return counts;
   }
 
-  /** Returns the state of a name with its first waiting messages; null if it has none. */
-  public synchronized @Nullable SentMessages first(String name, int messages) {
+  /**
+   * Returns the state of a name with its first waiting messages; null if it has none.
+   *
+   * @param maxBytes the most bytes of their commands
+   * @throws UncheckedIOException if a command cannot be read from the disk
+   */
+  public synchronized @Nullable SentMessages first(String name, int messages, long maxBytes) {
     Target target = targets.get(name);
-    return target == null
-        ? null
-        : target
-            .state
-            .clone()
-            .addAllWaiting(target.waiting.stream().limit(messages).toList())
-            .build();
+    return target == null ? null : target.read(messages, maxBytes);
   }
 
   synchronized MessageImage.Builder image() {
     MessageImage.Builder image = MessageImage.newBuilder().setHasDeletedTarget(hasDeletedTarget);
-    targets.values().forEach(each -> image.addSent(each.state.clone().addAllWaiting(each.waiting)));
+    targets.values().forEach(each -> image.addSent(each.read(Integer.MAX_VALUE, Long.MAX_VALUE)));
     return image;
   }
 
+  /** Frees the commands of all waiting messages. */
+  synchronized void releaseCommands() {
+    targets.values().forEach(each -> each.waiting.forEach(message -> message.command.release()));
+  }
+
   synchronized void restore(MessageImage image) {
+    releaseCommands();
     hasDeletedTarget = image.getHasDeletedTarget();
     targets.clear();
     backlog.clear();
@@ -233,10 +282,12 @@ public final class SentTable {
     for (SentMessages sent : image.getSentList()) {
       Target target = new Target(sent.toBuilder().clearWaiting());
       targets.put(sent.getTarget(), target);
-      target.waiting.addAll(sent.getWaitingList());
+      for (WaitingMessage message : sent.getWaitingList()) {
+        HeldBytes command = hold(message.getCommand().toByteArray());
+        target.waiting.add(new Waiting(message.getInstance(), command));
+      }
       target.waiting.forEach(
-          message ->
-              count(sent.getTarget(), sizeOf(sent.getTarget(), message.getCommand().size())));
+          message -> count(sent.getTarget(), sizeOf(sent.getTarget(), message.command.length())));
     }
   }
 }

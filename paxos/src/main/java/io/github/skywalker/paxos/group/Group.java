@@ -105,7 +105,9 @@ public final class Group {
                     ? null
                     : new FeedFiles(
                         new FeedDirectory(kept), resources.eventBlocks(), repair::found),
-                services.limits().backlogs()::onSent),
+                services.limits().backlogs()::onSent,
+                services.limits().results(),
+                resources.storage().messages()),
             lane,
             context.clock(),
             this::readFromLog,

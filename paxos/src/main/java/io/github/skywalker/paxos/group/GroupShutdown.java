@@ -96,6 +96,7 @@ public final class GroupShutdown {
               group.announce();
               return endMachines();
             })
+        .thenRun(applier.feed()::close)
         .thenRun(() -> comparison.forget(group.id()));
   }
 

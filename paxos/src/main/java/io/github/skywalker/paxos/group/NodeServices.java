@@ -13,6 +13,7 @@ import io.github.skywalker.paxos.peers.Shortages;
 import io.github.skywalker.paxos.peers.WallClocks;
 import io.github.skywalker.paxos.runtime.NodeQuota;
 import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.storage.disk.SpillStore;
 import java.util.function.LongSupplier;
 
 /**
@@ -37,6 +38,7 @@ public record NodeServices(
             new NodeQuota(
                 "proposals on this node", group.maxPendingProposals(), group.maxPendingBytes()),
             new NodeQuota("read barriers on this node", group.maxPendingReads(), 0),
+            SpillStore.onHeap(),
             limits.lagBudget,
             limits.backlogs,
             limits.elections,
@@ -66,6 +68,7 @@ public record NodeServices(
   /**
    * The bounds of all groups together.
    *
+   * @param results holds events, outputs and answers until their receivers take them
    * @param lagBudget bounds the votes of the groups in which the node lags
    * @param backlogs bounds the unanswered messages
    * @param tailShare returns how many bytes of chosen values each group may keep in memory for
@@ -74,6 +77,7 @@ public record NodeServices(
   public record Limits(
       NodeQuota proposals,
       NodeQuota reads,
+      SpillStore results,
       LagBudget lagBudget,
       BacklogBudget backlogs,
       ElectionLimit elections,

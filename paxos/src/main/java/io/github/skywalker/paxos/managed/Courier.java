@@ -15,6 +15,7 @@ import io.github.skywalker.proto.MessageRange;
 import io.github.skywalker.proto.MessageResult;
 import io.github.skywalker.proto.SentMessages;
 import io.github.skywalker.proto.WaitingMessage;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -61,7 +62,13 @@ final class Courier {
    * @param hasFailed whether the last step has failed. A dead target then gets only one message.
    */
   @Nullable CompletableFuture<?> step(boolean hasFailed) {
-    SentMessages sent = group.applier().feed().sent().first(target, hasFailed ? 1 : MAX_BATCH);
+    SentMessages sent;
+    try {
+      sent =
+          group.applier().feed().sent().first(target, hasFailed ? 1 : MAX_BATCH, MAX_BATCH_BYTES);
+    } catch (UncheckedIOException unreadable) {
+      return CompletableFuture.failedFuture(unreadable);
+    }
     CatalogGroup own = view.catalog().group(group.id());
     if (sent == null || own == null || !Lineage.isKnown(own)) {
       return null;
@@ -142,10 +149,8 @@ final class Courier {
                         .build());
     FeedCall.Delivery.Builder batch =
         FeedCall.Delivery.newBuilder().setName(own.getName()).setAnswered(answered);
-    int bytes = 0;
     for (WaitingMessage message : sent.getWaitingList()) {
-      bytes += message.getCommand().size();
-      if (bytes > MAX_BATCH_BYTES || (sender != own.getId() && senderOf(own, message) != sender)) {
+      if (sender != own.getId() && senderOf(own, message) != sender) {
         break;
       }
       batch.addCommands(message.getCommand());

@@ -7,6 +7,8 @@ import io.github.skywalker.storage.LogStore;
 import io.github.skywalker.storage.MemoryLogStore;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.Disk;
+import io.github.skywalker.storage.disk.SpillFiles;
+import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.util.Invariant;
 import io.github.skywalker.util.Progress;
@@ -37,16 +39,30 @@ public final class NodeStorage implements Closeable {
   private final boolean onDisk;
   private final LogStore store;
   private final int boot;
+  private final SpillStore results;
+  private final SpillStore messages;
   private final AtomicBoolean open = new AtomicBoolean(true);
 
   private NodeStorage(
-      Disk disk, Path dataDirectory, NodeDirectory directory, boolean onDisk, LogStore store) {
+      NodeOptions options, Disk disk, NodeDirectory directory, LogStore store, RunLoop background) {
     this.disk = disk;
-    this.dataDirectory = dataDirectory;
+    this.dataDirectory = options.dataDirectory();
     this.directory = directory;
-    this.onDisk = onDisk;
+    this.onDisk = options.storage() != NodeOptions.Storage.MEMORY;
     this.store = store;
     this.boot = (int) directory.bootCount();
+    this.results =
+        new SpillStore(
+            options.maxResultBytes(), spillFiles("waiting-results", options, background));
+    this.messages =
+        new SpillStore(
+            options.maxBacklogBytes(), spillFiles("waiting-messages", options, background));
+  }
+
+  private @Nullable SpillFiles spillFiles(String name, NodeOptions options, RunLoop background) {
+    return onDisk
+        ? new SpillFiles(disk, dataDirectory.resolve(name), options.diskReserveBytes(), background)
+        : null;
   }
 
   /** Opens the data directory and reads the log, or creates both. */
@@ -54,12 +70,12 @@ public final class NodeStorage implements Closeable {
       throws IOException {
     if (options.storage() == NodeOptions.Storage.MEMORY) {
       return new NodeStorage(
+          options,
           world.disk(),
-          options.dataDirectory(),
           NodeDirectory.inMemory(
               options.clusterName(), options.self().nodeId(), world.freshDataId()),
-          false,
-          new MemoryLogStore());
+          new MemoryLogStore(),
+          background);
     }
     NodeDirectory directory =
         NodeDirectory.open(
@@ -86,7 +102,7 @@ public final class NodeStorage implements Closeable {
         }
         throw failed;
       }
-      return new NodeStorage(world.disk(), options.dataDirectory(), directory, true, store);
+      return new NodeStorage(options, world.disk(), directory, store, background);
     } catch (IOException | RuntimeException failed) {
       directory.close();
       throw failed;
@@ -139,6 +155,16 @@ public final class NodeStorage implements Closeable {
     return store;
   }
 
+  /** Returns the place for the events, outputs and answers that wait for their receivers. */
+  public SpillStore results() {
+    return results;
+  }
+
+  /** Returns the place for the commands of unanswered messages. */
+  public SpillStore messages() {
+    return messages;
+  }
+
   /** Returns the stored facts about the node and its peers. */
   public NodeDirectory directory() {
     return directory;
@@ -167,6 +193,8 @@ public final class NodeStorage implements Closeable {
   public void close() throws IOException {
     if (open.compareAndSet(true, false)) {
       try {
+        results.close();
+        messages.close();
         store.close();
       } finally {
         directory.close();

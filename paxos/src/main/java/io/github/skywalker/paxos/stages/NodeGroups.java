@@ -131,6 +131,7 @@ public final class NodeGroups {
             options.maxPendingBytes(),
             isManaged),
         new NodeQuota("read barriers on this node", options.maxPendingReads(), 0, isManaged),
+        resources.storage().results(),
         new LagBudget(resources.world().lagBytes()),
         new BacklogBudget(
             options.maxBacklogBytes(),

@@ -1,0 +1,162 @@
+package io.github.skywalker.machine.feed;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.github.skywalker.api.Effects;
+import io.github.skywalker.api.FeedOptions;
+import io.github.skywalker.proto.FeedImage;
+import io.github.skywalker.proto.MessageImage;
+import io.github.skywalker.proto.WaitingMessage;
+import io.github.skywalker.storage.checkpoint.FeedDirectory;
+import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
+import io.github.skywalker.storage.disk.Disk;
+import io.github.skywalker.storage.disk.FileDisk;
+import io.github.skywalker.storage.disk.SpillFiles;
+import io.github.skywalker.storage.disk.SpillStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The events and messages of a value that exceed the heap of their stores. Rule Q12. */
+final class PendingEffectsTest {
+  private static final int HEAP_BYTES = 400_000;
+
+  @TempDir Path directory;
+  private final Disk disk = new FileDisk();
+  private SpillStore results;
+  private SpillStore messages;
+  private FeedState feed;
+
+  @BeforeEach
+  void open() throws IOException {
+    results = store("results");
+    messages = store("messages");
+    FeedDirectory events = new FeedDirectory(GroupCheckpoints.open(disk, directory, 1));
+    feed =
+        new FeedState(
+            new FeedFiles(events, new BlockCache(), damage -> {}), size -> {}, results, messages);
+  }
+
+  private SpillStore store(String name) {
+    return new SpillStore(
+        HEAP_BYTES, new SpillFiles(disk, directory.resolve(name), 0, Runnable::run));
+  }
+
+  private static long bytesIn(SpillStore store) {
+    return store.heapBytes() + store.fileBytes();
+  }
+
+  /** A message if it is not an event. */
+  private record Effect(boolean isEvent, byte[] bytes) {}
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void rollBacksLeaveTheSameEffectsAsAListDoes(int seed) throws IOException {
+    Random random = new Random(seed);
+    List<Effect> expected = new ArrayList<>();
+    Effects effects = feed.begin(FullTargets.NONE);
+    for (int step = 0; step < 400; step++) {
+      if (random.nextInt(20) == 0) {
+        int savepoint = Math.max(0, expected.size() - random.nextInt(25));
+        effects.rollBack(savepoint);
+        expected.subList(savepoint, expected.size()).clear();
+      }
+      Effect next = new Effect(random.nextInt(4) > 0, new byte[random.nextInt(50_000)]);
+      random.nextBytes(next.bytes);
+      if (next.isEvent) {
+        effects.emit(new byte[] {(byte) next.bytes.length}, next.bytes);
+      } else {
+        assertTrue(effects.send("target", next.bytes));
+      }
+      expected.add(next);
+      assertEquals(expected.size(), effects.savepoint());
+    }
+    assertTrue(results.fileBytes() > 0 && messages.fileBytes() > 0);
+    assertEquals(0, feed.events().newest().getNumber());
+    feed.end(1, 1, FeedOptions.DEFAULT);
+
+    assertEquals(0, bytesIn(results));
+    assertEquals(contents(expected, true), events());
+    assertEquals(contents(expected, false), commands(feed.messages()));
+    feed.close();
+    assertEquals(0, bytesIn(messages));
+  }
+
+  private static List<ByteString> contents(List<Effect> effects, boolean ofEvents) {
+    return effects.stream()
+        .filter(effect -> effect.isEvent == ofEvents)
+        .map(effect -> ByteString.copyFrom(effect.bytes))
+        .toList();
+  }
+
+  private List<ByteString> events() throws IOException {
+    List<ByteString> values = new ArrayList<>();
+    while (values.size() < feed.events().newest().getNumber()) {
+      feed.events().load(values.size());
+      for (var event : feed.events().blockAfter(values.size()).getEventsList()) {
+        assertEquals((byte) event.getValue().size(), event.getKey().byteAt(0));
+        values.add(event.getValue());
+      }
+    }
+    return values;
+  }
+
+  private static List<ByteString> commands(MessageImage image) {
+    return image.getSent(0).getWaitingList().stream().map(WaitingMessage::getCommand).toList();
+  }
+
+  private void emitAndSend(int count) {
+    Effects effects = feed.begin(FullTargets.NONE);
+    for (int i = 0; i < count; i++) {
+      effects.emit(new byte[0], new byte[50_000]);
+      assertTrue(effects.send("target", new byte[50_000]));
+    }
+  }
+
+  @Test
+  void manyTinyEventsLeaveTheListToo() {
+    Effects effects = feed.begin(FullTargets.NONE);
+    for (int i = 0; i < 10_000; i++) {
+      effects.emit(new byte[0], new byte[0]);
+    }
+    assertTrue(bytesIn(results) > 0);
+  }
+
+  @Test
+  void aValueThatHasFailedHoldsNothing() {
+    emitAndSend(30);
+    feed.abandon();
+    assertEquals(0, bytesIn(results) + bytesIn(messages));
+  }
+
+  @Test
+  void theBacklogOfACheckpointHasTheSameBound() throws IOException {
+    emitAndSend(30);
+    feed.end(1, 1, FeedOptions.DEFAULT);
+    MessageImage image = feed.messages();
+    feed.restore(FeedImage.newBuilder().setMessages(image).build(), null);
+
+    assertEquals(HEAP_BYTES, messages.heapBytes());
+    assertEquals(30 * 50_000, bytesIn(messages));
+    assertEquals(image, feed.messages());
+    assertEquals(2, feed.sent().first("target", 30, 120_000).getWaitingCount());
+  }
+
+  @Test
+  void eventsThatCannotBeReadAgainFailTheValue() throws IOException {
+    emitAndSend(30);
+    Files.delete(directory.resolve("results/1"));
+    assertThrows(IOException.class, () -> feed.end(1, 1, FeedOptions.DEFAULT));
+  }
+}
