@@ -6,16 +6,19 @@ import io.github.skywalker.paxos.copy.SavedGroup.SavedCheckpoint;
 import io.github.skywalker.paxos.copy.ValueConverter;
 import io.github.skywalker.paxos.managed.CatalogImages;
 import io.github.skywalker.proto.CatalogImage;
+import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
 
 /** Reads and verifies the directory of a backup. */
-final class BackupReader {
+final class BackupReader implements SavedGroups {
 
   private final Path directory;
   private final BackupManifest manifest;
@@ -50,8 +53,35 @@ final class BackupReader {
     return manifest.isManaged() ? CatalogImages.staticGroups(catalog()) : id -> true;
   }
 
-  /** Reads some groups, and compares all their files with their checksums. */
-  SavedCluster read(IntPredicate wanted) throws IOException {
+  @Override
+  public String clusterName() {
+    return manifest.clusterName();
+  }
+
+  @Override
+  public List<Integer> ids() {
+    return manifest.groups().stream().map(BackupManifest.Group::id).toList();
+  }
+
+  @Override
+  public Collection<Integer> omitted() {
+    return manifest.omittedGroups();
+  }
+
+  @Override
+  public List<Path> pathsOf(Set<Integer> groups) {
+    List<Path> paths = new ArrayList<>(List.of(Path.of(BackupManifest.FILE)));
+    if (manifest.isManaged()) {
+      paths.add(GroupCheckpoints.relativeDirectory(Catalog.GROUP));
+    }
+    manifest.groups().stream()
+        .filter(group -> group.instance() > 0 && groups.contains(group.id()))
+        .forEach(group -> paths.add(GroupCheckpoints.relativeDirectory(group.id())));
+    return paths;
+  }
+
+  @Override
+  public SavedCluster read(IntPredicate wanted) throws IOException {
     List<SavedGroup> groups = new ArrayList<>();
     int highestBoot = 0;
     for (BackupManifest.Group each : manifest.groups()) {

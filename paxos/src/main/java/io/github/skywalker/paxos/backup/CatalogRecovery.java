@@ -59,7 +59,8 @@ public final class CatalogRecovery {
   private final CatalogImage recovered;
   private final String clusterId;
 
-  private CatalogRecovery(SortedMap<Integer, CatalogCopy> copies) throws IOException {
+  /** Computes the catalogs from the copies, by the ids of their nodes. */
+  CatalogRecovery(SortedMap<Integer, CatalogCopy> copies) throws IOException {
     this.copies = copies;
     CatalogCopy newest =
         Collections.max(
@@ -128,7 +129,7 @@ public final class CatalogRecovery {
     return card;
   }
 
-  private static CatalogCopy copyOf(SurvivingNode node) throws IOException {
+  static CatalogCopy copyOf(SurvivingNode node) throws IOException {
     NodeCard card = cardOf(node);
     CatalogCopy.Builder copy =
         CatalogCopy.newBuilder()
@@ -212,6 +213,11 @@ public final class CatalogRecovery {
           file + " is not an exported catalog, or is damaged. Export it again.");
     }
     return CatalogCopy.parseFrom(copy);
+  }
+
+  /** Returns the newest state of the former catalog. */
+  CatalogImage former() {
+    return former;
   }
 
   /** Returns the new id of the cluster. It must be the same on all nodes. */

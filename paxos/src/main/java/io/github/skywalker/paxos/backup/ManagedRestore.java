@@ -14,7 +14,6 @@ import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogImage;
 import io.github.skywalker.proto.NodeCard;
 import io.github.skywalker.proto.PlacedNode;
-import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.node.NodeDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -55,6 +54,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Each restore has a new id of the cluster, from which the ids of the nodes follow. The
  * placement depends only on the backup and the set of nodes. So each node can be created on its own
  * machine, from the files of {@link #pathsFor}.
+ *
+ * <p>{@link ManagedSource} makes a restore whose nodes have given ids.
  *
  * <p>Not thread-safe.
  */
@@ -152,7 +153,7 @@ public final class ManagedRestore {
     }
   }
 
-  private final BackupReader reader;
+  private final SavedGroups reader;
   private final List<Host> hosts;
   private final String clusterId;
   private final Map<Address, Member> nodes = new LinkedHashMap<>();
@@ -163,26 +164,27 @@ public final class ManagedRestore {
   private boolean acceptsMissing;
   private Consumer<BackupProgress> progress = unused -> {};
 
-  private ManagedRestore(
-      BackupReader reader, CatalogImage former, List<Host> hosts, String random) {
-    BackupManifest manifest = reader.manifest();
+  /**
+   * Places the groups.
+   *
+   * @param givenIds the ids of the nodes; those of missing addresses follow from the cluster's id
+   */
+  ManagedRestore(
+      SavedGroups reader,
+      CatalogImage former,
+      List<Host> hosts,
+      String clusterId,
+      Map<Address, Integer> givenIds) {
     this.reader = reader;
-    this.hosts = hosts;
-    this.clusterName = manifest.clusterName();
-    String input =
-        random
-            + manifest.id()
-            + hosts.stream()
-                .map(
-                    host ->
-                        host.address() + "=" + host.zone() + (host.isWitness() ? " witness" : ""))
-                .toList();
-    this.clusterId =
-        random + CatalogImages.clusterId(input.getBytes(UTF_8)).substring(RANDOM_DIGITS);
+    this.hosts = ordered(hosts);
+    this.clusterName = reader.clusterName();
+    this.clusterId = clusterId;
     List<PlacedNode> placed = new ArrayList<>();
     Set<Integer> ids = new HashSet<>();
-    for (Host host : hosts) {
-      Member node = new Member(newId(host, ids), host.address().host(), host.address().port());
+    for (Host host : this.hosts) {
+      int id =
+          givenIds.containsKey(host.address()) ? givenIds.get(host.address()) : newId(host, ids);
+      Member node = new Member(id, host.address().host(), host.address().port());
       if (nodes.put(host.address(), node) != null) {
         throw new IllegalArgumentException("The list of nodes names " + host.address() + " twice");
       }
@@ -193,11 +195,12 @@ public final class ManagedRestore {
               .setWitness(host.isWitness())
               .build());
     }
-    List<Integer> saved = manifest.groups().stream().map(BackupManifest.Group::id).toList();
+    List<Integer> saved = reader.ids();
+    Collection<Integer> omitted = reader.omitted();
     this.catalog = CatalogImages.restored(former, new HashSet<>(saved), placed);
     this.staticGroups = saved.stream().filter(CatalogImages.staticGroups(former)::test).toList();
     former.getGroupsList().stream()
-        .filter(row -> manifest.omittedGroups().contains(row.getId()))
+        .filter(row -> omitted.contains(row.getId()))
         .forEach(row -> missing.add(row.getName()));
   }
 
@@ -278,11 +281,22 @@ public final class ManagedRestore {
       throw new IOException(
           backup + " is the backup of a static cluster. Use the command \"restore\", or Restore.");
     }
-    return new ManagedRestore(
-        reader,
-        former,
-        nodes.stream().sorted(Comparator.comparing(host -> host.address().toString())).toList(),
-        random);
+    List<Host> hosts = ordered(nodes);
+    String input =
+        random
+            + reader.manifest().id()
+            + hosts.stream()
+                .map(
+                    host ->
+                        host.address() + "=" + host.zone() + (host.isWitness() ? " witness" : ""))
+                .toList();
+    String clusterId =
+        random + CatalogImages.clusterId(input.getBytes(UTF_8)).substring(RANDOM_DIGITS);
+    return new ManagedRestore(reader, former, hosts, clusterId, Map.of());
+  }
+
+  private static List<Host> ordered(Collection<Host> nodes) {
+    return nodes.stream().sorted(Comparator.comparing(host -> host.address().toString())).toList();
   }
 
   /** Returns all nodes of the new cluster, ordered by the texts of their addresses. */
@@ -366,15 +380,7 @@ public final class ManagedRestore {
    * @throws IllegalArgumentException if the address is not that of a node
    */
   public List<Path> pathsFor(Address node) {
-    SortedSet<Integer> groups = groupsOf(node);
-    List<Path> paths = new ArrayList<>(List.of(Path.of(BackupManifest.FILE)));
-    if (reader.manifest().isManaged()) {
-      paths.add(GroupCheckpoints.relativeDirectory(Catalog.GROUP));
-    }
-    reader.manifest().groups().stream()
-        .filter(group -> group.instance() > 0 && groups.contains(group.id()))
-        .forEach(group -> paths.add(GroupCheckpoints.relativeDirectory(group.id())));
-    return paths;
+    return reader.pathsOf(groupsOf(node));
   }
 
   /**

@@ -2,11 +2,9 @@ package io.github.skywalker.paxos.backup;
 
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
-import io.github.skywalker.paxos.copy.SavedGroup;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -70,14 +68,10 @@ public final class Restore implements Closeable {
     if (reader.manifest().isManaged() && saved.groups().isEmpty()) {
       throw new IOException(
           directory
-              + " is the backup of a managed cluster. Use the command \"restore-managed\", or"
-              + " ManagedRestore.");
+              + " is the backup of a managed cluster. Use ManagedSource or ManagedRestore, or"
+              + " the command \"restore-managed\".");
     }
-    List<Group> groups = new ArrayList<>();
-    for (SavedGroup group : saved.groups()) {
-      groups.add(new Group(group.id(), group.upTo(), group.upTo(), group.upTo(), null));
-    }
-    return new Restore(saved, groups, List.of(), () -> {});
+    return new Restore(saved, saved.complete(), List.of(), () -> {});
   }
 
   /**
@@ -99,7 +93,7 @@ public final class Restore implements Closeable {
    *     out.
    */
   public static Restore fromSurvivors(Collection<Path> dataDirectories) throws IOException {
-    Survivors survivors = new Survivors(dataDirectories);
+    Survivors survivors = Survivors.ofStaticGroups(dataDirectories);
     return new Restore(survivors.content(), survivors.reports(), survivors.witnesses(), survivors);
   }
 
@@ -178,12 +172,7 @@ public final class Restore implements Closeable {
       throw new IllegalArgumentException(
           "Node " + nodeId + " is not one of the founding members " + members.members());
     }
-    if (clusterName.equals(saved.clusterName())) {
-      throw new IllegalArgumentException(
-          "The new cluster needs another name than the former one, \""
-              + clusterName
-              + "\". Otherwise nodes of the two clusters could connect to each other.");
-    }
+    saved.requireOtherName(clusterName);
     try (TargetDirectory target = TargetDirectory.open(dataDirectory)) {
       new NodeWriter(
               saved,

@@ -26,6 +26,23 @@ record SavedCluster(
     return new SavedCluster(id, clusterName, reduced, highestBoot, usedNodeIds);
   }
 
+  /** Describes the groups of a backup, which lack no chosen value. */
+  List<Restore.Group> complete() {
+    return groups.stream()
+        .map(group -> new Restore.Group(group.id(), group.upTo(), group.upTo(), group.upTo(), null))
+        .toList();
+  }
+
+  /** Throws {@link IllegalArgumentException} if a new cluster would have the former name. */
+  void requireOtherName(String newName) {
+    if (newName.equals(clusterName)) {
+      throw new IllegalArgumentException(
+          "The new cluster needs another name than the former one, \""
+              + newName
+              + "\". Otherwise nodes of the two clusters could connect to each other.");
+    }
+  }
+
   /** Returns the size of all groups in bytes. */
   long bytes() {
     return groups.stream().mapToLong(SavedGroup::bytes).sum();

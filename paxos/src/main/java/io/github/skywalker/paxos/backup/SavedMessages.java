@@ -1,9 +1,13 @@
 package io.github.skywalker.paxos.backup;
 
+import io.github.skywalker.machine.Entry;
+import io.github.skywalker.machine.FeedEntries;
 import io.github.skywalker.paxos.backup.GroupCopier.Taken;
 import io.github.skywalker.paxos.checkpoint.CheckpointWithLog;
+import io.github.skywalker.paxos.copy.SavedGroup;
 import io.github.skywalker.paxos.managed.MessageCut;
 import io.github.skywalker.proto.FeedImage;
+import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.proto.MessageImage;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest.Item;
@@ -11,6 +15,7 @@ import io.github.skywalker.storage.checkpoint.FeedDirectory;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +50,32 @@ record SavedMessages(long instance, MessageImage image, boolean hasLog) {
     CheckpointManifest manifest =
         CheckpointManifest.decode(copier.readManifest(taken.group(), taken.instance()));
     return read(manifest, file -> copier.readFile(manifest, file));
+  }
+
+  /** Whether the checkpoint or the values of a group have a trace of messages. */
+  static boolean occurIn(SavedGroup group) throws IOException {
+    SavedGroup.SavedCheckpoint checkpoint = group.checkpoint();
+    if (checkpoint != null) {
+      Path files = checkpoint.place().directoryOf(checkpoint.manifest().instance());
+      if (!read(checkpoint.manifest(), file -> Files.readAllBytes(files.resolve(file.name())))
+          .isEmpty()) {
+        return true;
+      }
+    }
+    for (long instance = group.firstValue(); instance <= group.upTo(); instance++) {
+      if (group.values().read(instance).entries().stream().anyMatch(SavedMessages::isOfMessage)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean isOfMessage(Entry entry) {
+    if (entry.machine() != Entry.FEED) {
+      return false;
+    }
+    FeedStep step = FeedEntries.stepOf(entry);
+    return step.hasDeliver() || step.hasAnswer() || step.hasBind();
   }
 
   private static SavedMessages read(CheckpointManifest manifest, Content content)

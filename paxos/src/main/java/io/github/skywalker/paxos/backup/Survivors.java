@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,12 +41,13 @@ final class Survivors implements Closeable {
   private int highestBoot;
 
   /**
-   * Opens the data directories, and reads all groups.
+   * Opens the data directories, and reads their groups.
    *
+   * @param wanted selects the groups if the cluster is managed
    * @throws IOException if a directory cannot be used, if the nodes are not of the same cluster or
    *     disagree, or if nothing can be recovered of a group
    */
-  Survivors(Collection<Path> dataDirectories) throws IOException {
+  Survivors(Collection<Path> dataDirectories, IntPredicate wanted) throws IOException {
     try {
       for (Path directory : dataDirectories) {
         nodes.add(new SurvivingNode(directory));
@@ -57,20 +59,30 @@ final class Survivors implements Closeable {
         ids.addAll(node.groups());
       }
       boolean isManaged = nodes.get(0).cluster() != null;
-      for (int group : isManaged ? ids.headSet(Catalog.GROUP) : ids) {
-        add(group);
-      }
-      if (isManaged && groups.isEmpty()) {
-        throw new IOException(
-            nodes.get(0).directory()
-                + " belongs to a managed cluster. Use the command \"recover-group\" while the"
-                + " catalog has a majority, and otherwise \"export-catalog\" and"
-                + " \"recover-catalog\" first.");
+      for (int group : ids) {
+        if (!isManaged || wanted.test(group)) {
+          add(group);
+        }
       }
     } catch (IOException | RuntimeException failed) {
       close();
       throw failed;
     }
+  }
+
+  /** Reads the groups that a static cluster can take over. */
+  static Survivors ofStaticGroups(Collection<Path> dataDirectories) throws IOException {
+    Survivors survivors = new Survivors(dataDirectories, group -> group < Catalog.GROUP);
+    SurvivingNode first = survivors.nodes.get(0);
+    if (survivors.groups.isEmpty() && first.cluster() != null) {
+      survivors.close();
+      throw new IOException(
+          first.directory()
+              + " belongs to a managed cluster. Use ManagedSource to make a new cluster. To"
+              + " continue the former one, use the command \"recover-group\" while the catalog has"
+              + " a majority, and otherwise \"export-catalog\" and \"recover-catalog\" first.");
+    }
+    return survivors;
   }
 
   private void checkNodes() throws IOException {

@@ -207,20 +207,19 @@ final class Effects {
   static CompletableFuture<List<Row>> changeMembers(Node node, MembershipChange change) {
     return node.control()
         .changeEverywhere(change)
-        .thenApply(
+        .thenCompose(
             results -> {
               List<Row> rows = changes(results, Row::new);
               if (LayoutRows.of(node).isEmpty()) {
-                return rows;
+                return CompletableFuture.completedFuture(rows);
               }
-              String advice =
-                  "The cluster chooses the members of managed groups itself: start a node to add"
-                      + " it, and use \"drain\" to remove one.";
               if (rows.isEmpty()) {
-                throw new NodeException(
-                    Status.CONFLICT, "This node has no static groups. " + advice);
+                return ManagedMembers.change(CatalogEffects.joinedCatalog(node), change);
               }
-              return withNotes(rows, List.of("This concerns only the static groups. " + advice));
+              String note =
+                  "This concerns only the static groups. The cluster chooses the members of managed"
+                      + " groups itself: start a node to add it, and use \"drain\" to remove one.";
+              return CompletableFuture.completedFuture(withNotes(rows, List.of(note)));
             });
   }
 

@@ -31,6 +31,18 @@ public interface DataLayout {
   }
 
   /**
+   * Returns the {@code NodeOptions.clusterName} of a managed cluster that {@code restore} or {@code
+   * recover} makes.
+   *
+   * @param former the name of the former cluster
+   * @param given the option {@code --cluster}
+   * @throws IllegalArgumentException if the former cluster belongs to another service
+   */
+  default String managedClusterName(String former, String given) {
+    return given;
+  }
+
+  /**
    * Writes the data directory of a full node of a new cluster, and prints how to start the node.
    */
   default void create(Restore restore, NewNodeFlags node, PrintWriter out) throws IOException {

@@ -1,6 +1,10 @@
 package io.github.skywalker.paxos.tool;
 
+import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Membership;
+import io.github.skywalker.paxos.backup.ManagedRestore;
+import io.github.skywalker.paxos.backup.ManagedSource;
 import io.github.skywalker.paxos.backup.Restore;
 import io.github.skywalker.storage.disk.Directories;
 import java.io.IOException;
@@ -83,6 +87,33 @@ public final class NewNodeFlags {
     restore.createWitness(clusterName, founding(), id, directory);
     WitnessCommand.printStart(
         clusterName, "--id " + id + " --members " + members(), directory, out);
+  }
+
+  /** Places the groups of a managed cluster on the founding members, and checks the result. */
+  ManagedRestore place(ManagedSource source, DataLayout layout) {
+    if (isWitness) {
+      throw new IllegalArgumentException(
+          "--from has the data of a managed cluster, whose nodes must all know the witnesses."
+              + " Create all nodes with \"restore-managed --witnesses\", or start the witness later"
+              + " with --join.");
+    }
+    ManagedRestore restore =
+        source.restoreAs(layout.managedClusterName(source.formerClusterName(), name), founding());
+    layout.check(restore);
+    return restore;
+  }
+
+  /** Writes the data directory of the node in a managed cluster, and prints how to start it. */
+  void create(ManagedRestore restore, DataLayout layout, PrintWriter out) throws IOException {
+    Member self =
+        Membership.founding(founding())
+            .find(id)
+            .orElseThrow(
+                () ->
+                    new IllegalArgumentException(
+                        "--id " + id + " is not one of --members " + members()));
+    out.println("The new cluster is managed, as the former one was.");
+    layout.create(restore.onProgress(new ProgressLines(out)::show), Address.of(self), data, out);
   }
 
   private List<Member> founding() {

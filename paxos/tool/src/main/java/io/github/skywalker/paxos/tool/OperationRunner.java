@@ -219,13 +219,16 @@ public final class OperationRunner {
             });
   }
 
-  /** Repeats an operation as long as a node that joins is catching up. */
+  /** Repeats an operation as long as a node that joins is catching up, or replicas are moving. */
   private Report repeat(Request request, PrintWriter progress) throws IOException {
     Member joining = request.argument(Parameter.MEMBER).map(Member::parse).orElse(null);
     long before = -1;
     while (true) {
       Report report =
           Waiting.during(request.operation().name(), err, () -> transport.call(request));
+      if (report.results().stream().anyMatch(row -> row.has("awaits"))) {
+        return MemberWait.untilDone(transport, request, report, progress);
+      }
       if (joining == null || !report.has(Status.NOT_CAUGHT_UP)) {
         return report;
       }

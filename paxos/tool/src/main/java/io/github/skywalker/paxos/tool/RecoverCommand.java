@@ -1,5 +1,8 @@
 package io.github.skywalker.paxos.tool;
 
+import io.github.skywalker.paxos.DataPaths;
+import io.github.skywalker.paxos.backup.ManagedRestore;
+import io.github.skywalker.paxos.backup.ManagedSource;
 import io.github.skywalker.paxos.backup.Restore;
 import io.github.skywalker.paxos.operations.TextTable;
 import java.io.IOException;
@@ -7,6 +10,8 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -29,6 +34,8 @@ import picocli.CommandLine.Spec;
           + " Run it once for each founding member, with the same name and members."
     })
 public class RecoverCommand implements Callable<Integer> {
+
+  private static final String CHECK = "The check of the directories";
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -70,26 +77,60 @@ public class RecoverCommand implements Callable<Integer> {
       }
       directories.add(directory);
     }
-    try (Restore restore =
-        Waiting.during(
-            "The check of the directories", out, () -> Restore.fromSurvivors(directories))) {
+    Optional<ManagedSource> managed =
+        DataPaths.isManaged(directories.get(0))
+            ? Waiting.during(CHECK, out, () -> ManagedSource.inSurvivors(directories))
+            : Optional.empty();
+    return managed.isPresent()
+        ? recoverManaged(managed.get(), out)
+        : recoverStatic(directories, out);
+  }
+
+  private int recoverStatic(List<Path> directories, PrintWriter out) throws IOException {
+    try (Restore restore = Waiting.during(CHECK, out, () -> Restore.fromSurvivors(directories))) {
       if (restore.groups().isEmpty()) {
         throw new IOException(directories + " contain no group. Name other nodes with --from.");
       }
-      show(restore, out);
+      for (Path witness : restore.witnessDirectories()) {
+        out.println(
+            witness
+                + " belongs to a witness. Its log is used; the state comes from the full nodes.");
+      }
+      show(restore.groups(), out);
       if (!accepted) {
         return unconfirmed(spec, "created");
       }
       node.create(restore, layout, out);
-      if (!restore.usedNodeIds().isEmpty()) {
-        out.println(
-            "Nodes that join later need other ids than "
-                + restore.usedNodeIds()
-                + ", unless they are founding members.");
-      }
-      out.flush();
+      showUsedIds(restore.usedNodeIds(), out);
     }
     return 0;
+  }
+
+  private int recoverManaged(ManagedSource source, PrintWriter out) throws IOException {
+    try (source) {
+      ManagedRestore restore = node.place(source, layout);
+      show(source.groups(), out);
+      if (!restore.missingGroups().isEmpty()) {
+        out.println(
+            "LOST: the groups " + restore.missingGroups() + ", which none of the directories has.");
+      }
+      if (!accepted) {
+        return unconfirmed(spec, "created");
+      }
+      node.create(restore.acceptMissingGroups(), layout, out);
+      showUsedIds(source.usedNodeIds(), out);
+    }
+    return 0;
+  }
+
+  private static void showUsedIds(Set<Integer> ids, PrintWriter out) {
+    if (!ids.isEmpty()) {
+      out.println(
+          "Nodes that join later need other ids than "
+              + ids
+              + ", unless they are founding members.");
+    }
+    out.flush();
   }
 
   /** Asks for the option {@code --accept-data-loss}, and returns the exit code. */
@@ -103,14 +144,10 @@ public class RecoverCommand implements Callable<Integer> {
     return 1;
   }
 
-  private static void show(Restore restore, PrintWriter out) {
+  private static void show(List<Restore.Group> groups, PrintWriter out) {
     TextTable table = new TextTable("group", "data up to instance", "");
-    for (Restore.Group group : restore.groups()) {
+    for (Restore.Group group : groups) {
       table.add(Integer.toString(group.id()), Long.toString(group.upTo()), remark(group));
-    }
-    for (Path witness : restore.witnessDirectories()) {
-      out.println(
-          witness + " belongs to a witness. Its log is used; the state comes from the full nodes.");
     }
     out.print(table);
     out.println("Changes after these instances are lost, even if they were acknowledged.");

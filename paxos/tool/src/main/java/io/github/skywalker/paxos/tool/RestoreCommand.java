@@ -1,11 +1,14 @@
 package io.github.skywalker.paxos.tool;
 
 import io.github.skywalker.paxos.backup.BackupManifest;
+import io.github.skywalker.paxos.backup.ManagedRestore;
+import io.github.skywalker.paxos.backup.ManagedSource;
 import io.github.skywalker.paxos.backup.Restore;
 import io.github.skywalker.storage.disk.Directories;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,11 +25,14 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true,
     description = {
-      "Creates the data directory of a node of a new cluster from a backup.",
+      "Creates the data directory of a node of a new cluster from a backup. The new cluster is"
+          + " managed if the former one was.",
       "Run it once for each founding member, with the same backup, name and members. Never use it"
           + " to replace a node of a running cluster."
     })
 public class RestoreCommand implements Callable<Integer> {
+
+  private static final String CHECK = "The check of the backup";
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -50,10 +56,28 @@ public class RestoreCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     PrintWriter out = spec.commandLine().getOut();
     Path source = Directories.resolve(backup, BackupManifest.FILE);
-    try (Restore restore =
-        Waiting.during("The check of the backup", out, () -> Restore.fromBackup(source))) {
+    Optional<ManagedSource> managed =
+        Waiting.during(CHECK, out, () -> ManagedSource.inBackup(source));
+    if (managed.isPresent()) {
+      createManaged(managed.get(), out);
+      return 0;
+    }
+    try (Restore restore = Waiting.during(CHECK, out, () -> Restore.fromBackup(source))) {
       node.create(restore, layout, out);
     }
     return 0;
+  }
+
+  private void createManaged(ManagedSource source, PrintWriter out) throws IOException {
+    try (source) {
+      ManagedRestore restore = node.place(source, layout);
+      if (!restore.missingGroups().isEmpty()) {
+        throw new IOException(
+            "The backup is incomplete: it lacks the groups "
+                + restore.missingGroups()
+                + ". Use another backup, or \"restore-managed --accept-data-loss\".");
+      }
+      node.create(restore, layout, out);
+    }
   }
 }

@@ -122,8 +122,8 @@ class ManagedBackupCommandsTest {
           1, "restore-managed --from " + incomplete + node + data, "will lack the groups [pair]");
       expect(
           1,
-          "restore --cluster b --id 1 --members 1=127.0.0.1:1 --from " + whole + data,
-          "restore-managed");
+          "restore --cluster b --id 1 --members 1=127.0.0.1:1 --from " + incomplete + data,
+          "restore-managed --accept-data-loss");
       assertFalse(Files.exists(restored.dataDirectory(0)));
       String pair =
           "restore-managed --from "

@@ -354,7 +354,7 @@ class ManagedCommandsTest {
     for (String partial : List.of("groups", "members", "masters")) {
       expect(0, partial, "These are only the groups of node " + cluster.id(0));
     }
-    expect(1, "remove-member --yes " + other, "use \"drain\"");
+    expect(0, "remove-member --yes 7", "The cluster has no node 7");
     expect(
         1, "remove-group --yes " + far.id() + " --node " + other, "delete it, or drain the node");
 
