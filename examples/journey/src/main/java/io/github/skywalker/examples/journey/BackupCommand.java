@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Copies the keys and values of a running cluster to a directory on this machine.",
       "The backup contains every change that was acknowledged before the command. \"journey"
-          + " restore-managed\" makes a new cluster from it."
+          + " restore\" makes a new cluster from it."
     })
 final class BackupCommand implements Callable<Integer> {
 

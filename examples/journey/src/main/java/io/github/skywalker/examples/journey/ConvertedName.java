@@ -1,9 +1,7 @@
 package io.github.skywalker.examples.journey;
 
 import io.github.skywalker.api.Address;
-import io.github.skywalker.api.Member;
 import io.github.skywalker.examples.journey.protocol.ClusterName;
-import io.github.skywalker.examples.journey.protocol.Fields;
 import io.github.skywalker.examples.journey.server.ServerOptions;
 import io.github.skywalker.examples.journey.server.session.ClientOptions;
 import io.github.skywalker.paxos.DataPaths;
@@ -28,18 +26,10 @@ final class ConvertedName {
       return options;
     }
     Optional<ClusterName> name =
-        OtherServers.ask(join, options, clients, ConvertedName::nameOf)
+        OtherServers.clusterName(join, options, clients)
             .flatMap(ClusterName::parse)
             .filter(found -> found.fits(options.name()));
     name.ifPresent(found -> log.info("Using --cluster {}, as the other servers do", found));
     return name.map(found -> options.withName(found.toString())).orElse(options);
-  }
-
-  /** The client port was a guess, so the answer may come from a server of another cluster. */
-  private static Optional<String> nameOf(Address asked, Fields answer) {
-    return answer
-        .get("address")
-        .filter(address -> Member.parse(address).port() == asked.port())
-        .flatMap(address -> answer.get("cluster"));
   }
 }

@@ -1,12 +1,9 @@
 package io.github.skywalker.examples.journey;
 
-import io.github.skywalker.api.Address;
-import io.github.skywalker.api.Member;
 import io.github.skywalker.examples.journey.protocol.ClusterName;
 import io.github.skywalker.examples.journey.server.ServerOptions;
 import io.github.skywalker.examples.journey.server.session.ClientOptions;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,10 +31,9 @@ final class GroupCount {
     if (stored.isPresent()) {
       return stored.get().groups();
     }
-    List<Member> nodes = options.followed().isEmpty() ? options.members() : options.followed();
     Optional<Long> told =
         OtherServers.ask(
-            nodes.stream().map(Address::of).toList(),
+            MemberOptions.addresses(options),
             options,
             clients,
             (node, answer) -> answer.number("groups"));

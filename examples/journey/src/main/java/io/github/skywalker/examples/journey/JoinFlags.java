@@ -80,13 +80,17 @@ final class JoinFlags {
       }
       return null;
     }
-    List<Address> seeds = Address.parseAll(join);
+    return options(Address.parseAll(join), !joinsOnly);
+  }
+
+  /** Returns the options for other addresses than those of {@code --join}. */
+  JoinOptions options(List<Address> seeds, boolean mayFound) {
     return new JoinOptions(
         seeds,
         requireNonNullElse(zone, "default"),
         requireNonNullElse(replicas, Math.min(REPLICAS, seeds.size())),
         Duration.ofSeconds(requireNonNullElse(replaceAfter, REPLACE_AFTER_SECONDS)),
-        !joinsOnly,
+        mayFound,
         foundsAtOnce);
   }
 

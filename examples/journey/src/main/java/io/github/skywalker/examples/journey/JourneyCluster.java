@@ -17,6 +17,7 @@ import io.github.skywalker.examples.service.cli.LaunchCommand;
 import io.github.skywalker.examples.service.cluster.ClusterPlan;
 import io.github.skywalker.examples.service.cluster.ClusterService;
 import io.github.skywalker.examples.service.net.Addresses;
+import io.github.skywalker.paxos.DataPaths;
 import io.github.skywalker.paxos.tool.TlsFlags;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -59,7 +60,8 @@ final class JourneyCluster implements ClusterService {
 
   /**
    * Returns the stored plan of a data directory, or creates a plan. A new cluster is managed,
-   * unless its certificate or its number of groups suits only a static one.
+   * unless {@code isStatic} is set, or its certificate or its number of groups suits only a static
+   * one.
    */
   static ClusterPlan plan(
       Path data,
@@ -67,15 +69,43 @@ final class JourneyCluster implements ClusterService {
       OptionalInt groups,
       OptionalInt basePort,
       boolean redirect,
+      boolean isStatic,
       @Nullable TlsFiles tls)
       throws IOException {
     boolean isManaged =
-        groups.orElse(1) <= SlotPlan.MAX_GROUPS
+        !isStatic
+            && groups.orElse(1) <= SlotPlan.MAX_GROUPS
             && (tls == null || !ServerCertificate.isOnlyStatic(tls.certificate()));
     var defaults =
         new ClusterPlan.Defaults(
             GroupCount.ofNewCluster(redirect), ServerOptions.MAX_GROUPS, BASE_PORT, isManaged);
-    return ClusterPlan.of(data, nodes, groups, basePort, defaults);
+    ClusterPlan plan = ClusterPlan.of(data, nodes, groups, basePort, defaults);
+    if (isStatic && plan.isManaged()) {
+      throw new IllegalArgumentException(
+          "The cluster in "
+              + plan.data()
+              + " was founded without --static. Leave the option out, or choose another directory"
+              + " with --data.");
+    }
+    return plan;
+  }
+
+  /**
+   * Gives the servers of a new managed cluster the ids 1, 2, 3, …. A server whose directory is
+   * emptied later is a new node, and chooses a random id.
+   */
+  static void assignIds(ClusterPlan plan) throws IOException {
+    if (!plan.isManaged()) {
+      return;
+    }
+    for (int node = 1; node <= plan.nodes(); node++) {
+      if (DataPaths.nodeId(DataDirectory.of(plan.dataOf(node)).node()) != 0) {
+        return;
+      }
+    }
+    for (int node = 1; node <= plan.nodes(); node++) {
+      MemberOptions.assignId(DataDirectory.of(plan.dataOf(node)), "", node);
+    }
   }
 
   /** Returns the arguments that every node of a plan needs. */

@@ -149,18 +149,31 @@ final class JourneyLayout implements DataLayout {
               + SlotPlan.MAX_GROUPS
               + " groups, which a cluster with --join cannot have. Use \"journey restore\".");
     }
-    if (former.isEmpty() && !(restore.clusterName() + "-").startsWith(Server.MANAGED_NAME + "-")) {
-      throw new IllegalArgumentException(
-          "--from is not the backup of a journey cluster, but that of the cluster \""
-              + restore.clusterName()
-              + '"');
-    }
+    requireJourney(restore.clusterName());
     if (!restore.missingGroups().isEmpty()) {
       throw new IllegalArgumentException(
-          "The backup lacks the groups "
+          "--from lacks the groups "
               + restore.missingGroups()
               + ", so no group would serve their slots. Use a complete backup.");
     }
+  }
+
+  private static void requireJourney(String cluster) {
+    if (ClusterName.parse(cluster).isEmpty() && Server.managedSuffix(cluster).isEmpty()) {
+      throw new IllegalArgumentException(
+          "--from does not contain the data of a journey cluster, but that of the cluster \""
+              + cluster
+              + '"');
+    }
+  }
+
+  /** A converted cluster keeps the number in its name, because its servers need it. */
+  @Override
+  public String managedClusterName(String former, String given) {
+    requireJourney(former);
+    Optional<ClusterName> converted = ClusterName.parse(former);
+    ClusterName checked = new ClusterName(converted.map(ClusterName::groups).orElse(1), given);
+    return converted.isPresent() ? checked.toString() : Server.managedName(given);
   }
 
   @Override
@@ -191,9 +204,9 @@ final class JourneyLayout implements DataLayout {
         hosts.stream().filter(host -> host.address().equals(own)).findFirst().orElseThrow().zone();
     List<String> words = new ArrayList<>(List.of("server", "--join", join, "--join-only"));
     words.addAll(List.of("--address", own.toString(), "--zone", zone));
-    if (clusterName.startsWith(Server.MANAGED_NAME + "-")) {
-      words.addAll(List.of("--cluster", clusterName.substring(Server.MANAGED_NAME.length() + 1)));
-    }
+    Server.managedSuffix(clusterName)
+        .filter(name -> !name.isEmpty())
+        .ifPresent(name -> words.addAll(List.of("--cluster", name)));
     words.addAll(List.of("--data", directory.path().toString()));
     return words;
   }

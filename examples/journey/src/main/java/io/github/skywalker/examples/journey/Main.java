@@ -104,6 +104,12 @@ final class Main {
                   "port on which node 1 listens for other nodes; its client port is 1000 higher;"
                       + " default 7001")
           Optional<Integer> basePort,
+      @Option(
+              names = "--static",
+              description =
+                  "a new cluster gets servers with --members in place of --join: each holds all"
+                      + " groups, and the groups have the numbers 0, 1, 2, ...")
+          boolean isStatic,
       @Mixin ClientFlags clients,
       @Mixin TlsFlags tls)
       throws IOException, InterruptedException {
@@ -112,11 +118,18 @@ final class Main {
     TlsFiles read = files == null ? null : TlsFiles.read(files);
     ClusterPlan plan =
         JourneyCluster.plan(
-            data, number(nodes), number(groups), number(basePort), clientOptions.redirect(), read);
+            data,
+            number(nodes),
+            number(groups),
+            number(basePort),
+            clientOptions.redirect(),
+            isStatic,
+            read);
     checkProtection(
         new InetSocketAddress(InetAddress.getLoopbackAddress(), plan.clientAddressOf(1).getPort()),
         clientOptions,
         files != null);
+    JourneyCluster.assignIds(plan);
     var connector = RedisClient.connector(read, clientOptions.password());
     return new ClusterProcesses(
             plan, new JourneyCluster(plan, files, clients, connector), System.out)
@@ -299,7 +312,12 @@ final class Main {
     Supplier<Optional<AdminOptions>> page = admin.options(options.self().host(), files);
     ClientOptions clientOptions = clients.options(files != null, announcedHost, announcedPort);
     checkProtection(options.clientAddress(), clientOptions, files != null);
-    if (groups.isEmpty()) {
+    Optional<ServerOptions> managed =
+        join == null ? MemberOptions.inManagedCluster(options, clientOptions) : Optional.empty();
+    if (managed.isPresent()) {
+      options = managed.get();
+      join = joining.options(MemberOptions.addresses(options), false);
+    } else if (groups.isEmpty()) {
       options =
           withGroups.apply(
               join == null

@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.journey;
 
 import io.github.skywalker.api.Address;
+import io.github.skywalker.api.Member;
 import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.examples.journey.client.Answer;
 import io.github.skywalker.examples.journey.client.RedisClient;
@@ -64,5 +65,19 @@ final class OtherServers {
       }
     }
     return Optional.empty();
+  }
+
+  /** Returns the name of the cluster, as the first server that answers tells it. */
+  static Optional<String> clusterName(
+      List<Address> nodes, ServerOptions options, ClientOptions clients) throws IOException {
+    return ask(nodes, options, clients, OtherServers::nameOf);
+  }
+
+  /** The client port was a guess, so the answer may come from a server of another cluster. */
+  private static Optional<String> nameOf(Address asked, Fields answer) {
+    return answer
+        .get("address")
+        .filter(address -> Member.parse(address).port() == asked.port())
+        .flatMap(address -> answer.get("cluster"));
   }
 }

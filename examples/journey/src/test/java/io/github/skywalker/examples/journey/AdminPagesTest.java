@@ -64,7 +64,13 @@ final class AdminPagesTest {
     int base = FreePorts.findBase(0, 1, 1500, 1501);
     ClusterPlan plan =
         JourneyCluster.plan(
-            directory, OptionalInt.of(2), OptionalInt.empty(), OptionalInt.of(base), false, null);
+            directory,
+            OptionalInt.of(2),
+            OptionalInt.empty(),
+            OptionalInt.of(base),
+            false,
+            false,
+            null);
     try (ServerSocket other = new ServerSocket()) {
       other.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), base + 1500));
       AdminPages pages = new AdminPages(plan);

@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.journey;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +11,7 @@ import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.examples.journey.server.ServerOptions;
 import io.github.skywalker.examples.service.cluster.ClusterPlan;
 import io.github.skywalker.examples.service.net.Addresses;
+import io.github.skywalker.paxos.DataPaths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,9 +49,10 @@ class ClusterPlanTest {
       throws IOException {
     OptionalInt none = OptionalInt.empty();
 
-    assertEquals(groups, JourneyCluster.plan(directory, none, none, none, redirect, null).groups());
     assertEquals(
-        groups, JourneyCluster.plan(directory, none, none, none, !redirect, null).groups());
+        groups, JourneyCluster.plan(directory, none, none, none, redirect, false, null).groups());
+    assertEquals(
+        groups, JourneyCluster.plan(directory, none, none, none, !redirect, false, null).groups());
   }
 
   @Test
@@ -89,9 +92,36 @@ class ClusterPlanTest {
     OptionalInt none = OptionalInt.empty();
 
     ClusterPlan plan =
-        JourneyCluster.plan(directory, none, OptionalInt.of(groups), none, false, files);
+        JourneyCluster.plan(directory, none, OptionalInt.of(groups), none, false, false, files);
 
     assertEquals(isManaged, plan.isManaged());
+  }
+
+  @Test
+  void anOptionMakesANewClusterStaticButNotAnExistingOne() throws IOException {
+    OptionalInt none = OptionalInt.empty();
+    Path fixed = directory.resolve("static");
+    assertFalse(JourneyCluster.plan(fixed, none, none, none, false, true, null).isManaged());
+    assertFalse(JourneyCluster.plan(fixed, none, none, none, false, false, null).isManaged());
+
+    assertTrue(plan(none, none, none).isManaged());
+    var refused =
+        assertThrows(
+            IllegalArgumentException.class,
+            () -> JourneyCluster.plan(directory, none, none, none, false, true, null));
+    assertTrue(refused.getMessage().contains("founded without --static"), refused.getMessage());
+  }
+
+  @Test
+  void onlyTheServersOfANewClusterGetTheirNumbersAsIds() throws IOException {
+    ClusterPlan plan = plan(OptionalInt.of(2), OptionalInt.empty(), OptionalInt.empty());
+    Path second = DataDirectory.of(plan.dataOf(2)).node();
+    JourneyCluster.assignIds(plan);
+    assertEquals(2, DataPaths.nodeId(second));
+
+    Files.move(plan.dataOf(2), directory.resolve("lost"));
+    JourneyCluster.assignIds(plan);
+    assertEquals(0, DataPaths.nodeId(second));
   }
 
   @Test
@@ -154,7 +184,7 @@ class ClusterPlanTest {
 
   private ClusterPlan plan(OptionalInt nodes, OptionalInt groups, OptionalInt basePort)
       throws IOException {
-    return JourneyCluster.plan(directory, nodes, groups, basePort, false, null);
+    return JourneyCluster.plan(directory, nodes, groups, basePort, false, false, null);
   }
 
   private ServerOptions server(int id, int groups, int clientPort) {

@@ -79,8 +79,8 @@ class JoinedBackupTest {
     }
 
     assertTrue(
-        run(1, "restore --from @monday --cluster b --id 1 --members 1=127.0.0.1:1 --data @new")
-            .contains("restore-managed"));
+        run(0, "restore --from @monday --cluster b --id 1 --members 1=127.0.0.1:1 --data @b")
+            .contains("--join-only --address 127.0.0.1:1 --zone default --cluster b"));
     Address address = new Address("127.0.0.1", FreePorts.find());
     String restore = "restore-managed --from @monday --nodes " + address + " --address " + address;
     assertTrue(run(1, restore + " --data @server-0").contains("is not empty"));

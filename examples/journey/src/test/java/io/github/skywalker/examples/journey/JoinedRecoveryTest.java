@@ -3,6 +3,7 @@ package io.github.skywalker.examples.journey;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.Address;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.Node;
@@ -10,7 +11,13 @@ import io.github.skywalker.examples.journey.keyspace.SlotState;
 import io.github.skywalker.examples.journey.server.Conditions;
 import io.github.skywalker.examples.journey.server.JoinedServers;
 import io.github.skywalker.examples.journey.server.RawClient;
+import io.github.skywalker.examples.journey.server.Server;
+import io.github.skywalker.examples.journey.server.ServerOptions;
+import io.github.skywalker.examples.journey.server.managed.JoinOptions;
+import io.github.skywalker.examples.journey.server.session.ClientOptions;
 import io.github.skywalker.examples.journey.store.SlotSteps;
+import io.github.skywalker.paxos.PaxosNode;
+import io.github.skywalker.util.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -69,10 +76,7 @@ class JoinedRecoveryTest {
     try (JoinedServers servers = new JoinedServers(directory, 3, 1, false)) {
       loseTwoServersDuringAResharding(servers);
 
-      expect(
-          1,
-          "recover-catalog",
-          "recover --from @server-0 --cluster b --id 1 --members 1=127.0.0.1:1 --data @new");
+      recoverIntoANewCluster();
       expect(0, "Copy the file", "export-catalog --data @server-0 --to @0.catalog");
       String catalog = "recover-catalog --from @0.catalog --data @server-0";
       expect(1, "will need \"journey recover-group\"", catalog);
@@ -103,6 +107,25 @@ class JoinedRecoveryTest {
     }
     servers.stop(2);
     servers.stop(0);
+  }
+
+  /** The command leaves the directory of server 0 unchanged. */
+  private void recoverIntoANewCluster() throws Exception {
+    Address address = new Address("127.0.0.1", FreePorts.find());
+    expect(
+        0,
+        "The server is ready",
+        "recover --accept-data-loss --from @server-0 --cluster b --id 1 --data @new --members 1="
+            + address);
+    ServerOptions options =
+        ServerOptions.joining(
+                address, directory.resolve("new"), 1, FreePorts.find(), Duration.ofSeconds(1))
+            .withName("b");
+    JoinOptions join = new JoinOptions(List.of(address), "default", 1, Duration.ofHours(1), false);
+    try (Server server = Server.join(options, join, ClientOptions.DEFAULT, PaxosNode::start);
+        RawClient client = new RawClient(server.clientAddress(), Duration.ofSeconds(60))) {
+      hasAllKeys(client);
+    }
   }
 
   private void recoverGroups(JoinedServers servers) throws Exception {

@@ -200,7 +200,7 @@ final class LocalCluster implements AutoCloseable {
   }
 
   /** Runs a shell command that must succeed, and returns its output. */
-  private String execute(Servers servers, String... words) {
+  String execute(Servers servers, String... words) {
     out.getBuffer().setLength(0);
     PrintWriter toOut = new PrintWriter(out);
     PrintWriter toErr = new PrintWriter(err);

@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.client;
 
 import static io.github.skywalker.examples.journey.client.ClientPortTransport.clientAddress;
 
+import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.examples.journey.protocol.ClusterName;
 import io.github.skywalker.examples.journey.protocol.Fields;
@@ -15,6 +16,7 @@ import java.io.PrintWriter;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The shell command {@code add-follower}. */
 record FollowerWait(Servers servers, Router.Pause pause, PrintWriter out, PrintWriter err) {
@@ -28,21 +30,23 @@ record FollowerWait(Servers servers, Router.Pause pause, PrintWriter out, PrintW
   int awaitFollower(Member follower) throws ShellException, InterruptedException {
     servers.findNewServers(); // The follower may be a witness.
     List<Fields> goals = askFirst("REPORT", follower);
-    if (Servers.isManaged(goals)) {
-      throw new ShellException(
-          "This cluster needs no followers. Start the new server with --join, and it gets its"
-              + " share of the groups.");
+    boolean isManaged = Servers.isManaged(goals);
+    if (isManaged) { // Such a node follows only the catalog, and gets other groups by moves.
+      goals = goals.stream().filter(group -> isCatalog(group.toRow())).toList();
     }
     long before = -1;
     int idlePolls = 0;
     while (idlePolls < MAX_IDLE_POLLS) {
-      List<Row> report = reportOf(follower);
-      if (report.isEmpty()) {
-        err.println(hintToStart(follower));
+      List<Row> all = reportOf(follower);
+      if (all == null) {
+        err.println(hintToStart(follower, isManaged));
         return 1;
       }
+      List<Row> report = isManaged ? all.stream().filter(FollowerWait::isCatalog).toList() : all;
       if (hasCaughtUp(report, goals)) {
-        out.printf("node %d follows %d groups%n", follower.nodeId(), report.size());
+        out.printf(
+            "node %d follows %s%n",
+            follower.nodeId(), isManaged ? "the catalog" : report.size() + " groups");
         return 0;
       }
       out.println(NodeProgress.catchingUp(follower.nodeId(), report));
@@ -55,19 +59,26 @@ record FollowerWait(Servers servers, Router.Pause pause, PrintWriter out, PrintW
     return 1;
   }
 
+  private static boolean isCatalog(Row group) {
+    return group.number("group") == Catalog.GROUP;
+  }
+
   /** Tells the user how to start a follower that does not answer. */
-  private String hintToStart(Member follower) throws ShellException {
+  private String hintToStart(Member follower, boolean isManaged) throws ShellException {
     List<Fields> groups = askFirst("MEMBERS", follower);
     String members = groups.isEmpty() ? "" : String.join(",", groups.get(0).all("member"));
     String self = follower.toString();
     List<String> words = new ArrayList<>(List.of("server", "--id"));
     words.add(Integer.toString(follower.nodeId()));
     words.addAll(List.of("--address", self.substring(self.indexOf('=') + 1)));
-    words.addAll(List.of("--follow", members, "--groups", Integer.toString(groups.size())));
-    askFirst("BACKUP", follower).stream()
-        .flatMap(line -> line.get("cluster").flatMap(ClusterName::parse).stream())
-        .filter(cluster -> !cluster.name().isEmpty())
-        .forEach(cluster -> words.addAll(List.of("--cluster", cluster.name())));
+    words.addAll(List.of("--follow", members));
+    if (!isManaged) {
+      words.addAll(List.of("--groups", Integer.toString(groups.size())));
+      askFirst("BACKUP", follower).stream()
+          .flatMap(line -> line.get("cluster").flatMap(ClusterName::parse).stream())
+          .filter(cluster -> !cluster.name().isEmpty())
+          .forEach(cluster -> words.addAll(List.of("--cluster", cluster.name())));
+    }
     words.addAll(List.of("--data", "DIRECTORY"));
     return "Node "
         + follower.nodeId()
@@ -90,12 +101,12 @@ record FollowerWait(Servers servers, Router.Pause pause, PrintWriter out, PrintW
     throw new ShellException("No server answers (" + servers.failures() + ").");
   }
 
-  /** Returns the report of a node; empty if the node does not answer. */
-  private List<Row> reportOf(Member node) {
+  /** Returns the report of a node; null if the node does not answer, and empty while it joins. */
+  private @Nullable List<Row> reportOf(Member node) {
     try {
       return new ClientPortTransport(servers).reportOf(node);
     } catch (IOException unreachable) {
-      return List.of();
+      return null;
     }
   }
 

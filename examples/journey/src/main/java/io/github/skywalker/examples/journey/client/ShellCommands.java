@@ -116,7 +116,7 @@ public final class ShellCommands {
         delete KEY...              Deletes keys, and prints how many of them existed.
         help                       Prints this list.
         exit                       Leaves the shell.
-        add-follower MEMBER        With --members: waits until a node follows all groups.
+        add-follower MEMBER        Waits until a node follows all groups, or the catalog.
         """
             + OperationRunner.help()
             + """

@@ -73,6 +73,19 @@ public final class Server implements AutoCloseable {
     }
   }
 
+  /** Returns the name of a cluster that was founded as a managed one, for {@code --cluster}. */
+  public static String managedName(String suffix) {
+    return MANAGED_NAME + (suffix.isEmpty() ? "" : "-" + suffix);
+  }
+
+  /** Reverses {@link #managedName}; empty for the name of another kind of cluster. */
+  public static Optional<String> managedSuffix(String clusterName) {
+    if (clusterName.startsWith(MANAGED_NAME + "-")) {
+      return Optional.of(clusterName.substring(MANAGED_NAME.length() + 1));
+    }
+    return clusterName.equals(MANAGED_NAME) ? Optional.of("") : Optional.empty();
+  }
+
   /** Starts the Paxos node. */
   public interface NodeStarter {
     Node start(NodeOptions options) throws IOException;
@@ -170,7 +183,7 @@ public final class Server implements AutoCloseable {
       NodeOptions.Builder builder =
           commonOptions(options).managed(managed.build()).maxFrameBytes(MANAGED_FRAME_BYTES);
       if (former.isEmpty()) {
-        builder.clusterName(MANAGED_NAME + (options.name().isEmpty() ? "" : "-" + options.name()));
+        builder.clusterName(managedName(options.name()));
       } else {
         name(builder, options, former.get());
       }

@@ -23,8 +23,8 @@ import java.util.Properties;
  * @param groups the number of groups
  * @param basePort the port on which node 1 listens for other nodes; node 2 uses the next port, and
  *     so on
- * @param isManaged whether the nodes form a managed cluster. Their ids are then random, and 1, 2,
- *     3, … only number the processes.
+ * @param isManaged whether the nodes form a managed cluster. Their ids may then differ from 1, 2,
+ *     3, …, which number the processes.
  */
 public record ClusterPlan(Path data, int nodes, int groups, int basePort, boolean isManaged) {
 
