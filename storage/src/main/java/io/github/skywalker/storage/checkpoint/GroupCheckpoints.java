@@ -73,6 +73,9 @@ public final class GroupCheckpoints {
   /** Guarded by {@link #replacementLock}. */
   private int replacements;
 
+  /** Whether this process has synced the names that lead to {@link #directory}. */
+  private volatile boolean isPathDurable;
+
   private volatile boolean hasSkipped;
 
   private volatile boolean isDamaged;
@@ -475,6 +478,7 @@ public final class GroupCheckpoints {
    */
   void seal(Path staged, CheckpointManifest manifest, long copiedBytes, LongPredicate mayReplace)
       throws IOException {
+    syncPath();
     long instance = manifest.instance();
     if (instances.contains(instance)) {
       if (replace(instance, staged, mayReplace)) {
@@ -489,6 +493,19 @@ public final class GroupCheckpoints {
     disk.syncDirectory(directory);
     instances.add(instance);
     measure(manifest, copiedBytes);
+  }
+
+  /**
+   * Makes the directory of the group durable before the log relies on a checkpoint in it. A {@link
+   * KeptFeed} or a killed process may have created it without a sync.
+   */
+  private void syncPath() throws IOException {
+    if (!isPathDurable) {
+      Path groups = DurableFiles.parent(directory);
+      disk.syncDirectory(groups);
+      disk.syncDirectory(DurableFiles.parent(groups));
+      isPathDurable = true;
+    }
   }
 
   /** After a crash at any step, the instance has the old checkpoint or the new one. Rule C3. */
@@ -596,6 +613,7 @@ public final class GroupCheckpoints {
   public void deleteAll() throws IOException {
     instances.clear();
     hasSkipped = false;
+    isPathDurable = false;
     isDamaged = false;
     if (disk.kind(directory) != Disk.Kind.NOTHING) {
       DurableFiles.deleteTree(disk, directory);
