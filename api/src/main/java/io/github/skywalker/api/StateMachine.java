@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,6 +80,22 @@ public interface StateMachine {
       outputs[i] = execute(executions.get(i));
     }
     return outputs;
+  }
+
+  /**
+   * Like {@link #executeAll(List)}, which it calls by default, but passes each output on as soon as
+   * it exists. Override this method instead of the other one if outputs can be large: the node then
+   * keeps those of one instance within {@link NodeOptions#maxResultBytes}. No caller gets an output
+   * before this method has returned.
+   *
+   * @param outputs takes one output for each value, in the same order, on the calling thread
+   * @throws Exception as {@link #execute}
+   */
+  default void executeEach(List<Execution> executions, Consumer<@Nullable Object> outputs)
+      throws Exception {
+    for (Object output : executeAll(executions)) {
+      outputs.accept(output);
+    }
   }
 
   /**

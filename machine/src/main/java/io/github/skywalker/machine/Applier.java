@@ -4,6 +4,7 @@ import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.feed.FeedState;
+import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
@@ -80,6 +81,7 @@ public final class Applier {
   private volatile StateMachines machines;
   private volatile List<StateMachine> inOrderOfOptions;
   private final CapturedStates captured = new CapturedStates();
+  private final SpillStore outputStore;
   private final ValueReader log;
   private final ApplyListener listener;
   private volatile long appliedUpTo;
@@ -106,12 +108,14 @@ public final class Applier {
   /**
    * Creates an applier. Asks each machine for the last instance that it has executed.
    *
+   * @param outputs holds the large outputs
    * @param loop runs the tasks of the group on its apply loop, one after the other
    */
   public Applier(
       int group,
       List<StateMachine> machines,
       StoredResults results,
+      SpillStore outputs,
       FeedState feed,
       Executor loop,
       Clock clock,
@@ -119,6 +123,7 @@ public final class Applier {
       ApplyListener listener) {
     this.group = group;
     this.log = log;
+    this.outputStore = outputs;
     this.loop = loop;
     this.queue = new ApplyQueue(loop, new BacklogSteps());
     this.preparation =
@@ -487,11 +492,28 @@ public final class Applier {
       reportLost(callers);
       return;
     }
+    try (ValueOutputs large = new ValueOutputs(outputStore, callers.size() > 0)) {
+      if (!execute(instance, value, time, verdicts, callers, large)) {
+        return;
+      }
+    }
+    tellWakeUp(instance, time);
+    runAwaited();
+  }
+
+  /** Executes a value, and reports its results. Returns false if the machines have stopped. */
+  private boolean execute(
+      long instance,
+      Value value,
+      long time,
+      List<Verdict> verdicts,
+      Callers callers,
+      ValueOutputs large) {
     List<Entry> entries = value.entries();
     @Nullable Object[] outputs = new @Nullable Object[0];
     applying = callers;
     try {
-      outputs = machines.execute(instance, time, value, verdicts, skips);
+      outputs = machines.execute(instance, time, value, verdicts, skips, large);
     } catch (MachineFailedException failed) {
       stopped = true;
       listener.machineFailed(failed.failure(entries, verdicts));
@@ -504,7 +526,7 @@ public final class Applier {
     if (stopped) {
       feed().abandon();
       reportLost(callers);
-      return;
+      return false;
     }
     applying = null;
     if (callers.claim()) {
@@ -512,8 +534,7 @@ public final class Applier {
     }
     appliedUpTo = instance;
     listener.applied(instance);
-    tellWakeUp(instance, time);
-    runAwaited();
+    return true;
   }
 
   private void answer(

@@ -14,7 +14,8 @@ public interface ApplyListener {
    *
    * @param verdict the verdict on the entry
    * @param output the output of the machine; null if no machine has executed the entry, and a
-   *     {@link FirstResult} if it belongs to a request that is not executed again
+   *     {@link FirstResult} if it belongs to a request that is not executed again. A large array is
+   *     replaced by {@code HeldBytes}, which are valid until {@link #applied} has returned.
    */
   void answered(Caller caller, Verdict verdict, long instance, @Nullable Object output);
 

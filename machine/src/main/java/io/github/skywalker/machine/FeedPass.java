@@ -78,6 +78,13 @@ final class FeedPass {
     return Optional.ofNullable(replies[i]);
   }
 
+  /** Whether {@link #finish} stores this output of a command. */
+  boolean stores(int i, @Nullable Object output) {
+    return messages[i] != null
+        && output instanceof byte[] bytes
+        && bytes.length <= Effects.MAX_OUTPUT_BYTES;
+  }
+
   /** Stores the results of the messages. */
   void finish(@Nullable Object[] outputs) {
     for (int i = 0; i < messages.length; i++) {

@@ -6,6 +6,7 @@ import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.MemoryAlarm;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,16 +15,30 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: apply loop, unless a method says otherwise.
  */
 final class MachineCalls {
-  /** Whether a class of machines overrides {@link StateMachine#executeAll}. */
-  private static final ClassValue<Boolean> HAS_BATCHES =
+  /** Returns the object that stands for the output of the execution at a position. */
+  interface Holder {
+    @Nullable Object hold(int position, @Nullable Object output);
+  }
+
+  /** The method of a machine that gets the commands. */
+  private enum Method {
+    EXECUTE,
+    EXECUTE_ALL,
+    EXECUTE_EACH
+  }
+
+  /** The most general method that a class of machines overrides. */
+  private static final ClassValue<Method> METHOD =
       new ClassValue<>() {
         @Override
-        protected Boolean computeValue(Class<?> type) {
+        protected Method computeValue(Class<?> type) {
           try {
-            return type.getMethod("executeAll", List.class).getDeclaringClass()
-                != StateMachine.class;
+            if (overrides(type, "executeEach", List.class, Consumer.class)) {
+              return Method.EXECUTE_EACH;
+            }
+            return overrides(type, "executeAll", List.class) ? Method.EXECUTE_ALL : Method.EXECUTE;
           } catch (NoSuchMethodException renamed) { // An obfuscator may have changed the name.
-            return true;
+            return Method.EXECUTE_EACH;
           }
         }
       };
@@ -41,38 +56,67 @@ final class MachineCalls {
     this.clock = clock;
   }
 
-  /**
-   * Executes the entries of a value for one machine, and returns their outputs. The array may
-   * belong to the machine, so callers must not change it.
-   */
-  @Nullable Object[] execute(StateMachine machine, long instance, List<Execution> executions)
+  private static boolean overrides(Class<?> type, String name, Class<?>... parameters)
+      throws NoSuchMethodException {
+    return type.getMethod(name, parameters).getDeclaringClass() != StateMachine.class;
+  }
+
+  /** Takes the outputs of one call. */
+  private static final class Outputs implements Consumer<@Nullable Object> {
+    final @Nullable Object[] all;
+    final Holder holder;
+    int count;
+
+    Outputs(int expected, Holder holder) {
+      this.all = new @Nullable Object[expected];
+      this.holder = holder;
+    }
+
+    @Override
+    public void accept(@Nullable Object output) {
+      if (count < all.length) {
+        all[count] = holder.hold(count, output);
+      }
+      count++;
+    }
+  }
+
+  /** Executes the entries of a value for one machine, and returns their outputs. */
+  @Nullable Object[] execute(
+      StateMachine machine, long instance, List<Execution> executions, Holder holder)
       throws MachineFailedException {
-    boolean hasBatches = HAS_BATCHES.get(machine.getClass());
+    Method method = METHOD.get(machine.getClass());
     int count = executions.size(); // The machine may change the list.
-    int done = 0;
-    @Nullable Object[] outputs;
+    Outputs outputs = new Outputs(count, holder);
     begin(machine.machineId());
     try {
-      if (hasBatches) {
-        outputs = Objects.requireNonNull(machine.executeAll(executions), "the outputs are null");
-      } else { // As the default method does, but the failing command is known.
-        outputs = new @Nullable Object[count];
-        for (; done < outputs.length; done++) {
-          outputs[done] = machine.execute(executions.get(done));
+      switch (method) {
+        case EXECUTE -> { // As the default methods do, but the failing command is known.
+          while (outputs.count < count) {
+            outputs.accept(machine.execute(executions.get(outputs.count)));
+          }
         }
+        case EXECUTE_ALL -> {
+          for (Object output :
+              Objects.requireNonNull(machine.executeAll(executions), "the outputs are null")) {
+            outputs.accept(output);
+          }
+        }
+        case EXECUTE_EACH -> machine.executeEach(executions, outputs);
       }
     } catch (Throwable fault) {
-      throw new MachineFailedException(
-          describe(instance, fault), done, hasBatches ? count : done + 1);
+      throw method == Method.EXECUTE
+          ? new MachineFailedException(describe(instance, fault), outputs.count, outputs.count + 1)
+          : new MachineFailedException(describe(instance, fault), 0, count);
     } finally {
       end();
     }
-    if (outputs.length != count) {
-      String problem = "returned " + outputs.length + " outputs for " + count + " executions";
+    if (outputs.count != count) {
+      String problem = "returned " + outputs.count + " outputs for " + count + " executions";
       throw new MachineFailedException(
           new MachineFailure(group, instance, calledMachine, problem, null, List.of()), 0, count);
     }
-    return outputs;
+    return outputs.all;
   }
 
   /** Describes an exception of a machine in a call that has no command. */

@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
  * Takes the place of the output for an entry that belongs to a session.
  *
  * @param number the id of an opened session, or the instance in which the proposal was executed
- * @param output the output of the machine, with {@link Kind#EXECUTED}
+ * @param output the output of the machine, with {@link Kind#EXECUTED}; {@code HeldBytes} in place
+ *     of a large array
  */
 public record SessionResult(Kind kind, long number, @Nullable Object output) {
   /** The effect of the entry, or of the first entry with its sequence number. */

@@ -2,6 +2,7 @@ package io.github.skywalker.machine;
 
 import io.github.skywalker.machine.Commands.Span;
 import io.github.skywalker.machine.SessionResult.Kind;
+import io.github.skywalker.util.HeldBytes;
 import io.github.skywalker.util.NotInlined;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -87,6 +88,9 @@ final class SessionTable {
     private final long instance;
     private final List<Decision> decisions;
 
+    /** The large outputs that are stored. */
+    private Map<HeldBytes, byte[]> copies = Map.of();
+
     /** Decides which commands are executed. */
     Pass(long instance, long time, Commands commands) {
       this.instance = instance;
@@ -130,20 +134,47 @@ final class SessionTable {
      * Stores the results. Returns the outputs with a {@link SessionResult} for each command of a
      * session.
      *
-     * @param executed the output of each of the {@link Commands}; the array may belong to a machine
+     * @param outputs the output of each of the {@link Commands}; is changed
+     * @param large owns the large outputs among them, and takes those of repetitions
      * @param hasExecuted whether a machine has executed this value in this process
      */
     @NotInlined
-    @Nullable Object[] finish(@Nullable Object[] executed, IntPredicate hasExecuted) {
-      @Nullable Object[] outputs = new @Nullable Object[executed.length];
-      System.arraycopy(executed, 0, outputs, 0, outputs.length);
+    @Nullable Object[] finish(
+        @Nullable Object[] outputs, ValueOutputs large, IntPredicate hasExecuted) {
+      copies = large.copyNewest(); // May read the disk, so not with the lock.
       synchronized (store) { // Once for all entries.
         for (Decision decision : decisions) {
           finish(decision, outputs, hasExecuted);
         }
       }
+      for (Decision decision : decisions) {
+        int first = decision.span.first();
+        for (int i = first; i < first + decision.repeated; i++) {
+          if (outputs[i] instanceof SessionResult stored
+              && stored.output() instanceof byte[] bytes) {
+            outputs[i] =
+                new SessionResult(stored.kind(), stored.number(), large.hold(bytes.clone()));
+          }
+        }
+      }
       limit();
       return outputs;
+    }
+
+    /** Returns the result to store. It shares no array with the user, and no other object. */
+    private SessionResult copyOf(SessionResult result) {
+      Object output = result.output();
+      if (output == null) {
+        return result;
+      }
+      byte[] copy = null;
+      if (output instanceof HeldBytes held) {
+        copy = copies.get(held);
+      } else if (output instanceof byte[] bytes && bytes.length <= MAX_OUTPUT_BYTES) {
+        copy = bytes.clone();
+      }
+      return new SessionResult(
+          copy == null ? Kind.OUTPUT_LOST : result.kind(), result.number(), copy);
     }
 
     private void finish(Decision decision, @Nullable Object[] outputs, IntPredicate hasExecuted) {
@@ -159,8 +190,7 @@ final class SessionTable {
       }
       for (int i = 0; i < decision.repeated; i++) {
         SessionResult stored = session.results.get(step.sequence() + i);
-        outputs[span.first() + i] =
-            stored == null ? SessionResult.of(Kind.FORGOTTEN) : copyOf(stored);
+        outputs[span.first() + i] = stored == null ? SessionResult.of(Kind.FORGOTTEN) : stored;
       }
       boolean isKnown = hasExecuted.test(step.machine());
       int next = span.first() + decision.repeated;
@@ -249,16 +279,6 @@ final class SessionTable {
       owners.add(session.owner);
     }
     return id;
-  }
-
-  /** Returns a result that shares no array with the user, and keeps no other object alive. */
-  private static SessionResult copyOf(SessionResult result) {
-    if (result.output() == null) {
-      return result;
-    }
-    return result.output() instanceof byte[] bytes && bytes.length <= MAX_OUTPUT_BYTES
-        ? new SessionResult(result.kind(), result.number(), bytes.clone())
-        : new SessionResult(Kind.OUTPUT_LOST, result.number(), null);
   }
 
   /* Checkpoints. */

@@ -8,7 +8,9 @@ import io.github.skywalker.api.StateDigest;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.feed.FeedState;
+import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.HeldBytes;
 import io.github.skywalker.util.NotInlined;
 import java.io.IOException;
 import java.time.Instant;
@@ -61,6 +63,9 @@ final class StateMachines {
   private final SessionTable sessions;
   private final ExecutedVersions versions;
   private final MachineFeed feed;
+
+  /** Owns the large outputs of the present or last value. */
+  private ValueOutputs held = new ValueOutputs(SpillStore.onHeap(), false);
 
   /** The messages and replies of the present value; null if it has no steps of the feed. */
   private @Nullable FeedPass messages;
@@ -171,19 +176,35 @@ final class StateMachines {
     return heldUpTo;
   }
 
+  /** Like the other {@code execute}, for a value whose large outputs nobody needs. */
+  @Nullable Object[] execute(
+      long instance, long timestamp, Value value, List<Verdict> verdicts, Skips skips)
+      throws ExecutionFailedException {
+    try (ValueOutputs unwanted = new ValueOutputs(SpillStore.onHeap(), false)) {
+      return execute(instance, timestamp, value, verdicts, skips, unwanted);
+    }
+  }
+
   /**
    * Wakes the machines that are due, and executes the entries of one value.
    *
    * @param timestamp the {@link Timestamp} of the group; 0 if it has none
    * @param verdicts the verdict for each entry
    * @param skips the commands that are not executed
+   * @param large takes the large outputs, which the result then has as {@link HeldBytes}
    * @return the output for each entry; null if no machine has executed it, and a {@link
    *     FirstResult} if it belongs to a request that is not executed again
    */
   @NotInlined
   @Nullable Object[] execute(
-      long instance, long timestamp, Value value, List<Verdict> verdicts, Skips skips)
+      long instance,
+      long timestamp,
+      Value value,
+      List<Verdict> verdicts,
+      Skips skips,
+      ValueOutputs large)
       throws ExecutionFailedException {
+    held = large;
     List<Entry> entries = value.entries();
     Marks marks = value.marks();
     isDiskFull = marks.isDiskFull();
@@ -254,7 +275,7 @@ final class StateMachines {
               Optional.empty(),
               Optional.empty()));
     }
-    return calls.execute(machine, instance, executions);
+    return calls.execute(machine, instance, executions, (position, output) -> held.hold(output));
   }
 
   /** A higher version applies from the next instance on. Rule U1. */
@@ -329,7 +350,9 @@ final class StateMachines {
       return outputs;
     }
     return pass.finish(
-        outputs, machine -> only != null || instance > executedUpTo.getOrDefault(machine, 0L));
+        outputs,
+        held,
+        machine -> only != null || instance > executedUpTo.getOrDefault(machine, 0L));
   }
 
   @NotInlined
@@ -485,7 +508,12 @@ final class StateMachines {
     if (isNew && !executions.isEmpty()) {
       @Nullable Object[] results;
       try {
-        results = calls.execute(machine, instance, executions);
+        results =
+            calls.execute(
+                machine,
+                instance,
+                executions,
+                (position, output) -> hold(indexes[position], output));
       } catch (MachineFailedException failed) {
         throw failed.inValue(position -> indexes[position]);
       }
@@ -495,6 +523,11 @@ final class StateMachines {
     }
     requested.forEach((request, i) -> requests.add(request, time, instance, outputs[i], isNew));
     repeated.forEach((i, request) -> outputs[i] = requests.find(request, time));
+  }
+
+  /** The result of a message belongs to the replicated state, so it must not depend on the disk. */
+  private @Nullable Object hold(int command, @Nullable Object output) {
+    return messages != null && messages.stores(command, output) ? output : held.hold(output);
   }
 
   /** Captures the state of all machines. */

@@ -11,6 +11,7 @@ import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.feed.FeedState;
+import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -209,6 +210,7 @@ class ApplierTest {
         0,
         List.of(machine),
         new StoredResults(),
+        SpillStore.onHeap(),
         new FeedState(null),
         loop,
         () -> 0,
@@ -601,6 +603,7 @@ class ApplierTest {
             0,
             List.of(closing, next),
             new StoredResults(),
+            SpillStore.onHeap(),
             new FeedState(null),
             loop,
             () -> 0,

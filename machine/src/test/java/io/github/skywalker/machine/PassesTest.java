@@ -22,6 +22,8 @@ import io.github.skywalker.proto.MessageRange;
 import io.github.skywalker.storage.checkpoint.FeedDirectory;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.FileDisk;
+import io.github.skywalker.storage.disk.SpillStore;
+import io.github.skywalker.util.HeldBytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +33,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -102,6 +105,11 @@ final class PassesTest {
     Object[] execute(List<Entry> entries) throws Exception {
       List<Verdict> verdicts = Collections.nCopies(entries.size(), Verdict.EXECUTE);
       return machines.execute(++instance, TIME, Value.batch(entries, TIME), verdicts, skips);
+    }
+
+    Object[] execute(List<Entry> entries, ValueOutputs large) throws Exception {
+      List<Verdict> verdicts = Collections.nCopies(entries.size(), Verdict.EXECUTE);
+      return machines.execute(++instance, TIME, Value.batch(entries, TIME), verdicts, skips, large);
     }
 
     long openSession() throws Exception {
@@ -287,6 +295,56 @@ final class PassesTest {
     Object[] constant = {"a", "b"};
     assertEquals(List.of("a", "b"), outputsInSession(executions -> constant));
     assertArrayEquals(new Object[] {"a", "b"}, constant);
+  }
+
+  /** Has outputs of one size, and notes how much the store holds after each. */
+  private static final class Amplifier extends Stored {
+    final SpillStore store = SpillStore.onHeap();
+    final List<Long> held = new ArrayList<>();
+    private final int outputBytes;
+
+    Amplifier(int outputBytes) {
+      this.outputBytes = outputBytes;
+    }
+
+    @Override
+    public void executeEach(List<Execution> executions, Consumer<Object> outputs) {
+      for (int i = 0; i < executions.size(); i++) {
+        outputs.accept(new byte[outputBytes]);
+        held.add(store.heapBytes() / outputBytes);
+      }
+    }
+  }
+
+  @Test
+  void eachLargeOutputIsCountedAtOnceAndSoIsThatOfARepetition() throws Exception {
+    Amplifier machine = new Amplifier(2_000);
+    Run run = new Run("node", machine);
+    long session = run.openSession();
+    for (int attempt = 1; attempt <= 2; attempt++) {
+      try (ValueOutputs large = new ValueOutputs(machine.store, true)) {
+        RunResults results = (RunResults) run.execute(List.of(proposals(session, 1, 3)), large)[0];
+        assertEquals(2_000, ((HeldBytes) results.all().get(2).output()).read().length);
+        assertEquals(3 * 2_000, machine.store.heapBytes());
+      }
+      assertEquals(0, machine.store.heapBytes());
+    }
+    assertEquals(List.of(1L, 2L, 3L), machine.held);
+  }
+
+  @Test
+  void aValueWithoutCallersHoldsOnlyTheOutputsThatAreStoredForRepetitions() throws Exception {
+    Amplifier machine = new Amplifier(StoredResults.MAX_LARGE_BYTES / 3);
+    Run run = new Run("node", machine);
+    long session = run.openSession();
+    try (ValueOutputs large = new ValueOutputs(machine.store, false)) {
+      run.execute(List.of(proposals(session, 1, 5)), large);
+    }
+    assertEquals(List.of(1L, 2L, 3L, 3L, 3L), machine.held);
+
+    RunResults repeated = (RunResults) run.execute(List.of(proposals(session, 1, 5)))[0];
+    assertEquals(SessionResult.Kind.OUTPUT_LOST, repeated.all().get(0).kind());
+    assertEquals(SessionResult.Kind.EXECUTED, repeated.all().get(4).kind());
   }
 
   @Test

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import com.google.protobuf.ByteString;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.SessionResult.Kind;
+import io.github.skywalker.storage.disk.SpillStore;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Collections;
@@ -52,7 +53,11 @@ final class SessionTableTest {
         outputs[i] = hasOutputs ? Arrays.copyOf(new byte[] {(byte) executed}, outputBytes) : null;
       }
     }
-    return Stream.of(pass.finish(outputs, machine -> true)).map(SessionResult.class::cast).toList();
+    return Stream.of(
+            pass.finish(
+                outputs.clone(), new ValueOutputs(SpillStore.onHeap(), true), machine -> true))
+        .map(SessionResult.class::cast)
+        .toList();
   }
 
   private List<Kind> kinds(SessionStep... steps) {

@@ -6,6 +6,7 @@ import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.machine.BuiltInState.Verdict;
 import io.github.skywalker.machine.feed.FeedState;
+import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.Clock;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -156,6 +157,7 @@ final class WakeUpTest {
             0,
             List.of(new Job()),
             new StoredResults(),
+            SpillStore.onHeap(),
             new FeedState(null),
             Runnable::run,
             Clock.SYSTEM,

@@ -2,25 +2,28 @@ package io.github.skywalker.network;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.network.FrameDecoder.Payload;
-import io.github.skywalker.network.requests.Batcher;
 import io.github.skywalker.network.requests.Batches;
 import io.github.skywalker.network.requests.ClientBacklog;
 import io.github.skywalker.network.requests.ClientTransport;
+import io.github.skywalker.network.requests.OutgoingReply;
 import io.github.skywalker.network.requests.Replies;
+import io.github.skywalker.network.requests.ReplyQueue;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.network.requests.Runs;
-import io.github.skywalker.proto.GroupReplies;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.util.Clock;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.WriteBufferWaterMark;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * The connection of one client to this node. It reads no further requests while many wait, or while
@@ -31,8 +34,12 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
   /** The period of the checks whether requests have become overdue, while the backlog is full. */
   private static final long RECHECK_NANOS = ClientBacklog.OVERDUE_NANOS / 5;
 
+  /** Large outputs alone stay below these marks, so that probes and other requests are read. */
+  private static final WriteBufferWaterMark HELD_BYTES =
+      new WriteBufferWaterMark(3 * ReplyWriter.PIECE_BYTES, 4 * ReplyWriter.PIECE_BYTES);
+
   /** The sender of the requests of one frame. */
-  private final class Frame implements Requester {
+  private final class Frame implements Requester, Consumer<GroupReply> {
     final ClientBacklog.Frame counted;
 
     Frame(ClientBacklog.Frame counted) {
@@ -51,11 +58,20 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
 
     @Override
     public void reply(GroupReply reply) {
-      replies.add(new Answer(this, reply));
+      replies.add(new OutgoingReply(reply, null, this));
+    }
+
+    @Override
+    public void replyWhenRoom(OutgoingReply reply) {
+      replies.add(new OutgoingReply(reply.message(), reply.output(), reply.onEnd().andThen(this)));
+    }
+
+    /** Notes that a reply has left the queue. */
+    @Override
+    public void accept(GroupReply reply) {
+      backlog.answered(counted, Runs.count(reply));
     }
   }
-
-  private record Answer(Frame frame, GroupReply reply) {}
 
   private final Channel channel;
   private final String name;
@@ -63,8 +79,8 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
   private final Visitors visitors;
   private final Reporter reporter;
   private final int maxValueBytes;
-  private final long maxOutgoingBytes;
-  private final Batcher<Answer> replies;
+  private final ReplyWriter writer;
+  private final ReplyQueue replies;
   private final ClientBacklog backlog = new ClientBacklog();
   private final Clock clock;
 
@@ -85,9 +101,11 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
     this.reporter = reporter;
     this.clock = clock;
     this.maxValueBytes = maxValueBytes;
-    this.maxOutgoingBytes = maxOutgoingBytes;
-    this.replies =
-        new Batcher<>(task -> Dialer.executeUnlessClosed(channel.eventLoop(), task), this::write);
+    Executor loop = task -> Dialer.executeUnlessClosed(channel.eventLoop(), task);
+    this.writer =
+        new ReplyWriter(channel, loop, maxOutgoingBytes, this::considerReading, this::fail);
+    this.replies = new ReplyQueue(loop, writer);
+    channel.config().setWriteBufferWaterMark(HELD_BYTES);
   }
 
   private static long ownerOf(Channel channel) {
@@ -137,26 +155,10 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
     considerReading();
   }
 
-  private void write(List<Answer> answers) {
-    List<GroupReply> all = new ArrayList<>(answers.size());
-    for (Answer answer : answers) {
-      all.add(answer.reply());
-      backlog.answered(answer.frame().counted, Runs.count(answer.reply()));
-    }
-    Batches.split(
-        all,
-        part -> {
-          if (channel.isActive() && channel.bytesBeforeWritable() > maxOutgoingBytes) {
-            fail("more than " + maxOutgoingBytes + " bytes of replies wait for it");
-          } else if (channel.isActive()) {
-            var unused =
-                channel.writeAndFlush(
-                    Frames.of(
-                        channel.alloc(), GroupReplies.newBuilder().addAllReplies(part).build()),
-                    channel.voidPromise());
-          }
-        });
-    considerReading();
+  @Override
+  public void channelInactive(ChannelHandlerContext context) {
+    replies.close();
+    context.fireChannelInactive();
   }
 
   @Override
@@ -167,7 +169,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<Payload> {
 
   private void considerReading() {
     boolean hasRoom = backlog.hasRoom(clock.nanos());
-    channel.config().setAutoRead(channel.isWritable() && hasRoom);
+    channel.config().setAutoRead(!writer.isCongested() && hasRoom);
     if (!hasRoom && !isRecheckDue && channel.isActive()) {
       isRecheckDue = true;
       var unused = channel.eventLoop().schedule(this::recheck, RECHECK_NANOS, TimeUnit.NANOSECONDS);

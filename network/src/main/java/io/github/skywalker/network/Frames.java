@@ -106,13 +106,26 @@ final class Frames {
     return (int) crc.getValue();
   }
 
+  /** Returns the header of a frame whose payload consists of two arrays. */
+  static byte[] header(byte[] start, byte[] rest) {
+    CRC32C crc = new CRC32C();
+    crc.update(start);
+    crc.update(rest);
+    return header(start.length + rest.length, crc);
+  }
+
   /** Returns the header of a frame with this payload. */
   private static byte[] header(ByteBuffer payload) {
-    byte[] header = new byte[HEADER_BYTES];
-    ByteWriter out = new ByteWriter(header);
-    out.putInt(payload.remaining());
+    int length = payload.remaining();
     CRC32C crc = new CRC32C();
     crc.update(payload);
+    return header(length, crc);
+  }
+
+  private static byte[] header(int length, CRC32C crc) {
+    byte[] header = new byte[HEADER_BYTES];
+    ByteWriter out = new ByteWriter(header);
+    out.putInt(length);
     out.putInt((int) crc.getValue());
     out.putInt(checksum(crc, header, 0, CHECKED_HEADER_BYTES));
     return header;

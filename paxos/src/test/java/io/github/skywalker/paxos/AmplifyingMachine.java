@@ -25,7 +25,21 @@ final class AmplifyingMachine implements QueryMachine, StreamCheckpoint {
   /** The query for the number of messages that have reached the target intact, and are answered. */
   static final byte[] REPLIES = new byte[0];
 
+  private final int id;
   private int replies;
+
+  AmplifyingMachine() {
+    this(FIRST_USER_MACHINE_ID);
+  }
+
+  AmplifyingMachine(int id) {
+    this.id = id;
+  }
+
+  @Override
+  public int machineId() {
+    return id;
+  }
 
   static byte[] request(String kind, int number, int bytes) {
     return TestCluster.bytes(kind + " " + number + " " + bytes);

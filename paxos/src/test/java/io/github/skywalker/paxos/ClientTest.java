@@ -1,9 +1,12 @@
 package io.github.skywalker.paxos;
 
+import static io.github.skywalker.paxos.AmplifyingMachine.content;
+import static io.github.skywalker.paxos.AmplifyingMachine.request;
 import static io.github.skywalker.paxos.ManagedCluster.TYPE;
 import static io.github.skywalker.paxos.ManagedCluster.text;
 import static io.github.skywalker.paxos.TestCluster.await;
 import static io.github.skywalker.paxos.TestCluster.bytes;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -256,6 +259,53 @@ final class ClientTest {
       await(() -> cluster.node(0).statistics().connections().refused() > refused);
 
       assertEquals("2", text(good.group("a").propose(bytes("next")).join().output()));
+    }
+  }
+
+  /** A client that has stopped reading holds the whole heap for results. Rule Q13. */
+  @Test
+  @Tag("extended")
+  void aClientThatPausesStopsNoOtherAndGetsAllItsOutputs() throws IOException {
+    int count = 40;
+    int bytes = 700_000;
+    cluster = new ManagedCluster(directory, 1);
+    cluster.nodeOptions = node -> node.maxResultBytes(2 << 20).maxOutgoingBytes(1 << 20);
+    cluster.managedOptions =
+        managed ->
+            managed.groupType(
+                AmplifyingMachine.TYPE, group -> group.machine(new AmplifyingMachine()));
+    cluster.startFirst(1).catalog(0).createGroup("a", AmplifyingMachine.TYPE, 1).join();
+    try (Client good = client().connect();
+        Socket paused = rawClient()) {
+      good.group("a").propose(request("output", 0, 1)).join();
+      GroupRequest.Builder next = GroupRequest.newBuilder().setName("a");
+      send(
+          paused,
+          GroupRequests.newBuilder().addRequests(next.setKind(GroupRequest.Kind.OPEN)).build());
+      next.setSession(GroupReplies.parseFrom(receive(paused)).getReplies(0).getOpened());
+      GroupRequests.Builder burst = GroupRequests.newBuilder();
+      for (int i = 1; i <= count; i++) {
+        burst.addRequests(
+            next.setKind(GroupRequest.Kind.PROPOSE)
+                .setSequence(i)
+                .setValue(ByteString.copyFrom(request("output", i, bytes))));
+      }
+      send(paused, burst.build());
+      await(() -> Files.exists(cluster.dataDirectory(0).resolve("waiting-results")));
+
+      // Single replies are read in between, so that a slow computer does not end the connection.
+      List<Integer> sizesOfOther = List.of(10, 5_000, 1_000_000);
+      for (int i = 1; i <= count; i++) {
+        if (i <= sizesOfOther.size()) {
+          byte[] request = request("output", 0, sizesOfOther.get(i - 1));
+          byte[] expected = content(0, sizesOfOther.get(i - 1));
+          assertArrayEquals(expected, good.group("a").query(request).join());
+          assertArrayEquals(expected, (byte[]) good.group("a").propose(request).join().output());
+        }
+        GroupReply reply = GroupReplies.parseFrom(receive(paused)).getReplies(0);
+        assertEquals(i, reply.getSequence());
+        assertArrayEquals(content(i, bytes), reply.getOutput(0).toByteArray());
+      }
     }
   }
 

@@ -1,12 +1,14 @@
 package io.github.skywalker.paxos;
 
 import static io.github.skywalker.paxos.AmplifyingMachine.TYPE;
+import static io.github.skywalker.paxos.AmplifyingMachine.content;
 import static io.github.skywalker.paxos.AmplifyingMachine.request;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.client.Client;
 import java.io.IOException;
@@ -116,5 +118,35 @@ final class LargeResultsHeapTest {
     nodes.get(0).close();
     nodes.set(0, start(0));
     assertEquals("" + COMMANDS, nodes.get(0).ask(GROUP));
+  }
+
+  @Test
+  void aBurstOfLargeOutputsReachesTheClient() throws IOException {
+    assertAll(
+        COMMANDS,
+        i ->
+            propose("output", i)
+                .thenApply(
+                    result -> Arrays.equals(content(i, RESULT_BYTES), (byte[]) result.output())));
+    for (ChildProcess node : nodes) {
+      assertEquals("0", node.ask(GROUP));
+    }
+  }
+
+  @Test
+  void sixtyClientsGetLargeAnswersAtOnce() throws IOException {
+    int bytes = 8_000_000;
+    for (int i = 1; i < 60; i++) {
+      connect();
+    }
+    assertAll(
+        clients.size(),
+        i ->
+            clients
+                .get(i)
+                .feeds()
+                .group(GROUP)
+                .query(request("output", i, bytes), ReadConsistency.LINEARIZABLE)
+                .thenApply(answer -> Arrays.equals(content(i, bytes), answer.value())));
   }
 }

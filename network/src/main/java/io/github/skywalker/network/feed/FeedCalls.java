@@ -33,7 +33,8 @@ public interface FeedCalls {
             .thenApply(FeedCalls::parse);
   }
 
-  private static FeedAnswer parse(byte[] bytes) {
+  /** Decodes an answer. */
+  static FeedAnswer parse(byte[] bytes) {
     try {
       return FeedAnswer.parseFrom(bytes);
     } catch (InvalidProtocolBufferException malformed) {

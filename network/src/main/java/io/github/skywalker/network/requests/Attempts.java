@@ -114,6 +114,17 @@ final class Attempts<T> {
     return id;
   }
 
+  /** Makes the next attempt go to a node. */
+  void prefer(T next) {
+    preferred.put(group, next);
+    failed = null;
+  }
+
+  /** The node of the present attempt; null if there is none. */
+  @Nullable T node() {
+    return node;
+  }
+
   boolean isAt(T other) {
     return other.equals(node);
   }

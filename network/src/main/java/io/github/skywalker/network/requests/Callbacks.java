@@ -17,13 +17,14 @@ final class Callbacks {
 
   /** Calls that were added together. */
   private static final class Calls {
-    final List<Runnable> all;
+    /** A call is removed when it begins, since it may keep a large result alive. */
+    final Runnable[] all;
 
     /** The index of the first call that has not begun. */
     final AtomicInteger next = new AtomicInteger();
 
     Calls(List<Runnable> all) {
-      this.all = all;
+      this.all = all.toArray(new Runnable[0]);
     }
   }
 
@@ -61,9 +62,11 @@ final class Callbacks {
     boolean wasInterrupted = false;
     for (Calls calls = due.peek(); calls != null; calls = due.peek()) {
       for (int i = calls.next.getAndIncrement();
-          i < calls.all.size();
+          i < calls.all.length;
           i = calls.next.getAndIncrement()) {
-        call(calls.all.get(i));
+        Runnable next = calls.all[i];
+        calls.all[i] = () -> {};
+        call(next);
         wasInterrupted |= Thread.interrupted(); // It must not interrupt the next callback.
       }
       due.remove(calls);

@@ -1,8 +1,9 @@
 package io.github.skywalker.network.requests;
 
 /**
- * Limits the requests in progress by the size of recent answers, since a node drops the answers
- * that do not fit into its queue. Thread: the loop of the router.
+ * Limits the requests in progress by the size of recent answers, so that steady large ones need not
+ * wait on a disk. Nodes up to version 0.4.0 drop those that do not fit into their queues. Thread:
+ * the loop of the router.
  */
 final class ExpectedAnswers {
   private static final int MAX_BYTES = 4 << 20;

@@ -7,6 +7,7 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.util.HeldBytes;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -60,6 +61,9 @@ final class Proposal implements Runnable {
   void end(ProposeResult outcome) {
     if (result == null) {
       result = outcome;
+      if (outcome.output() instanceof HeldBytes held) {
+        held.retain(); // Until the callback.
+      }
     }
   }
 
@@ -71,7 +75,7 @@ final class Proposal implements Runnable {
   /** Passes the result to the callback. */
   @Override
   public void run() {
-    callback.done(Objects.requireNonNull(result));
+    callback.done(HeldOutputs.read(Objects.requireNonNull(result)));
   }
 
   /** Whether one request can carry this proposal after another one; see {@link Runs}. */

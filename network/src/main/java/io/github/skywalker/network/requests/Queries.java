@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The queries of one sender to one group with one consistency. Only some are in progress at once,
- * since a node drops the answers that do not fit into its queue.
+ * The queries of one sender to one group with one consistency. Only some are in progress at once;
+ * see {@link ExpectedAnswers}.
  *
  * <p>Thread: the loop of the router.
  */

@@ -6,6 +6,7 @@ import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.util.HeldBytes;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +28,8 @@ final class Query<T> {
   private final long timeoutNanos;
   private final Attempts<T> attempts;
 
-  /** Completed on the loop. */
-  final CompletableFuture<byte[]> answer = new CompletableFuture<>();
+  /** Completed on the loop, with an array or with {@link HeldBytes}. */
+  final CompletableFuture<Object> answer = new CompletableFuture<>();
 
   private boolean isSent;
 
@@ -89,9 +90,10 @@ final class Query<T> {
         isSent = false;
         tick(now);
       }
-    } else if (reply.getKind() == GroupReply.Kind.DONE && output instanceof byte[] bytes) {
+    } else if (reply.getKind() == GroupReply.Kind.DONE
+        && (output instanceof byte[] || output instanceof HeldBytes)) {
       var unused = attempts.succeeded(from, reply, now);
-      answer.complete(bytes);
+      answer.complete(output);
     } else if (reply.getKind() == GroupReply.Kind.REFUSED) {
       fail(Replies.statusOf(reply), explainRefusal(reply.getDetail()));
     } else if (reply.getKind() == GroupReply.Kind.NO_GROUP

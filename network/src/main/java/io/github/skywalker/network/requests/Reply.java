@@ -2,13 +2,16 @@ package io.github.skywalker.network.requests;
 
 import com.google.protobuf.ByteString;
 import io.github.skywalker.proto.GroupReply;
+import io.github.skywalker.util.HeldBytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A reply with the outputs of the machine. If the machine has run on this node, they need not be
- * bytes, and are not in the message.
+ * bytes, and are not in the message. Neither is a large output that waits as {@link HeldBytes}; it
+ * is the only one.
  *
  * @param outputs one for each request that is answered; may be empty if all of them are null
  */
@@ -21,6 +24,37 @@ public record Reply(GroupReply message, List<? extends @Nullable Object> outputs
       outputs.add(output.toByteArray());
     }
     return new Reply(message, outputs);
+  }
+
+  /** Like the other {@code of}, but a large output is held until {@link #release}. Rule Q12. */
+  public static Reply of(GroupReply message, Function<byte[], HeldBytes> store) {
+    return message.getOutputCount() == 1 && message.getOutput(0).size() > HeldBytes.MAX_PLAIN_BYTES
+        ? new Reply(
+            message.toBuilder().clearOutput().build(),
+            List.of(store.apply(message.getOutput(0).toByteArray())))
+        : of(message);
+  }
+
+  /** Becomes an owner of the large output, if there is one. */
+  public void retain() {
+    if (output(0) instanceof HeldBytes held) {
+      held.retain();
+    }
+  }
+
+  /** Releases the large output, if there is one. */
+  public void release() {
+    if (output(0) instanceof HeldBytes held) {
+      held.release();
+    }
+  }
+
+  /** Returns the size of an output that is held, or has come over a connection; otherwise 0. */
+  int outputBytes(int index) {
+    if (index < message.getOutputCount()) {
+      return message.getOutput(index).size();
+    }
+    return output(index) instanceof HeldBytes held ? held.length() : 0;
   }
 
   @Nullable Object output(int index) {

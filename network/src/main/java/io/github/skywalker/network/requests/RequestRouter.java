@@ -10,6 +10,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.proto.CreateGroup;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.HeldBytes;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.RequestBounds;
 import io.github.skywalker.util.RunLoop;
@@ -252,16 +253,22 @@ public final class RequestRouter<T> {
               queries.remove(query.id);
               queuesById.remove(query.id);
               queue.release(query);
-              if (failure == null) {
-                queue.answered(found.length);
+              if (found instanceof HeldBytes held) {
+                held.retain(); // Until the callback.
+                queue.answered(held.length());
+              } else if (found instanceof byte[] array) {
+                queue.answered(array.length);
               }
               Runnable complete =
                   () -> {
                     intakeOf(key.group()).release(key.group(), 1, bytes, false, failure == null);
-                    var unusedToo =
-                        failure == null
-                            ? answer.complete(found)
-                            : answer.completeExceptionally(failure);
+                    if (failure != null) {
+                      answer.completeExceptionally(failure);
+                    } else if (found instanceof HeldBytes held) {
+                      HeldOutputs.complete(answer, held);
+                    } else {
+                      answer.complete((byte[]) found);
+                    }
                   };
               callbacksOf(key.group()).add(List.of(complete));
             });

@@ -17,4 +17,10 @@ public interface Requester {
 
   /** Sends a reply. Each single request is answered exactly once; see {@link Runs}. */
   void reply(GroupReply reply);
+
+  /** Sends a reply with a large output when the connection has room, and then ends it. Rule Q13. */
+  default void replyWhenRoom(OutgoingReply reply) {
+    reply(reply.read());
+    reply.end();
+  }
 }

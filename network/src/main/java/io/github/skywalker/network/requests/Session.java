@@ -44,8 +44,13 @@ final class Session<T> {
   private final ArrayDeque<Proposal> toRepeat = new ArrayDeque<>();
   private final ArrayDeque<Proposal> unnumbered = new ArrayDeque<>();
 
-  /** Counts only the outputs that come over a connection. */
+  /** Counts only the outputs that are large, or come over a connection. */
   private final ExpectedAnswers outputs = new ExpectedAnswers();
+
+  private final AbandonedAttempt<T> abandoned = new AbandonedAttempt<>();
+
+  /** The node that has got the proposals in {@link #sent}. */
+  private @Nullable T sentTo;
 
   private enum Phase {
     CLOSED,
@@ -159,6 +164,7 @@ final class Session<T> {
   }
 
   private void sendProposals() {
+    sentTo = attempts.node();
     for (List<Proposal> run = nextRun(); !run.isEmpty(); run = nextRun()) {
       attempts.send(
           Proposal.request(run)
@@ -200,6 +206,9 @@ final class Session<T> {
   private void rewind() {
     attempts.end();
     phase = phase == Phase.OPENING ? Phase.TO_OPEN : phase;
+    if (!sent.isEmpty()) {
+      abandoned.add(sentTo, sent.getFirst().sequence, sent.getLast().sequence);
+    }
     while (!sent.isEmpty()) {
       toRepeat.addFirst(sent.removeLast());
     }
@@ -265,6 +274,7 @@ final class Session<T> {
       group = reply.getGroup();
       answeredUpTo = 0;
       nextSequence = 1;
+      abandoned.clear();
       repliedAt = now;
       window = MAX_WINDOW;
     }
@@ -285,6 +295,14 @@ final class Session<T> {
     if (reply.getSequence() + count <= oldest.sequence) {
       return;
     }
+    T holder = abandoned.nodeWithOutput(from, reply, isPresent);
+    if (holder != null) {
+      if (isPresent) {
+        rewind();
+        attempts.prefer(holder);
+      }
+      return;
+    }
     while (oldest != null && oldest.sequence < reply.getSequence() + count) {
       if (sent.poll() != null) {
         sentBytes -= oldest.bytes;
@@ -292,7 +310,7 @@ final class Session<T> {
         toRepeat.remove();
       }
       int index = (int) (oldest.sequence - reply.getSequence());
-      outputs.answered(index < reply.getOutputCount() ? reply.getOutput(index).size() : 0);
+      outputs.answered(whole.outputBytes(index));
       oldest.end(oldest.resultOf(reply, whole.output(index)));
       answeredUpTo = oldest.sequence;
       oldest = oldest();
@@ -321,6 +339,7 @@ final class Session<T> {
       attempts.fail(why, now);
       rewind();
     }
+    abandoned.left(node);
   }
 
   /* Time and the end. */

@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.feed;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.FeedPosition;
 import io.github.skywalker.api.GroupFeed;
@@ -21,6 +22,7 @@ import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.proto.MessageResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -36,16 +38,36 @@ public final class GroupCalls {
   private final FeedState feed;
   private final MachineFeed machine;
 
-  private GroupCalls(Group group) {
+  private GroupCalls(Group group, FeedCall call) {
     this.group = group;
     this.feed = group.applier().feed();
     this.machine = group.applier().machineFeed();
+    if (machine.machineId() == Entry.TOMBSTONE && !call.hasDeliver()) {
+      throw new IllegalArgumentException(
+          "group " + group.id() + " has no feed. Override StateMachine.feedOptions in its machine");
+    }
   }
 
-  /** Serves a call. The future fails with {@link Status#CONFLICT} if a repetition is useless. */
+  /**
+   * Returns the function for the read of a query. Its result is an encoded {@link FeedAnswer}, so
+   * that it can wait like any other answer.
+   *
+   * @param known the other fields of the answer
+   * @throws IllegalArgumentException if the group has no feed
+   */
+  public static Supplier<byte[]> question(Group group, FeedCall call, FeedAnswer known) {
+    GroupCalls calls = new GroupCalls(group, call);
+    return calls.ifActive(
+        () -> calls.answer(call.getQuery()).mergeFrom(known).build().toByteArray());
+  }
+
+  /**
+   * Serves a call that is no query. The future fails with {@link Status#CONFLICT} if a repetition
+   * is useless.
+   */
   public static CompletableFuture<FeedAnswer> serve(Group group, FeedCall call) {
     try {
-      return new GroupCalls(group).serve(call);
+      return new GroupCalls(group, call).serve(call);
     } catch (IllegalArgumentException invalid) {
       return CompletableFuture.failedFuture(
           new NodeException(Status.CONFLICT, String.valueOf(invalid.getMessage())));
@@ -53,16 +75,8 @@ public final class GroupCalls {
   }
 
   private CompletableFuture<FeedAnswer> serve(FeedCall call) {
-    if (machine.machineId() == Entry.TOMBSTONE && !call.hasDeliver()) {
-      throw new IllegalArgumentException(
-          "group " + group.id() + " has no feed. Override StateMachine.feedOptions in its machine");
-    }
     return switch (call.getCallCase()) {
       case STATUS -> read(ReadConsistency.LINEARIZABLE, () -> FeedCodec.write(feed.status()));
-      case QUERY ->
-          read(
-              ReadConsistency.valueOf(call.getQuery().getConsistency()),
-              () -> answer(call.getQuery()));
       case REGISTER -> register(checkName(call.getRegister()));
       case COMMIT -> commit(call.getCommit());
       case REMOVE ->
@@ -70,22 +84,22 @@ public final class GroupCalls {
               FeedStep.newBuilder().setRemove(checkName(call.getRemove())),
               FeedAnswer::getDefaultInstance);
       case DELIVER -> deliver(call.getDeliver());
-      case LIST, TABLES, CALL_NOT_SET ->
+      case QUERY, LIST, TABLES, CALL_NOT_SET ->
           throw new IllegalArgumentException("the kind of the call is unknown");
     };
   }
 
   private <T> CompletableFuture<T> read(ReadConsistency consistency, Supplier<T> function) {
-    return group
-        .reads()
-        .libraryRead(
-            consistency,
-            () -> {
-              if (!group.applier().machineFeed().isActive()) {
-                throw notActive();
-              }
-              return function.get();
-            });
+    return group.reads().libraryRead(consistency, ifActive(function)::get);
+  }
+
+  private <T> Supplier<T> ifActive(Supplier<T> function) {
+    return () -> {
+      if (!group.applier().machineFeed().isActive()) {
+        throw notActive();
+      }
+      return function.get();
+    };
   }
 
   private NodeException notActive() {
@@ -94,12 +108,15 @@ public final class GroupCalls {
         "group " + group.id() + " has not started, or has not reached FeedOptions.sinceVersion");
   }
 
-  private FeedAnswer answer(FeedCall.Query query) {
-    byte[] value = group.reads().answerNow(machine.machineId(), query.getQuestion().toByteArray());
+  private FeedAnswer.Builder answer(FeedCall.Query query) {
+    byte[] value =
+        group
+            .reads()
+            .question(OptionalInt.of(machine.machineId()), query.getQuestion().toByteArray())
+            .get();
     return FeedAnswer.newBuilder()
-        .setValue(ByteString.copyFrom(value))
-        .setNewest(feed.events().newest())
-        .build();
+        .setValue(UnsafeByteOperations.unsafeWrap(value))
+        .setNewest(feed.events().newest());
   }
 
   /* Consumers. */

@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.feed;
 
 import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.network.feed.FeedCalls;
 import io.github.skywalker.network.feed.RoutedFeeds;
@@ -10,12 +11,15 @@ import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.network.requests.Watches;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.proto.FeedAnswer;
+import io.github.skywalker.proto.FeedCall;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.Member;
 import io.github.skywalker.util.RunLoop;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,9 +66,22 @@ public final class StaticFeeds implements Destinations<Integer>, Requester {
                     ? "only managed groups have names and types. Use the id of a static group"
                     : key + " is not open on node " + resources.nodeId()));
       }
-      return GroupCalls.serve(group, call.build())
-          .whenCompleteAsync((answer, failure) -> {}, resources.loops().callbacks());
+      return call.hasQuery()
+          ? query(group, call.build())
+          : GroupCalls.serve(group, call.build())
+              .whenCompleteAsync((answer, failure) -> {}, resources.loops().callbacks());
     };
+  }
+
+  private static CompletableFuture<FeedAnswer> query(Group group, FeedCall call) {
+    try {
+      ReadConsistency consistency = ReadConsistency.valueOf(call.getQuery().getConsistency());
+      Supplier<byte[]> question = GroupCalls.question(group, call, FeedAnswer.getDefaultInstance());
+      return group.reads().begin(consistency, null, question::get).thenApply(FeedCalls::parse);
+    } catch (IllegalArgumentException invalid) {
+      return CompletableFuture.failedFuture(
+          new NodeException(Status.CONFLICT, String.valueOf(invalid.getMessage())));
+    }
   }
 
   @Override

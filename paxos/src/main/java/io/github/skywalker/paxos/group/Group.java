@@ -100,6 +100,7 @@ public final class Group {
             id,
             options.machines(),
             resources.storedResults(),
+            services.limits().results(),
             new FeedState(
                 kept == null
                     ? null
@@ -112,7 +113,9 @@ public final class Group {
             context.clock(),
             this::readFromLog,
             results);
-    this.reads = new GroupReads(context, services.limits().reads(), applier, this::step);
+    this.reads =
+        new GroupReads(
+            context, services.limits().reads(), services.limits().results(), applier, this::step);
     this.changes =
         new ChangeRequests(
             context, resources.storage().boot(), this::view, versions::whyTooOld, this::step);

@@ -7,6 +7,7 @@ import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Applier;
+import io.github.skywalker.network.requests.HeldOutputs;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.core.WaitingReads;
 import io.github.skywalker.paxos.runtime.GroupContext;
@@ -15,7 +16,9 @@ import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.paxos.runtime.NoMachine;
 import io.github.skywalker.paxos.runtime.NodeQuota;
 import io.github.skywalker.paxos.runtime.Quota;
+import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.HeldBytes;
 import io.github.skywalker.util.MemoryAlarm;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -51,7 +54,9 @@ public final class GroupReads {
 
   /** One call of a user. */
   private static final class Read {
-    final CompletableFuture<@Nullable Object> future = new CompletableFuture<>();
+    /** Null once it has got a large answer, which the batch must not keep alive. */
+    volatile @Nullable CompletableFuture<@Nullable Object> future;
+
     final long deadlineNanos;
 
     /** Reads from the machines; null if the user wants only to know the applied instance. */
@@ -69,15 +74,21 @@ public final class GroupReads {
     /** Why the read has timed out, or its group has ended; null if neither has happened. */
     volatile @Nullable NodeException failure;
 
-    Read(@Nullable Callable<?> function, long deadlineNanos, boolean isOfLibrary) {
+    Read(
+        CompletableFuture<@Nullable Object> future,
+        @Nullable Callable<?> function,
+        long deadlineNanos,
+        boolean isOfLibrary) {
+      this.future = future;
       this.isOfLibrary = isOfLibrary;
       this.function = function;
       this.deadlineNanos = deadlineNanos;
     }
 
-    void run(Long applied) {
+    void run(Long applied, SpillStore store) {
       try {
         result = function == null ? applied : function.call();
+        result = isOfLibrary ? result : store.holdIfLarge(result);
       } catch (Throwable fault) {
         MemoryAlarm.check(fault);
         thrown = fault;
@@ -91,13 +102,30 @@ public final class GroupReads {
 
     /** Has no effect on a read that was answered before. */
     void answer() {
-      if (!hasRun) {
-        future.completeExceptionally(Objects.requireNonNull(failure));
-      } else if (thrown != null) {
-        future.completeExceptionally(thrown);
-      } else {
-        future.complete(result);
+      CompletableFuture<@Nullable Object> open = future;
+      if (open == null) {
+        return;
       }
+      if (!hasRun) {
+        open.completeExceptionally(Objects.requireNonNull(failure));
+      } else if (thrown != null) {
+        open.completeExceptionally(thrown);
+      } else if (!(result instanceof HeldBytes held)) {
+        open.complete(result);
+      } else if (takeFuture()) {
+        if (!isOfLibrary) {
+          HeldOutputs.complete(open, held);
+        } else if (!open.complete(held)) {
+          held.release();
+        }
+      }
+    }
+
+    /** Returns true for the one call that passes a large answer on. */
+    private synchronized boolean takeFuture() {
+      boolean isFirst = future != null;
+      future = null;
+      return isFirst;
     }
   }
 
@@ -137,17 +165,22 @@ public final class GroupReads {
       Long applied = applier.appliedUpTo();
       for (Read read : reads) {
         if (read.failure == null) {
-          read.run(applied);
+          read.run(applied, results);
         }
       }
-      end();
+      if (!end()) {
+        // The group has ended during a function, whose answer must still be released.
+        answer(reads.stream().filter(read -> read.result instanceof HeldBytes).toList(), false);
+      }
     }
 
-    /** Answers all reads, and frees their places. */
-    void end() {
-      if (ended.compareAndSet(false, true)) {
+    /** Answers all reads, and frees their places. Returns false if that was done before. */
+    boolean end() {
+      boolean isFirst = ended.compareAndSet(false, true);
+      if (isFirst) {
         answer(reads, true);
       }
+      return isFirst;
     }
   }
 
@@ -156,6 +189,7 @@ public final class GroupReads {
   private final Applier applier;
   private final Consumer<Event> step;
   private final Quota places;
+  private final SpillStore results;
 
   /** The batches that take further reads, at most one of each kind. Guarded by itself. */
   private final List<Batch> open = new ArrayList<>(0);
@@ -182,9 +216,16 @@ public final class GroupReads {
    * Creates the reads of one group.
    *
    * @param ofNode bounds the reads of all groups of the node together
+   * @param results holds the large answers until their futures complete
    * @param step steps the replica; called on the group loop
    */
-  GroupReads(GroupContext context, NodeQuota ofNode, Applier applier, Consumer<Event> step) {
+  GroupReads(
+      GroupContext context,
+      NodeQuota ofNode,
+      SpillStore results,
+      Applier applier,
+      Consumer<Event> step) {
+    this.results = results;
     this.context = context;
     this.clock = context.clock();
     this.applier = applier;
@@ -218,7 +259,8 @@ public final class GroupReads {
     if (!places.take(0)) {
       return CompletableFuture.failedFuture(failure(Status.OVERLOADED, places.refusal()));
     }
-    Read read = new Read(function, clock.nanos() + nanos, isOfLibrary);
+    CompletableFuture<@Nullable Object> future = new CompletableFuture<>();
+    Read read = new Read(future, function, clock.nanos() + nanos, isOfLibrary);
     if (consistency == ReadConsistency.LOCAL && function == null) {
       new Batch(consistency, read).run(); // Needs neither the group loop nor the machines.
     } else {
@@ -227,7 +269,7 @@ public final class GroupReads {
         context.loop().execute(() -> ask(created));
       }
     }
-    return (CompletableFuture<T>) read.future;
+    return (CompletableFuture<T>) future;
   }
 
   /**
@@ -241,20 +283,22 @@ public final class GroupReads {
 
   /**
    * Runs a function between two executions; the future is completed like a {@link LibraryCallback}.
+   * The function returns a large array as {@link HeldBytes}, which the caller must release.
    */
   public <T> CompletableFuture<T> libraryRead(ReadConsistency consistency, Callable<T> function) {
     return begin(consistency, null, function, true);
   }
 
-  /** Asks a machine at once. Thread: apply loop, in the function of a read. */
-  public byte[] answerNow(int machine, byte[] question) {
-    return answerOf(machineToAsk(OptionalInt.of(machine)), question);
-  }
-
-  /** Like {@link #query}; the future is completed like a {@link LibraryCallback}. */
-  public CompletableFuture<byte[]> libraryQuery(
-      OptionalInt machineId, byte[] question, ReadConsistency consistency) {
-    return query(machineId, question, consistency, true);
+  /**
+   * Returns the function for a read that asks a machine.
+   *
+   * @param machineId empty for the first machine that answers queries
+   * @throws NodeException if the group has no such machine
+   */
+  public Supplier<byte[]> question(OptionalInt machineId, byte[] question) {
+    var unused = machineToAsk(machineId);
+    // The machine is looked up again on the apply loop, since a skip may replace it meanwhile.
+    return () -> answerOf(machineToAsk(machineId), question);
   }
 
   /**
@@ -264,18 +308,11 @@ public final class GroupReads {
    */
   public CompletableFuture<byte[]> query(
       OptionalInt machineId, byte[] question, ReadConsistency consistency) {
-    return query(machineId, question, consistency, false);
-  }
-
-  private CompletableFuture<byte[]> query(
-      OptionalInt machineId, byte[] question, ReadConsistency consistency, boolean isOfLibrary) {
     try {
-      var unused = machineToAsk(machineId);
+      return begin(consistency, null, question(machineId, question)::get);
     } catch (NodeException absent) {
       return CompletableFuture.failedFuture(absent);
     }
-    // The machine is looked up again on the apply loop, since a skip may replace it meanwhile.
-    return begin(consistency, null, () -> answerOf(machineToAsk(machineId), question), isOfLibrary);
   }
 
   private QueryMachine machineToAsk(OptionalInt machineId) {

@@ -10,6 +10,7 @@ import io.github.skywalker.machine.Caller;
 import io.github.skywalker.machine.FirstResult;
 import io.github.skywalker.machine.MachineFailure;
 import io.github.skywalker.paxos.core.Event;
+import io.github.skywalker.util.HeldBytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -69,6 +70,9 @@ final class MachineResults implements ApplyListener {
 
   @Override
   public void answered(Caller caller, Verdict verdict, long instance, @Nullable Object output) {
+    if (output instanceof HeldBytes held) {
+      held.retain(); // Until the callback.
+    }
     answers.add(new Proposals.Answer(caller, result(verdict, instance, output)));
   }
 

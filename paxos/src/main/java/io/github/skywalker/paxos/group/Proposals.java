@@ -16,12 +16,14 @@ import io.github.skywalker.machine.SessionStep;
 import io.github.skywalker.machine.Skip;
 import io.github.skywalker.machine.Timestamp;
 import io.github.skywalker.machine.VersionRaise;
+import io.github.skywalker.network.requests.HeldOutputs;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.runtime.Interrupts;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
 import io.github.skywalker.paxos.runtime.StuckThreads;
 import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.HeldBytes;
 import io.github.skywalker.util.MemoryAlarm;
 import io.github.skywalker.util.NotInlined;
 import io.github.skywalker.util.TaskLoop;
@@ -50,6 +52,10 @@ public final class Proposals {
 
   /** The result of an accepted proposal. */
   record Answer(Caller caller, ProposeResult result) {}
+
+  /** Takes the place of an answer whose callback has begun. */
+  private static final Answer CALLED =
+      new Answer(new Caller(result -> {}, 0, 0, false), ProposeResult.of(Status.OK, ""));
 
   /**
    * Marks a callback that the thread with the result calls itself, for an entry with a number of
@@ -433,7 +439,12 @@ public final class Proposals {
       }
       wakeup.beforeCallback(i + 1 < answers.size());
       check.release(1, waiting.bytes()); // Before the callback, which may propose again.
-      call(waiting.callback(), waiting.submittedNanos(), answers.get(i).result(), interrupts);
+      ProposeResult result = answers.get(i).result();
+      if (result.output() instanceof HeldBytes) {
+        // The callback may keep the output, so the list must not keep the callback.
+        answers.set(i, CALLED);
+      }
+      call(waiting.callback(), waiting.submittedNanos(), result, interrupts);
     }
     counted.end();
     wakeup.wakeIfOwed();
@@ -453,7 +464,7 @@ public final class Proposals {
       ProposeCallback callback, long submittedNanos, ProposeResult result, Interrupts interrupts) {
     observe(submittedNanos, result, interrupts);
     try {
-      callback.done(result);
+      callback.done(HeldOutputs.read(result));
     } catch (Throwable fault) {
       MemoryAlarm.check(fault);
       log.error("A callback of a proposal in group {} failed.", options.id(), fault);

@@ -41,9 +41,12 @@ final class FeedRequests implements WatchedGroups {
     this.watches = new WatchServer(resources, this);
   }
 
-  /** Serves a call, and returns the encoded answer. The catalog serves listings. */
-  CompletableFuture<byte[]> call(
-      Requester from, GroupRequest request, CatalogGroup row, Group group) {
+  /**
+   * Serves a call, and returns the encoded answer, as {@link QueryTurns#ask} does. The catalog
+   * serves listings.
+   */
+  CompletableFuture<?> call(
+      Requester from, GroupRequest request, CatalogGroup row, Group group, QueryTurns turns) {
     FeedCall call = parse(request);
     if (call.hasList() && group.id() == Catalog.GROUP) {
       return group
@@ -66,6 +69,13 @@ final class FeedRequests implements WatchedGroups {
     if (call.hasDeliver() && !view.hasFormat4()) {
       return CompletableFuture.failedFuture(
           new NodeException(Status.UNAVAILABLE, "messages need format 4. Finalize the upgrade"));
+    }
+    if (call.hasQuery()) {
+      return turns.ask(
+          from,
+          group,
+          ReadConsistency.valueOf(call.getQuery().getConsistency()),
+          GroupCalls.question(group, call, FeedAnswer.newBuilder().setGroup(listed(row)).build()));
     }
     return GroupCalls.serve(group, call)
         .thenApply(answer -> answer.toBuilder().setGroup(listed(row)).build().toByteArray());

@@ -165,7 +165,7 @@ public final class ManagedNode implements Visitors, HealthCheck.Managed {
     this.view = new ClusterView(resources, machine::state, groups, peers, grants);
     this.nearest = new NearestReplicas(view, links);
     this.feedRequests = new FeedRequests(resources, view, nearest);
-    this.server = new RequestServer(options, view, nearest, feedRequests);
+    this.server = new RequestServer(resources, view, nearest, feedRequests);
     this.routers = new NodeRouters(resources, network, view, server);
     this.loading = new CatalogLoading(resources);
     CatalogAccess access = new CatalogAccess(view, routers.ofCatalog(), loading);

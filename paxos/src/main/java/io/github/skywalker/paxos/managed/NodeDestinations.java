@@ -53,14 +53,16 @@ final class NodeDestinations implements Destinations<Integer> {
 
         @Override
         public void reply(GroupReply reply, List<? extends @Nullable Object> outputs) {
-          ownReplies.add(new Reply(reply, outputs));
+          Reply whole = new Reply(reply, outputs);
+          whole.retain();
+          ownReplies.add(whole);
         }
       };
 
   /**
    * Creates the destinations.
    *
-   * @param receiver takes the replies of this node's own replicas, on the loop
+   * @param receiver takes the replies of this node's own replicas, on the loop, and releases them
    */
   NodeDestinations(
       NodeOptions options,

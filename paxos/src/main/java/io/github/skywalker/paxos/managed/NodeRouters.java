@@ -5,8 +5,6 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.network.Network;
 import io.github.skywalker.network.feed.FeedCalls;
-import io.github.skywalker.network.requests.Batcher;
-import io.github.skywalker.network.requests.Batches;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.Reply;
 import io.github.skywalker.network.requests.RequestRouter;
@@ -15,7 +13,6 @@ import io.github.skywalker.network.requests.Watches;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.Envelope;
-import io.github.skywalker.proto.GroupReplies;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RequestBounds;
@@ -57,6 +54,7 @@ final class NodeRouters {
       List<RequestRouter<Integer>> all) {}
 
   private final int self;
+  private final NodeResources resources;
   private final Loops loops;
   private final Network network;
   private final RequestServer server;
@@ -72,6 +70,7 @@ final class NodeRouters {
     NodeOptions options = resources.options();
     Clock clock = resources.clock();
     this.self = view.self();
+    this.resources = resources;
     this.loops = resources.loops();
     this.network = network;
     this.server = server;
@@ -140,14 +139,15 @@ final class NodeRouters {
   void received(int node, Envelope message) {
     if (message.hasRequests()) {
       server.received(
-          peers.computeIfAbsent(node, this::requester), message.getRequests().getRequestsList());
+          peers.computeIfAbsent(node, id -> new PeerReplies(id, network, resources)),
+          message.getRequests().getRequestsList());
       return;
     }
     Map<Integer, List<Reply>> byLoop = new HashMap<>();
     for (GroupReply reply : message.getReplies().getRepliesList()) {
       byLoop
           .computeIfAbsent(loops.indexOfGroup(reply.getGroup()), none -> new ArrayList<>())
-          .add(Reply.of(reply));
+          .add(Reply.of(reply, resources.storage().results()::hold));
     }
     byLoop.forEach(
         (index, replies) -> shards.get(index).loop.execute(() -> received(index, node, replies)));
@@ -161,36 +161,7 @@ final class NodeRouters {
     if (index == 0) {
       replies.forEach(reply -> watches.received(node, reply.message()));
     }
-  }
-
-  private Requester requester(int node) {
-    List<Batcher<GroupReply>> replies =
-        shards.stream()
-            .map(shard -> new Batcher<GroupReply>(shard.loop, all -> send(node, all)))
-            .toList();
-    return new Requester() {
-      @Override
-      public boolean isClient() {
-        return false;
-      }
-
-      @Override
-      public void reply(GroupReply reply) {
-        replies.get(loops.indexOfGroup(reply.getGroup())).add(reply);
-      }
-    };
-  }
-
-  private void send(int node, List<GroupReply> replies) {
-    Batches.split(
-        replies,
-        part ->
-            network.send(
-                node,
-                Network.Lane.PROMPT,
-                Envelope.newBuilder()
-                    .setReplies(GroupReplies.newBuilder().addAllReplies(part))
-                    .build()));
+    replies.forEach(Reply::release);
   }
 
   void disconnected(int node) {

@@ -1,6 +1,7 @@
 package io.github.skywalker.paxos.managed;
 
 import io.github.skywalker.network.requests.Runs;
+import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -14,16 +15,25 @@ final class OpenAttempts {
   private final Map<Long, Integer> counts = new ConcurrentHashMap<>();
 
   void begun(GroupRequest request) {
-    count(request, Runs.count(request));
+    count(request.getAttempt(), Runs.count(request));
   }
 
   /** Call it after the reply, so that the answer to a later probe cannot overtake the reply. */
   void answered(GroupRequest request, int singleRequests) {
-    count(request, -singleRequests);
+    count(request.getAttempt(), -singleRequests);
   }
 
-  private void count(GroupRequest request, int change) {
-    counts.merge(request.getAttempt(), change, (old, more) -> old + more == 0 ? null : old + more);
+  /** Counts a reply that waits for its connection, until {@link #sent}. */
+  void sending(GroupReply reply) {
+    count(reply.getAttempt(), 1);
+  }
+
+  void sent(GroupReply reply) {
+    count(reply.getAttempt(), -1);
+  }
+
+  private void count(long attempt, int change) {
+    counts.merge(attempt, change, (old, more) -> old + more == 0 ? null : old + more);
   }
 
   boolean contains(long attempt) {

@@ -16,14 +16,18 @@ import io.github.skywalker.machine.RunResults;
 import io.github.skywalker.machine.SessionResult;
 import io.github.skywalker.machine.SessionStep;
 import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.network.requests.OutgoingReply;
 import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.network.requests.Runs;
 import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogNode;
 import io.github.skywalker.proto.GroupReply;
 import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.storage.disk.SpillStore;
+import io.github.skywalker.util.HeldBytes;
 import io.github.skywalker.util.NotInlined;
 import java.util.Collections;
 import java.util.List;
@@ -42,7 +46,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: any.
  */
 final class RequestServer {
-  /** A sender in this process, which also gets outputs that are not bytes. */
+  /**
+   * A sender in this process, which also gets outputs that are not bytes, or are {@link HeldBytes}.
+   */
   interface LocalRequester extends Requester {
     void reply(GroupReply reply, List<? extends @Nullable Object> outputs);
   }
@@ -54,12 +60,17 @@ final class RequestServer {
   private final NearestReplicas nearest;
   private final FeedRequests feeds;
   private final ClientCreations creations;
+  private final SpillStore results;
+  private final QueryTurns turns;
   private final int maxOutputBytes;
   private final AtomicInteger turn = new AtomicInteger();
   private final OpenAttempts attempts = new OpenAttempts();
 
   RequestServer(
-      NodeOptions options, ClusterView view, NearestReplicas nearest, FeedRequests feeds) {
+      NodeResources resources, ClusterView view, NearestReplicas nearest, FeedRequests feeds) {
+    NodeOptions options = resources.options();
+    this.results = resources.storage().results();
+    this.turns = new QueryTurns(results, options.maxResultBytes());
     this.nearest = nearest;
     this.feeds = feeds;
     this.view = view;
@@ -170,7 +181,7 @@ final class RequestServer {
         || request.getKind() == GroupRequest.Kind.QUERY_MACHINE) {
       query(from, request, row, group);
     } else if (request.getKind() == GroupRequest.Kind.FEED_CALL) {
-      answerLater(from, request, row, group, feeds.call(from, request, row, group));
+      answerLater(from, request, row, group, feeds.call(from, request, row, group, turns));
     } else if (request.getKind() == GroupRequest.Kind.CREATE_GROUP
         && row.getId() == Catalog.GROUP) {
       answerLater(from, request, row, group, creations.create(request, group));
@@ -404,15 +415,26 @@ final class RequestServer {
       local.reply(reply.build(), outputs);
       return;
     }
+    if (best != view.self() && view.isUp(best)) {
+      name(reply, best);
+    }
+    if (outputs.get(0) instanceof HeldBytes large && large.length() <= maxOutputBytes) {
+      large.retain();
+      if (reply.getSequence()
+          != 0) { // A machine must not change an answer, but may change an output.
+        large.detach();
+      }
+      GroupReply message = reply.build();
+      attempts.sending(message);
+      to.replyWhenRoom(new OutgoingReply(message, large, attempts::sent));
+      return;
+    }
     for (Object output : outputs) {
       if (output instanceof byte[] bytes && bytes.length <= maxOutputBytes) {
         reply.addOutput(ByteString.copyFrom(bytes));
       } else if (output != null) {
         reply.setKind(GroupReply.Kind.OUTPUT_LOST);
       }
-    }
-    if (best != view.self() && view.isUp(best)) {
-      name(reply, best);
     }
     to.reply(reply.build());
   }
@@ -427,12 +449,38 @@ final class RequestServer {
         request.getKind() == GroupRequest.Kind.QUERY
             ? OptionalInt.empty()
             : OptionalInt.of(request.getMachine());
-    answerLater(
-        from,
-        request,
-        row,
-        group,
-        group.reads().libraryQuery(machine, request.getValue().toByteArray(), consistency));
+    CompletableFuture<?> answer;
+    try {
+      byte[] question = request.getValue().toByteArray();
+      answer = turns.ask(from, group, consistency, group.reads().question(machine, question));
+    } catch (NodeException absent) {
+      answer = CompletableFuture.failedFuture(absent);
+    }
+    answerLater(from, request, row, group, answer);
+  }
+
+  /** Sends an array or held bytes, and releases them. */
+  private void answerQuery(
+      Requester to, GroupRequest request, CatalogGroup row, Group group, Object found) {
+    int length = found instanceof HeldBytes held ? held.length() : ((byte[]) found).length;
+    // The answers of the library are bounded one by one, but a client can ask for many.
+    Object answer = to.isClient() ? requireNonNull(results.holdIfLarge(found)) : found;
+    if (length <= maxOutputBytes) {
+      int best = nearest.find(request.getZone(), row, masterOf(group));
+      answer(to, best, Replies.to(request, GroupReply.Kind.DONE), List.of(answer));
+    } else {
+      to.reply(
+          Replies.refusal(
+              request,
+              Status.TOO_LARGE,
+              "an answer has at most "
+                  + maxOutputBytes
+                  + " bytes (half of NodeOptions.maxFrameBytes); got "
+                  + length));
+    }
+    if (answer instanceof HeldBytes held) {
+      held.release();
+    }
   }
 
   private void answerLater(
@@ -440,26 +488,16 @@ final class RequestServer {
       GroupRequest request,
       CatalogGroup row,
       Group group,
-      CompletableFuture<byte[]> result) {
+      CompletableFuture<?> result) {
     var unused =
         result.whenComplete(
-            (bytes, thrown) -> {
+            (found, thrown) -> {
               Throwable failure =
                   thrown instanceof CompletionException
                       ? requireNonNull(thrown.getCause())
                       : thrown;
-              if (failure == null && bytes.length <= maxOutputBytes) {
-                int best = nearest.find(request.getZone(), row, masterOf(group));
-                answer(from, best, Replies.to(request, GroupReply.Kind.DONE), List.of(bytes));
-              } else if (failure == null) {
-                from.reply(
-                    Replies.refusal(
-                        request,
-                        Status.TOO_LARGE,
-                        "an answer has at most "
-                            + maxOutputBytes
-                            + " bytes (half of NodeOptions.maxFrameBytes); got "
-                            + bytes.length));
+              if (failure == null) {
+                answerQuery(from, request, row, group, found);
               } else if (failure instanceof NodeException why && why.status() != Status.CONFLICT) {
                 from.reply(retry(request, row, String.valueOf(why.getMessage())));
               } else {

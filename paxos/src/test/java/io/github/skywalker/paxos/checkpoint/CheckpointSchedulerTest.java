@@ -30,6 +30,7 @@ import io.github.skywalker.storage.checkpoint.CheckpointManifest.Item;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.FileDisk;
+import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.LogLines;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
@@ -82,6 +83,7 @@ final class CheckpointSchedulerTest {
             GROUP,
             options.machines(),
             new StoredResults(),
+            SpillStore.onHeap(),
             new FeedState(null),
             applyLoop::add,
             () -> 0,

@@ -20,6 +20,7 @@ import io.github.skywalker.paxos.core.WaitingReads;
 import io.github.skywalker.paxos.runtime.GroupContext;
 import io.github.skywalker.paxos.runtime.NodeQuota;
 import io.github.skywalker.paxos.virtual.VirtualTime;
+import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.RunLoop;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -76,6 +77,7 @@ class GroupReadsTest {
           7,
           options.machines(),
           new StoredResults(),
+          SpillStore.onHeap(),
           new FeedState(null),
           machineTasks::add,
           () -> now,
@@ -86,6 +88,7 @@ class GroupReadsTest {
           new GroupContext(
               1, options, loop, loop, callbacks::add, () -> now, null, NodeObserver.NONE),
           new NodeQuota("read barriers on this node", 100, 0),
+          SpillStore.onHeap(),
           applier,
           steps::add);
 

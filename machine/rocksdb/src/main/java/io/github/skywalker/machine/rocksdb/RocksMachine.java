@@ -17,8 +17,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -160,9 +162,16 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
   @Override
   @SuppressWarnings("NullAway") // does not see the annotation of the elements in another module
   public final @Nullable Object[] executeAll(List<Execution> executions) throws Exception {
-    @Nullable Object[] outputs = new @Nullable Object[executions.size()];
-    if (outputs.length == 0) {
-      return outputs;
+    List<@Nullable Object> outputs = new ArrayList<>(executions.size());
+    executeEach(executions, outputs::add);
+    return outputs.toArray();
+  }
+
+  @Override
+  public final void executeEach(List<Execution> executions, Consumer<@Nullable Object> outputs)
+      throws Exception {
+    if (executions.isEmpty()) {
+      return;
     }
     database.requireUsable();
     long instance = executions.get(0).instance();
@@ -174,9 +183,9 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
         instance);
     commits.lock.lock();
     try {
-      for (int i = 0; i < outputs.length; i++) {
+      for (Execution execution : executions) {
         limitPendingChanges(database);
-        outputs[i] = typed.execute(executions.get(i));
+        outputs.accept(typed.execute(execution));
       }
       takeover.ifPresent(steps -> steps.recordVersion(database, executions.get(0).version()));
       database.requireUsable(); // A command may have caught a failure of the disk.
@@ -187,7 +196,6 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
     } finally {
       commits.lock.unlock();
     }
-    return outputs;
   }
 
   static void limitPendingChanges(RocksDatabase database) {

@@ -128,6 +128,15 @@ class RocksMachineTest {
   }
 
   @Test
+  void eachOutputIsPassedOnBeforeTheNextCommandRuns() throws Exception {
+    List<String> steps = new ArrayList<>();
+    machine.functions = List.of(state -> steps.add("command"));
+    Execution command = new Execution(0, 1, 1, ByteBuffer.wrap(CODECS.command("0")));
+    machine.executeEach(List.of(command, command), output -> steps.add("output"));
+    assertEquals(List.of("command", "output", "command", "output"), steps);
+  }
+
+  @Test
   void randomCommandsSeeTheSameRowsAsInASortedMap() throws Exception {
     NavigableMap<String, String> model = new TreeMap<>();
     for (int instance = 1; instance <= 300; instance++) {

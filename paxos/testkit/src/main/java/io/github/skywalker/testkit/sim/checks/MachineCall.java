@@ -107,7 +107,9 @@ record MachineCall(
               command.sender(),
               command.reply().map(MachineCall::copyOf)));
     }
-    @Nullable Object[] outputs = machine.executeAll(executions);
+    List<@Nullable Object> passed = new ArrayList<>();
+    machine.executeEach(executions, passed::add);
+    @Nullable Object[] outputs = passed.toArray();
     values.forEach(value -> Arrays.fill(value, filler));
     if (outputs.length != commands.size()) {
       throw new IllegalStateException(

@@ -1,0 +1,89 @@
+package io.github.skywalker.machine;
+
+import io.github.skywalker.storage.disk.SpillStore;
+import io.github.skywalker.util.HeldBytes;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Owns the large outputs of one value, from their commands until the callers have their results.
+ * Rule Q12. Thread: apply loop.
+ */
+final class ValueOutputs implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(ValueOutputs.class);
+
+  private final SpillStore store;
+  private final boolean hasCallers;
+
+  /** The oldest output first; null until there is one. */
+  private @Nullable ArrayDeque<HeldBytes> held;
+
+  private long heldBytes;
+
+  /**
+   * Begins a value.
+   *
+   * @param hasCallers if false, only the outputs for {@link #copyNewest} are needed
+   */
+  ValueOutputs(SpillStore store, boolean hasCallers) {
+    this.store = store;
+    this.hasCallers = hasCallers;
+  }
+
+  /** Returns {@link HeldBytes} in place of a large array, and any other output as it is. */
+  @Nullable Object hold(@Nullable Object output) {
+    return output instanceof byte[] bytes && bytes.length > HeldBytes.MAX_PLAIN_BYTES
+        ? holdLarge(bytes)
+        : output;
+  }
+
+  private HeldBytes holdLarge(byte[] bytes) {
+    if (held == null) {
+      held = new ArrayDeque<>();
+    }
+    heldBytes += bytes.length;
+    while (!hasCallers && !held.isEmpty() && heldBytes > StoredResults.MAX_LARGE_BYTES) {
+      heldBytes -= held.element().length();
+      held.remove().release();
+    }
+    HeldBytes output = store.hold(bytes);
+    held.add(output);
+    return output;
+  }
+
+  /** Returns copies of the newest outputs, as many as {@link StoredResults} can keep. */
+  Map<HeldBytes, byte[]> copyNewest() {
+    if (held == null) {
+      return Map.of();
+    }
+    Map<HeldBytes, byte[]> copies = new HashMap<>();
+    long room = StoredResults.MAX_LARGE_BYTES;
+    for (Iterator<HeldBytes> newest = held.descendingIterator(); newest.hasNext() && room > 0; ) {
+      HeldBytes output = newest.next();
+      room -= output.length();
+      try {
+        if (room >= 0 && output.length() <= SessionTable.MAX_OUTPUT_BYTES) {
+          copies.put(output, output.isOnHeap() ? output.read().clone() : output.read());
+        }
+      } catch (IOException lost) {
+        log.debug("An output is not stored for repetitions", lost); // Its caller is told.
+      }
+    }
+    return copies;
+  }
+
+  /** Releases all outputs. */
+  @Override
+  public void close() {
+    if (held != null) {
+      held.forEach(HeldBytes::release);
+      held = null;
+    }
+  }
+}
