@@ -14,10 +14,12 @@ import io.github.skywalker.paxos.codec.LogRecordCodec;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.Probe;
 import io.github.skywalker.paxos.group.Proposals;
+import io.github.skywalker.paxos.runtime.NodeStorage;
 import io.github.skywalker.paxos.runtime.World;
 import io.github.skywalker.paxos.stages.NodeAccess;
 import io.github.skywalker.storage.LogRecord;
 import io.github.skywalker.storage.disk.Disk;
+import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.storage.index.MemoryIndex;
 import io.github.skywalker.storage.index.SegmentIndex;
 import io.github.skywalker.util.Clock;
@@ -66,6 +68,20 @@ public final class SimulatedNode {
   public record Waiting(
       int proposals, long proposalBytes, int reads, long heldBytes, long unappliedBytes) {}
 
+  /** The bytes in one {@link SpillStore}. */
+  public record Spill(long heapBytes, long fileBytes) {
+    private Spill(SpillStore store) {
+      this(store.heapBytes(), store.fileBytes());
+    }
+
+    public long bytes() {
+      return heapBytes + fileBytes;
+    }
+  }
+
+  /** The results that wait for their receivers, and the commands of unanswered messages. */
+  public record Held(Spill results, Spill messages) {}
+
   private final NodeAccess.Parts node;
 
   private SimulatedNode(NodeAccess.Parts node) {
@@ -97,6 +113,12 @@ public final class SimulatedNode {
         open.reads().pending(),
         open.applier().heldBytes(),
         open.applier().unappliedBytes());
+  }
+
+  /** Returns the bytes that all groups hold. */
+  public Held held() {
+    NodeStorage storage = node.resources().storage();
+    return new Held(new Spill(storage.results()), new Spill(storage.messages()));
   }
 
   /** Returns the value in the log at an instance; null if there is none. */

@@ -60,6 +60,7 @@ final class SendersRun {
   private final List<Host> first;
   private final List<Host> later;
   private final Map<String, Integer> ids = new LinkedHashMap<>();
+  private final LargeResults largeResults;
   private ClientProcess client;
 
   /** The host of the second cluster; null until that is founded. */
@@ -73,6 +74,7 @@ final class SendersRun {
     this.judge = script.fabric.judge();
     this.first = script.hosts.subList(0, 3);
     this.later = script.hosts.subList(3, script.hosts.size());
+    this.largeResults = new LargeResults(script, later.stream().limit(3).toList());
   }
 
   /** Returns the options of a process, whose groups get some limits. */
@@ -91,7 +93,15 @@ final class SendersRun {
                         .apply(group)
                         .proposeTimeout(ClientProcess.TIMEOUT)
                         .machine(new Machine(isStranger)))
+            .groupType(
+                LargeResults.TYPE,
+                group ->
+                    limits
+                        .apply(group)
+                        .proposeTimeout(ClientProcess.TIMEOUT)
+                        .machine(largeResults.machine(host)))
             .build();
+    largeResults.limit(host, node);
     return node.maxPendingProposals(PLACES).managed(managed).build();
   }
 
@@ -129,7 +139,8 @@ final class SendersRun {
             this::largeOutputs,
             this::deadGroups,
             this::replaceAllNodes,
-            this::secondCluster);
+            this::secondCluster,
+            largeResults::play);
     for (Runnable step : steps) {
       if (!script.hasFailed()) {
         step.run();

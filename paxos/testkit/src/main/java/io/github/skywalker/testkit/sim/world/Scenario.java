@@ -580,7 +580,12 @@ public enum Scenario {
       case FORKS -> List.of("acknowledged values lost");
       case NAMESAKES -> List.of("values in groups with one id");
       case FILES -> List.of("shared files damaged", "immutable files that were not sent");
-      case SENDERS -> List.of("steps of senders", "connections of clients");
+      case SENDERS ->
+          List.of(
+              "steps of senders",
+              "connections of clients",
+              "results on the disk",
+              "messages on the disk");
       case CATALOGS, REPAIRS, SIZES, ZONES -> List.of("steps of managed scripts");
       case FOLLOWERS -> List.of("proposals of followers executed");
       case LEARNERS -> List.of("votes sent directly", "read indexes sent directly", "masterships");

@@ -100,6 +100,11 @@ public final class SimProcess implements SimulatedNode.Surroundings {
     node = started;
   }
 
+  /** Returns the results and messages that wait in this process. */
+  public SimulatedNode.Held held() {
+    return node.held();
+  }
+
   /** Marks the process as closing, and returns its node, which the caller must close. */
   public SimulatedNode closing() {
     closing = true;
