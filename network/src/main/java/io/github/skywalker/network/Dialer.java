@@ -205,6 +205,14 @@ public final class Dialer implements ClientTransport, AutoCloseable {
       return channel != null && channel.bytesBeforeWritable() < maxBytes;
     }
 
+    @Override
+    public long progressOfFrame() {
+      FrameDecoder frames = channel == null ? null : channel.pipeline().get(FrameDecoder.class);
+      return frames == null || frames.bytesOfNext() == 0
+          ? 0
+          : frames.frames() << Integer.SIZE | frames.bytesOfNext();
+    }
+
     private void write(MessageLite message) {
       if (channel != null && channel.isActive()) {
         var unused =

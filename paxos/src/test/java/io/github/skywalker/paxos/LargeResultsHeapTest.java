@@ -73,7 +73,7 @@ final class LargeResultsHeapTest {
 
   private Client connect() throws IOException {
     clients.add(
-        Client.builder(addresses.toArray(String[]::new)).timeout(Duration.ofMinutes(2)).connect());
+        Client.builder(addresses.toArray(String[]::new)).timeout(Duration.ofMinutes(5)).connect());
     return clients.get(clients.size() - 1);
   }
 

@@ -83,6 +83,9 @@ final class Attempts<T> {
   /** Whether any node has confirmed that since the last result. */
   private boolean wasSlow;
 
+  /** The last {@link Destinations#progressOfFrame} that has counted as a confirmation. */
+  private long progressOfFrame;
+
   private String lastTrouble = "";
 
   Attempts(Shared<T> shared, GroupKey group, Map<GroupKey, T> preferred, long now) {
@@ -197,6 +200,14 @@ final class Attempts<T> {
     if (confirmations > 0 && now - progressAt > timeoutNanos / 2) { // Its machines may hang.
       fail("a node has worked on the request for half of the timeout", now);
       return true;
+    }
+    long progress = shared.destinations.progressOfFrame(node);
+    if (openProbes > 0 && progress != 0 && progress != progressOfFrame) {
+      // The answer to the probe is behind a large reply, which is still arriving.
+      progressOfFrame = progress;
+      openProbes = 0;
+      confirmations++;
+      wasSlow = true;
     }
     if (openProbes >= (confirmations > 0 ? PROBES_OF_A_WORKING_NODE : 1)) {
       silences += 2;

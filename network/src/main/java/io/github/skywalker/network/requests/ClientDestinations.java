@@ -252,6 +252,12 @@ public final class ClientDestinations implements Destinations<Address> {
   }
 
   @Override
+  public long progressOfFrame(Address node) {
+    Connection connection = connections.get(node);
+    return connection != null && connection.isOpen() ? connection.line.progressOfFrame() : 0;
+  }
+
+  @Override
   public void detachValues() {
     connections.values().forEach(connection -> connection.waiting.detachValues());
   }

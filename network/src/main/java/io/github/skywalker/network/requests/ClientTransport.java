@@ -29,6 +29,11 @@ public interface ClientTransport {
     /** Whether the connection takes more requests without a long queue. */
     boolean hasRoom(long maxBytes);
 
+    /** See {@link Destinations#progressOfFrame}. */
+    default long progressOfFrame() {
+      return 0;
+    }
+
     /** Closes the connection, and tells the listener. Repeated calls have no effect. */
     void close(String reason);
   }

@@ -30,6 +30,14 @@ public interface Destinations<T> {
    */
   default void detachValues() {}
 
+  /**
+   * Returns a number that changes with each byte of an incomplete frame from a node; 0 if no frame
+   * is arriving, or that is unknown.
+   */
+  default long progressOfFrame(T node) {
+    return 0;
+  }
+
   /** Returns the zone near which local queries and watches should be served; empty for none. */
   default String zone() {
     return "";

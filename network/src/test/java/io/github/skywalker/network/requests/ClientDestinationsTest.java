@@ -257,6 +257,20 @@ final class ClientDestinationsTest {
 
   @ParameterizedTest
   @EnumSource
+  void aNodeThatAnswersNoProbeIsLeftOnlyWhenItsLargeFrameStopsArriving(Request request) {
+    List<Node> both = twoNodes();
+    both.get(0).isSilent = true;
+    both.get(0).sendsFrame = true;
+    CompletableFuture<Boolean> result = send(request);
+    loop.advance(ofSeconds(3));
+    assertEquals(List.of(), both.get(1).served);
+
+    both.get(0).sendsFrame = false;
+    assertSucceedsWithin(ofMillis(1_500), result);
+  }
+
+  @ParameterizedTest
+  @EnumSource
   void aNodeWhoseMachinesHangIsLeftBeforeTheTimeout(Request request) {
     twoNodes().get(0).delay = Duration.ofDays(1);
     assertSucceedsWithin(ofSeconds(6), send(request));

@@ -31,6 +31,9 @@ final class ScriptedNodes implements ClientTransport {
     /** Whether the node answers nothing, and its connections stay open. */
     boolean isSilent;
 
+    /** Whether the bytes of a large frame keep arriving from the node. */
+    boolean sendsFrame;
+
     Duration delay = Duration.ZERO;
     int repliesToLose;
 
@@ -84,6 +87,7 @@ final class ScriptedNodes implements ClientTransport {
     private final int port;
     private final Node node;
     private final Listener listener;
+    private long bytesOfFrame;
 
     Connection(int port, Listener listener) {
       this.port = port;
@@ -145,6 +149,14 @@ final class ScriptedNodes implements ClientTransport {
       if (!node.isSilent && connections.contains(this)) {
         listener.received(List.of(reply.build()));
       }
+    }
+
+    @Override
+    public long progressOfFrame() {
+      if (node.sendsFrame) {
+        bytesOfFrame++;
+      }
+      return bytesOfFrame;
     }
 
     @Override

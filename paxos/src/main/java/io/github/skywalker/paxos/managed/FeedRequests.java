@@ -73,6 +73,7 @@ final class FeedRequests implements WatchedGroups {
     if (call.hasQuery()) {
       return turns.ask(
           from,
+          request.getSession(),
           group,
           ReadConsistency.valueOf(call.getQuery().getConsistency()),
           GroupCalls.question(group, call, FeedAnswer.newBuilder().setGroup(listed(row)).build()));

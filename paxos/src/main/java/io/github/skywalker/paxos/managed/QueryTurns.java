@@ -1,11 +1,17 @@
 package io.github.skywalker.paxos.managed;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.HeldBytes;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -27,8 +33,11 @@ final class QueryTurns {
 
   /** A sender that has not taken all its large answers. Guarded by {@link QueryTurns}. */
   private static final class Account {
-    volatile long bytes;
-    final List<Runnable> waiting = new ArrayList<>(0);
+    long bytes;
+    final List<Turn> waiting = new ArrayList<>(0);
+
+    /** The ids of the queries with these answers, and the repetitions that have arrived. */
+    final Map<Long, List<Turn>> repetitions = new HashMap<>();
   }
 
   private final SpillStore store;
@@ -45,11 +54,12 @@ final class QueryTurns {
   /**
    * Runs a query between two executions.
    *
+   * @param id is equal in all repetitions of the query; 0 if it has none
    * @return the answer: a small array, or {@link HeldBytes} that the caller must release
    */
   CompletableFuture<Object> ask(
-      Requester from, Group group, ReadConsistency consistency, Supplier<byte[]> query) {
-    Turn turn = new Turn(from.isClient() ? from.owner() : from, group, consistency, query);
+      Requester from, long id, Group group, ReadConsistency consistency, Supplier<byte[]> query) {
+    Turn turn = new Turn(from.isClient() ? from.owner() : from, id, group, consistency, query);
     turn.run();
     return turn.answer;
   }
@@ -57,13 +67,15 @@ final class QueryTurns {
   /** One query. Each run begins a new read, so the answer is at least as recent as required. */
   private final class Turn implements Runnable {
     final Object sender;
+    final long id;
     final Group group;
     final ReadConsistency consistency;
     final Supplier<byte[]> query;
     final CompletableFuture<Object> answer = new CompletableFuture<>();
 
-    Turn(Object sender, Group group, ReadConsistency consistency, Supplier<byte[]> query) {
+    Turn(Object sender, long id, Group group, ReadConsistency consistency, Supplier<byte[]> query) {
       this.sender = sender;
+      this.id = id;
       this.group = group;
       this.consistency = consistency;
       this.query = query;
@@ -74,8 +86,7 @@ final class QueryTurns {
       var unused =
           group
               .reads()
-              .libraryRead(
-                  consistency, () -> isFull(sender) ? NOT_ASKED : hold(sender, query.get()))
+              .libraryRead(consistency, () -> mustWait(this) ? NOT_ASKED : hold(this, query.get()))
               .whenComplete(
                   (result, failure) -> {
                     if (failure != null) {
@@ -89,39 +100,64 @@ final class QueryTurns {
     }
   }
 
-  private boolean isFull(Object sender) {
-    Account account = accounts.get(sender);
-    return account != null && account.bytes > maxBytes;
+  private boolean mustWait(Turn turn) {
+    if (!accounts.containsKey(turn.sender)) { // Saves small answers the lock.
+      return false;
+    }
+    synchronized (this) {
+      Account account = accounts.get(turn.sender);
+      return account != null
+          && (account.bytes > maxBytes || account.repetitions.containsKey(turn.id));
+    }
   }
 
+  /** Lets a query wait. Returns false if the reason for that has ended. */
   private synchronized boolean waits(Turn turn) {
-    Account account = accounts.get(turn.sender);
-    return account != null && account.bytes > maxBytes && account.waiting.add(turn);
+    if (!mustWait(turn)) {
+      return false;
+    }
+    Account account = requireNonNull(accounts.get(turn.sender));
+    account.repetitions.getOrDefault(turn.id, account.waiting).add(turn);
+    return true;
   }
 
-  private Object hold(Object sender, byte[] answer) {
+  private Object hold(Turn turn, byte[] answer) {
     int length = answer.length;
     if (length <= HeldBytes.MAX_PLAIN_BYTES) {
       return answer;
     }
-    count(sender, length);
-    return store.hold(answer, () -> count(sender, -length));
-  }
-
-  private void count(Object sender, int change) {
-    List<Runnable> due = List.of();
+    Object sender = turn.sender;
+    long id = turn.id;
     synchronized (this) {
       Account account = accounts.computeIfAbsent(sender, first -> new Account());
-      long bytes = account.bytes + change;
-      account.bytes = bytes;
-      if (bytes <= maxBytes / 2) { // Not at once, since each of them begins a read.
+      account.bytes += length;
+      if (id != 0) {
+        account.repetitions.putIfAbsent(id, new ArrayList<>(0));
+      }
+    }
+    return store.hold(answer, () -> taken(sender, id, length));
+  }
+
+  private void taken(Object sender, long id, int length) {
+    List<Turn> repetitions;
+    List<Turn> due = List.of();
+    synchronized (this) {
+      Account account = requireNonNull(accounts.get(sender));
+      account.bytes -= length;
+      repetitions = requireNonNullElse(account.repetitions.remove(id), List.of());
+      if (account.bytes <= maxBytes / 2) { // Not at once, since each of them begins a read.
         due = List.copyOf(account.waiting);
         account.waiting.clear();
       }
-      if (bytes == 0) {
+      if (account.bytes == 0) {
         accounts.remove(sender);
       }
     }
-    due.forEach(Runnable::run);
+    // The sender ignores these refusals, unless the answer before them is lost.
+    for (Turn repetition : repetitions) {
+      repetition.answer.completeExceptionally(
+          new NodeException(Status.UNAVAILABLE, "an earlier attempt of the query was answered"));
+    }
+    due.forEach(Turn::run);
   }
 }

@@ -452,7 +452,13 @@ final class RequestServer {
     CompletableFuture<?> answer;
     try {
       byte[] question = request.getValue().toByteArray();
-      answer = turns.ask(from, group, consistency, group.reads().question(machine, question));
+      answer =
+          turns.ask(
+              from,
+              request.getSession(),
+              group,
+              consistency,
+              group.reads().question(machine, question));
     } catch (NodeException absent) {
       answer = CompletableFuture.failedFuture(absent);
     }

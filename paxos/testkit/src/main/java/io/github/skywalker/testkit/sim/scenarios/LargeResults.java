@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim.scenarios;
 
+import com.google.protobuf.ByteString;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.NodeOptions;
@@ -7,15 +8,21 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.network.requests.OutgoingReply;
 import io.github.skywalker.network.requests.RequestRouter;
+import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.paxos.simulation.SimulatedNode;
+import io.github.skywalker.proto.GroupReply;
+import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.testkit.sim.world.ClientProcess;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Judge;
 import io.github.skywalker.testkit.sim.world.ManagedHosts;
 import io.github.skywalker.testkit.sim.world.Script;
+import io.github.skywalker.testkit.sim.world.SimNetwork;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -188,6 +195,7 @@ final class LargeResults {
           command -> Script.node(host).propose(group, command),
           question -> Script.node(host).query(group, question, ReadConsistency.LINEARIZABLE));
     }
+    hosts.stream().filter(this::isMember).findAny().ifPresent(this::repeatQuery);
     for (byte kind : new byte[] {EMIT, SEND}) {
       byte[] command = {kind, 0};
       expect(
@@ -237,6 +245,48 @@ final class LargeResults {
     if (result.isDone()
         && (result.isCompletedExceptionally() || !Arrays.equals(expected, result.join()))) {
       judge.fail("large results reach their senders", "%s: %s", what, result);
+    }
+  }
+
+  /** A client that reads nothing repeats a query. */
+  private void repeatQuery(Host member) {
+    List<OutgoingReply> untaken = new ArrayList<>();
+    List<GroupReply> others = new ArrayList<>();
+    Requester client =
+        new Requester() {
+          @Override
+          public boolean isClient() {
+            return true;
+          }
+
+          @Override
+          public void reply(GroupReply reply) {
+            others.add(reply);
+          }
+
+          @Override
+          public void replyWhenRoom(OutgoingReply reply) {
+            untaken.add(reply);
+          }
+        };
+    GroupRequest query =
+        GroupRequest.newBuilder()
+            .setKind(GroupRequest.Kind.QUERY)
+            .setName(GROUP)
+            .setSession(1)
+            .setValue(ByteString.copyFrom(new byte[] {OUTPUT, 0}))
+            .setConsistency(ReadConsistency.LOCAL.name())
+            .build();
+    SimNetwork node = member.process().network();
+    node.run(() -> node.visitors().received(client, Collections.nCopies(3, query)));
+    script.await("the first answer", () -> !untaken.isEmpty());
+    script.pass(script.swarm.leaseNanos);
+    if (!script.hasFailed()) {
+      node.run(untaken.get(0)::end);
+    }
+    script.await("the other replies", () -> untaken.size() > 1 || others.size() == 2);
+    if (untaken.size() > 1) {
+      judge.fail(INVARIANT, "a repetition has run although its answer was waiting");
     }
   }
 
