@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Ascii;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
-import io.github.skywalker.examples.journey.keyspace.CommandException;
 import io.github.skywalker.examples.journey.keyspace.MemberTable;
 import io.github.skywalker.examples.journey.keyspace.MemberTable.Item;
 import io.github.skywalker.examples.journey.keyspace.StringValue;
@@ -55,7 +54,7 @@ final class ObjectCommands {
   }
 
   private static void object(Call call) {
-    switch (call.option(1)) {
+    switch (Subcommands.of(call)) {
       case "encoding" -> ifPresent(call, key -> call.out.bulk(Bytes.of(encoding(call, key))));
       case "refcount" ->
           ifPresent(call, key -> call.out.integer(isShared(call, key) ? Integer.MAX_VALUE : 1));
@@ -70,7 +69,6 @@ final class ObjectCommands {
   }
 
   private static void ifPresent(Call call, Consumer<byte[]> answer) {
-    arity(call, call.size() == 3);
     if (call.keys.exists(call.words[2])) {
       answer.accept(call.words[2]);
     } else {
@@ -79,11 +77,10 @@ final class ObjectCommands {
   }
 
   private static void memory(Call call) {
-    if (!call.has(1, "usage")) {
+    if (Subcommands.of(call).equals("help")) {
       help(call, "USAGE <key> [SAMPLES <count>]");
       return;
     }
-    arity(call, call.size() >= 3);
     for (int i = 3; i < call.size(); i += 2) {
       call.syntax(call.has(i, "samples", 1) && call.integer(i + 1) >= 0);
     }
@@ -94,22 +91,11 @@ final class ObjectCommands {
     }
   }
 
-  /** Answers HELP, or an unknown subcommand. */
   private static void help(Call call, String... subcommands) {
     String name = Ascii.toUpperCase(call.command.name());
-    call.require(
-        call.has(1, "help"),
-        "ERR unknown subcommand '" + call.shown(1) + "'. Try " + name + " HELP.");
-    arity(call, call.size() == 2);
     call.out.arrayOf(subcommands.length + 1L);
     call.out.simple(name + " <subcommand> [<arg> [value] [opt] ...]. Subcommands are:");
     Arrays.stream(subcommands).forEach(call.out::simple);
-  }
-
-  private static void arity(Call call, boolean isValid) {
-    if (!isValid) {
-      throw CommandException.arity(call.command.name() + "|" + call.option(1));
-    }
   }
 
   /** Returns the encoding that Redis chooses when it loads the value. */

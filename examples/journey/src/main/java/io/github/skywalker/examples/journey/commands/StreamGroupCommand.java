@@ -9,7 +9,6 @@ import io.github.skywalker.examples.journey.keyspace.StreamValue;
 import io.github.skywalker.examples.journey.keyspace.Watches;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 
 /** The command XGROUP, which creates and removes consumer groups and their consumers. */
 final class StreamGroupCommand {
@@ -21,21 +20,6 @@ final class StreamGroupCommand {
           "XGROUP CREATECONSUMER <key> <group> <consumer>: adds a consumer.",
           "XGROUP DELCONSUMER <key> <group> <consumer>: removes a consumer and its pending"
               + " entries.");
-
-  private static final Map<String, Integer> ARITIES =
-      Map.of(
-          "create",
-          -5,
-          "setid",
-          -5,
-          "destroy",
-          4,
-          "createconsumer",
-          5,
-          "delconsumer",
-          5,
-          "help",
-          2);
 
   private static final String TOO_MANY_PENDING =
       "pending entries; acknowledge some with XACK first";
@@ -54,31 +38,15 @@ final class StreamGroupCommand {
     return words.length > 2 ? List.of(words[2]) : List.of();
   }
 
-  /**
-   * Returns the subcommand in lower case. Throws the error reply if it is unknown or incomplete.
-   */
-  static String subcommand(Call call, Map<String, Integer> arities) {
-    String name = call.option(1);
-    Integer arity = arities.get(name);
-    if (arity == null) {
-      throw subcommandError(call, "unknown subcommand");
-    }
-    if (arity < 0 ? call.size() < -arity : call.size() != arity) {
-      throw CommandException.arity(call.command.name() + "|" + name);
-    }
-    return name;
-  }
-
   static void subcommandSyntax(Call call, boolean isValid) {
     if (!isValid) {
-      throw subcommandError(call, "unknown subcommand or wrong number of arguments for");
+      throw new CommandException(
+          "ERR unknown subcommand or wrong number of arguments for '"
+              + call.shown(1)
+              + "'. Try "
+              + call.command.name().toUpperCase(Locale.ROOT)
+              + " HELP.");
     }
-  }
-
-  private static CommandException subcommandError(Call call, String problem) {
-    String command = call.command.name().toUpperCase(Locale.ROOT);
-    return new CommandException(
-        "ERR " + problem + " '" + call.shown(1) + "'. Try " + command + " HELP.");
   }
 
   /** Returns the group that the words after a subcommand name, or throws the error reply. */
@@ -110,7 +78,7 @@ final class StreamGroupCommand {
   }
 
   private static void run(Call call) {
-    String name = subcommand(call, ARITIES);
+    String name = Subcommands.of(call);
     if (name.equals("help")) {
       call.out.arrayOf(HELP.size());
       HELP.forEach(call.out::simple);

@@ -5,7 +5,6 @@ import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.ConsumerGroup;
 import io.github.skywalker.examples.journey.keyspace.StreamValue;
 import java.util.List;
-import java.util.Map;
 
 /** The command XINFO, which describes a stream, its groups, or the consumers of a group. */
 final class StreamInfoCommand {
@@ -14,9 +13,6 @@ final class StreamInfoCommand {
           "XINFO STREAM <key> [FULL [COUNT <count>]]: describes a stream.",
           "XINFO GROUPS <key>: lists the groups of a stream.",
           "XINFO CONSUMERS <key> <group>: lists the consumers of a group.");
-
-  private static final Map<String, Integer> ARITIES =
-      Map.of("stream", -3, "groups", 3, "consumers", 4, "help", 2);
 
   /** The entries in one node of a stream of Redis. Clients expect numbers for these nodes. */
   private static final int NODE_ENTRIES = 100;
@@ -44,7 +40,7 @@ final class StreamInfoCommand {
   }
 
   private static void run(Call call) {
-    switch (StreamGroupCommand.subcommand(call, ARITIES)) {
+    switch (Subcommands.of(call)) {
       case "stream" -> new StreamInfoCommand(call).describeStream();
       case "groups" -> new StreamInfoCommand(call).listGroups();
       case "consumers" -> new StreamInfoCommand(call).listConsumers();

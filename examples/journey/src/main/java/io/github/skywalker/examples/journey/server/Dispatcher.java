@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.examples.journey.commands.CommandSpec;
+import io.github.skywalker.examples.journey.commands.Subcommands;
+import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.server.cluster.Sentinel;
 import io.github.skywalker.examples.journey.server.groups.GroupAccess;
 import io.github.skywalker.examples.journey.server.groups.Groups;
@@ -14,7 +16,6 @@ import io.github.skywalker.examples.journey.server.session.ClientPause;
 import io.github.skywalker.examples.journey.server.session.ClientState;
 import io.github.skywalker.examples.journey.server.session.CommandTable;
 import io.github.skywalker.examples.journey.server.session.ServerCommands;
-import io.github.skywalker.examples.journey.server.statistics.Statistics;
 import io.github.skywalker.examples.journey.server.wire.ErrorMessages;
 import io.github.skywalker.examples.journey.server.wire.Limits;
 import io.github.skywalker.examples.journey.server.wire.Reply;
@@ -187,7 +188,7 @@ final class Dispatcher {
     if (services.pause.mode() != ClientPause.Mode.NONE && isPaused(entry, call)) {
       return false; // The end of the pause wakes the connection.
     }
-    client.began(Statistics.fullName(name, call.words()));
+    client.began(Subcommands.fullName(name, call.words()));
     lastSpec = entry.data();
     if (transaction.isOpen() && !NEVER_QUEUED.contains(name)) {
       return transaction.queue(entry, call);
@@ -219,6 +220,10 @@ final class Dispatcher {
     String name = entry.name();
     if (!entry.accepts(call.size())) {
       return ErrorMessages.wrongArity(name);
+    }
+    String ofSubcommand = Subcommands.refusal(name, call.words());
+    if (ofSubcommand != null) {
+      return Request.text(Bytes.of(ofSubcommand));
     }
     if (!client.isAuthenticated() && !entry.flags().contains("no_auth")) {
       return "NOAUTH Authentication required.";

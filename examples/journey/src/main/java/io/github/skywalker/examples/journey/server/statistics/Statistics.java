@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.server.statistics;
 
 import com.google.common.base.Ascii;
 import com.google.common.collect.Maps;
+import io.github.skywalker.examples.journey.commands.Subcommands;
 import io.github.skywalker.examples.journey.server.wire.ErrorMessages;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.Request;
@@ -11,7 +12,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,30 +22,6 @@ import java.util.function.Function;
 public final class Statistics {
   /** Scripts can invent prefixes of errors. Further ones count only in the total. */
   private static final int MAX_ERROR_PREFIXES = 128;
-
-  /** The commands whose subcommands are counted separately. */
-  private static final Map<String, Set<String>> SUBCOMMANDS =
-      Map.ofEntries(
-          entry(
-              "client",
-              "caching getname getredir id info kill list no-evict pause reply setinfo setname"
-                  + " tracking trackinginfo unblock unpause"),
-          entry(
-              "cluster",
-              "countkeysinslot getkeysinslot info keyslot myid nodes replicas shards slaves slots"),
-          entry("command", "count docs getkeys info list"),
-          entry("config", "get resetstat set"),
-          entry("latency", "histogram history latest reset"),
-          entry("memory", "usage"),
-          entry("object", "encoding freq idletime refcount"),
-          entry("pubsub", "channels numpat numsub shardchannels shardnumsub"),
-          entry("script", "exists flush kill load"),
-          entry(
-              "sentinel",
-              "ckquorum get-master-addr-by-name master masters myid replicas sentinels slaves"),
-          entry("slowlog", "get len reset"),
-          entry("xgroup", "create createconsumer delconsumer destroy setid"),
-          entry("xinfo", "consumers groups stream"));
 
   /** A number in the section "Stats" of INFO, with the name of its constant. */
   public enum Counter {
@@ -73,10 +49,6 @@ public final class Statistics {
   private long sampledCalls;
   private volatile long callsPerSecond;
 
-  private static Map.Entry<String, Set<String>> entry(String command, String subcommands) {
-    return Map.entry(command, Set.of((subcommands + " help").split(" ", 0)));
-  }
-
   private LongAdder counter(Counter name) {
     return Objects.requireNonNull(counters.get(name));
   }
@@ -87,17 +59,7 @@ public final class Statistics {
 
   /** Returns the statistics of a known command, or of its subcommand if that is known too. */
   public CommandStatistics of(String command, byte[][] words) {
-    return named(fullName(command, words));
-  }
-
-  /** Returns the name of a known command, with that of its subcommand if that is known too. */
-  public static String fullName(String command, byte[][] words) {
-    Set<String> known = SUBCOMMANDS.get(command);
-    if (words.length == 1 || known == null) {
-      return command;
-    }
-    String subcommand = new Request.Call(words).keyword(1);
-    return known.contains(subcommand) ? command + "|" + subcommand : command;
+    return named(Subcommands.fullName(command, words));
   }
 
   private CommandStatistics named(String name) {
