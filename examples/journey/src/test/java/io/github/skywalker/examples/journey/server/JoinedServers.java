@@ -37,7 +37,7 @@ public final class JoinedServers implements AutoCloseable {
     this(directory, founders, groups, redirects, PaxosNode::start);
   }
 
-  JoinedServers(
+  public JoinedServers(
       Path directory, int founders, int groups, boolean redirects, Server.NodeStarter starter)
       throws IOException {
     this.starter = starter;

@@ -86,6 +86,13 @@ public final class RawClient implements AutoCloseable {
     send(command.toString());
   }
 
+  /** Sends commands as one pipeline. */
+  public void sendAll(List<String[]> commands) throws IOException {
+    StringBuilder pipeline = new StringBuilder();
+    commands.forEach(words -> encode(List.of(words), pipeline));
+    send(pipeline.toString());
+  }
+
   private static void encode(List<String> words, StringBuilder to) {
     to.append('*').append(words.size()).append("\r\n");
     for (String word : words) {
@@ -153,6 +160,14 @@ public final class RawClient implements AutoCloseable {
   /** Reads a reply in RESP2 or RESP3. */
   public Resp readResp() throws IOException {
     return Resp.read(input);
+  }
+
+  /** Waits for the next byte, and returns whether the server has closed the connection instead. */
+  public boolean hasEnded() throws IOException {
+    input.mark(1);
+    boolean hasEnded = input.read() < 0;
+    input.reset();
+    return hasEnded;
   }
 
   public boolean hasReply() throws IOException {

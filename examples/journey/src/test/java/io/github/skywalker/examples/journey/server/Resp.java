@@ -35,7 +35,7 @@ public record Resp(String head, String body, List<Resp> elements) {
       }
     }
     char type = line.charAt(0);
-    int length = "$=*~%".indexOf(type) < 0 ? -1 : Integer.parseInt(line.substring(1).trim());
+    int length = "$=*~%>".indexOf(type) < 0 ? -1 : Integer.parseInt(line.substring(1).trim());
     if (length >= 0 && (type == '$' || type == '=')) {
       return new Resp(line.toString(), Bytes.text(in.readNBytes(length + 2)), List.of());
     }
@@ -44,6 +44,10 @@ public record Resp(String head, String body, List<Resp> elements) {
       elements.add(read(in));
     }
     return new Resp(line.toString(), "", elements);
+  }
+
+  public boolean isError() {
+    return head.startsWith("-");
   }
 
   public String bytes() {
@@ -66,6 +70,6 @@ public record Resp(String head, String body, List<Resp> elements) {
     if (!body.isEmpty()) {
       return body.substring(0, body.length() - 2);
     }
-    return "*~%".indexOf(head.charAt(0)) < 0 ? head.substring(1).trim() : elements.toString();
+    return "*~%>".indexOf(head.charAt(0)) < 0 ? head.substring(1).trim() : elements.toString();
   }
 }

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.common.base.Splitter;
 import com.google.common.io.Resources;
+import io.github.skywalker.examples.journey.keyspace.StringValue;
+import io.github.skywalker.examples.journey.rdb.Payloads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Stream;
 
 /** Draws commands from templates. Some get a missing, repeated or invalid word. */
 final class CommandGenerator {
@@ -35,7 +38,14 @@ final class CommandGenerator {
           Map.entry("A", "-|-|+|+|[a|(a|[b|(c|[2|[|b"),
           Map.entry("T", "500000|900000|0|-1|9223372036854775807"),
           Map.entry("W", "4102444800|4102444900|4102445000|1"),
-          Map.entry("P", "*|a*|*1|[a-h]*|[^s]?|\\a|*[12|s?"));
+          Map.entry("P", "*|a*|*1|[a-h]*|[^s]?|\\a|*[12|s?"),
+          Map.entry("D", "0|1|2|0|1|2|0|1|2|16|-1|x|4294967296"));
+
+  /** The payloads of a string, a list and a sorted set. */
+  private static final List<String> PAYLOADS =
+      Stream.of("00 01'a", "01 02 01'a c0fe", "03 02 01'a 03'1.5 01'b fe")
+          .map(Payloads::of)
+          .toList();
 
   /** Commands, each with the part that is repeated in it. */
   private static final List<String> FILLS =
@@ -100,13 +110,7 @@ final class CommandGenerator {
       }
       return words.toArray(String[]::new);
     }
-    for (String part : Splitter.on(' ').split(pick(templates))) {
-      if (!part.startsWith("?")) {
-        expand(part, words);
-      } else if (random.nextInt(5) < 2) {
-        expand(part.substring(1), words);
-      }
-    }
+    fill(pick(templates), words);
     if (words.size() > 1 && !words.contains("x1") && !words.get(0).equals("spop")) {
       int index = 1 + random.nextInt(words.size() - 1);
       switch (random.nextInt(30)) {
@@ -122,10 +126,39 @@ final class CommandGenerator {
     return words.toArray(String[]::new);
   }
 
+  /** Draws a template whose commands are separated by semicolons, and changes none of its words. */
+  List<String[]> nextSequence() {
+    List<String[]> commands = new ArrayList<>();
+    for (String template : Splitter.on("; ").split(pick(templates))) {
+      List<String> words = new ArrayList<>();
+      fill(template, words);
+      commands.add(words.toArray(String[]::new));
+    }
+    return commands;
+  }
+
+  private void fill(String template, List<String> words) {
+    for (String part : Splitter.on(' ').split(template)) {
+      if (!part.startsWith("?")) {
+        expand(part, words);
+      } else if (random.nextInt(5) < 2) {
+        expand(part.substring(1), words);
+      }
+    }
+  }
+
   private void expand(String choices, List<String> words) {
     for (String word : Splitter.on(',').split(pick(Splitter.on('|').splitToList(choices)))) {
       if (word.equals("@index")) {
         words.add(Integer.toString(random.nextInt(900) - 300));
+      } else if (word.equals("@offset")) {
+        words.add(Integer.toString(offset()));
+      } else if (word.equals("@bit")) {
+        words.add(Integer.toString(8 * offset() + random.nextInt(8)));
+      } else if (word.equals("@text")) {
+        words.add(Character.toString(85 * random.nextInt(4)).repeat(random.nextInt(20_000)));
+      } else if (word.equals("@payload")) {
+        words.add(pick(PAYLOADS));
       } else if (word.endsWith("@name")) {
         words.add(word.replace("@name", name(random.nextInt(2000))));
       } else if (isLarge && LARGE_CHOICES.containsKey(word)) {
@@ -138,6 +171,11 @@ final class CommandGenerator {
         expand(CHOICES.get(word), words);
       }
     }
+  }
+
+  /** Returns an offset near the end of a piece, or of the longest string that is stored whole. */
+  private int offset() {
+    return StringValue.SHORT_BYTES + 8192 * (random.nextInt(8) - 2) + random.nextInt(20) - 10;
   }
 
   /**
