@@ -8,6 +8,7 @@ import io.github.skywalker.examples.saber.wire.Probe;
 import io.github.skywalker.util.FreePorts;
 import io.github.skywalker.util.Jvm;
 import io.github.skywalker.util.Platform;
+import io.github.skywalker.util.Relay;
 import io.github.skywalker.util.ServiceProcesses;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -81,8 +82,9 @@ public final class ProcessCluster extends Ensemble {
   }
 
   /**
-   * Starts three servers of saber that can be disconnected. Each resolves "localhost" to its own
-   * loopback address, where its relays to the other servers listen.
+   * Starts three servers of saber that can be disconnected. Each resolves the name "peer" to its
+   * own loopback address, where its relays to the other servers listen. The JVM would resolve
+   * "localhost" in another spelling to 127.0.0.1.
    */
   public static ProcessCluster withRelays(Path directory, String settings) throws Exception {
     Platform.assumeLoopbackAddress("127.0.0.11");
@@ -94,10 +96,10 @@ public final class ProcessCluster extends Ensemble {
             "-Djdk.net.hosts.file=hosts");
     ProcessCluster cluster =
         new ProcessCluster(directory, options, Main.class, "server", "--listen", "127.0.0.1")
-            .configure(3, "localhost", settings);
+            .configure(3, "peer", settings);
     for (int from = 1; from <= 3; from++) {
       String host = "127.0.0." + (10 + from);
-      Files.writeString(cluster.home(from).resolve("hosts"), host + " localhost\n");
+      Files.writeString(cluster.home(from).resolve("hosts"), host + " peer\n");
       for (int to = 1; to <= 3; to++) {
         int port = cluster.peerPorts.get(to - 1);
         cluster.relays.put(

@@ -1,6 +1,5 @@
-package io.github.skywalker.examples.saber.testing;
+package io.github.skywalker.util;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,14 +11,19 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 
 /** Forwards the connections of one address to another one, and can hold all bytes back. */
-final class Relay implements Closeable {
+public final class Relay implements Closeable {
 
   private final ServerSocket listener = new ServerSocket();
   private final ExecutorService threads =
-      Executors.newCachedThreadPool(new DefaultThreadFactory("relay", true));
+      Executors.newCachedThreadPool(
+          task -> {
+            Thread thread = new Thread(task, "relay");
+            thread.setDaemon(true);
+            return thread;
+          });
   private boolean isBlocked;
 
-  Relay(InetSocketAddress from, InetSocketAddress to) throws IOException {
+  public Relay(InetSocketAddress from, InetSocketAddress to) throws IOException {
     listener.bind(from);
     threads.execute(
         () -> {
@@ -65,7 +69,7 @@ final class Relay implements Closeable {
     }
   }
 
-  synchronized void block(boolean blocked) {
+  public synchronized void block(boolean blocked) {
     isBlocked = blocked;
     notifyAll();
   }
