@@ -65,6 +65,15 @@ public interface ClusterControl {
   }
 
   /**
+   * Whether this node has heard from a node within the last {@link NodeOptions#lease}, also if the
+   * connection has closed since. True for this node itself. A service uses it to tell whether it is
+   * cut off from a majority, or only waits for an election. Returns at once.
+   */
+  default boolean hears(int nodeId) {
+    throw new UnsupportedOperationException("This node does not report whom it hears");
+  }
+
+  /**
    * Returns the state of a node.
    *
    * @param nodeId the id of any node of the cluster

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.api.ClusterControl;
 import io.github.skywalker.api.Health;
 import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
@@ -68,6 +69,21 @@ final class HealthTest {
       cluster.start(2);
       again.get(30, TimeUnit.SECONDS);
       assertEquals(List.of(), cluster.node(1).health().problems());
+    }
+  }
+
+  @Test
+  void aStoppedNodeIsHeardForALease() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3, 3).startFounders()) {
+      ClusterControl control = cluster.node(1).control();
+      TestCluster.await(() -> control.hears(2) && control.hears(3));
+      assertFalse(control.hears(9));
+      cluster.stop(2);
+      assertTrue(control.hears(2));
+      TestCluster.await(() -> !control.hears(2));
+      assertTrue(control.hears(1) && control.hears(3));
+      cluster.start(2);
+      TestCluster.await(() -> control.hears(2));
     }
   }
 

@@ -35,6 +35,7 @@ import io.github.skywalker.proto.ControlAnswer;
 import io.github.skywalker.proto.ControlRequest;
 import io.github.skywalker.proto.Envelope;
 import io.github.skywalker.proto.RunOperation;
+import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,6 +72,7 @@ final class RemoteControl implements ClusterControl, CallClock.Owner {
   private final ReplicaCheck replicas;
   private final Supplier<SortedSet<Member>> known;
   private final Grants grants;
+  private final Clock nodeClock;
   private final MasterBalancer balancer;
   private final ControlChannel channel;
   private final CallClock clock;
@@ -99,6 +101,7 @@ final class RemoteControl implements ClusterControl, CallClock.Owner {
     this.replicas = replicas;
     this.known = known;
     this.grants = peers.grants;
+    this.nodeClock = resources.clock();
     this.balancer = balancer;
     this.clock = new CallClock(resources.world(), resources.loops().threadPrefix() + "control");
     this.loop = clock.loop();
@@ -207,6 +210,11 @@ final class RemoteControl implements ClusterControl, CallClock.Owner {
   @Override
   public boolean isWitness(int nodeId) {
     return grants.isWitness(nodeId);
+  }
+
+  @Override
+  public boolean hears(int nodeId) {
+    return nodeId == self || grants.hears(nodeId, nodeClock.nanos());
   }
 
   @Override
