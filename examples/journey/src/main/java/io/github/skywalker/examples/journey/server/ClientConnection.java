@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.journey.server;
 
 import io.github.skywalker.examples.journey.server.groups.GroupAccess;
+import io.github.skywalker.examples.journey.server.groups.Stay;
 import io.github.skywalker.examples.journey.server.pubsub.Subscriber;
 import io.github.skywalker.examples.journey.server.session.ClientState;
 import io.github.skywalker.examples.journey.server.session.Clients;
@@ -66,6 +67,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   private final Dispatcher dispatcher;
   private final InvalidationSender invalidations;
   private final Statistics statistics;
+  private final Stay stay;
 
   /** The next request, if it waits for earlier ones. */
   private @Nullable Request waiting;
@@ -83,6 +85,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
       Channel channel, Services services, GroupAccess access, @Nullable ClientTls tls) {
     this.channel = channel;
     this.tls = tls;
+    this.stay = access.stay();
     this.clients = services.clients;
     this.client = clients.add(channel, this);
     this.statistics = services.statistics;
@@ -193,10 +196,15 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   private void startCommands() {
     int maxBytes = clients.maxUnansweredBytes();
     int begun = 0;
+    boolean mayHaveLeft = stay.isOver();
 
     while (!dispatcher.hasEnded() && pipeline.hasRoom(maxBytes) && channel.isWritable()) {
       if (waiting == null) {
         waiting = parser.next(client.isAuthenticated());
+      }
+      if (waiting != null && mayHaveLeft && !isOfOperator(waiting)) {
+        client.close();
+        break;
       }
       if (waiting == null || !dispatcher.start(waiting)) {
         break;
@@ -205,6 +213,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
       begun++;
     }
     statistics.add(Statistics.Counter.TOTAL_COMMANDS_PROCESSED, begun);
+  }
+
+  /** An operator's connection outlasts its stay, because a repair can be the cause of the end. */
+  private boolean isOfOperator(Request request) {
+    return client.isOperator()
+        && request instanceof Request.Call call
+        && call.keyword(0).equals("journey");
   }
 
   private ByteBuf output() {

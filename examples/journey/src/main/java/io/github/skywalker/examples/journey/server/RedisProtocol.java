@@ -3,6 +3,7 @@ package io.github.skywalker.examples.journey.server;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.github.skywalker.examples.journey.server.groups.GroupAccess;
+import io.github.skywalker.examples.journey.server.groups.Stay;
 import io.github.skywalker.examples.journey.server.statistics.Statistics;
 import io.github.skywalker.examples.service.net.ClientPort;
 import io.github.skywalker.examples.service.net.ClientTls;
@@ -32,8 +33,20 @@ final class RedisProtocol implements ClientPort.Protocol {
 
   @Override
   public void accept(Channel client) {
+    services.presence.queue().accepted(client);
+    Stay stay = services.presence.stay();
+    if (stay.isOver()) {
+      var unused = client.close();
+      return;
+    }
     services.statistics.add(Statistics.Counter.TOTAL_CONNECTIONS_RECEIVED, 1);
-    GroupAccess access = accesses.computeIfAbsent(client.eventLoop(), services.groups::access);
+    GroupAccess access =
+        accesses.compute(
+            client.eventLoop(),
+            (loop, known) ->
+                known != null && known.stay().equals(stay)
+                    ? known
+                    : services.groups.access(loop, stay));
     client.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     client.config().setOption(ChannelOption.SO_KEEPALIVE, true);
     client.pipeline().addLast(new ClientConnection(client, services, access, tls));

@@ -118,8 +118,7 @@ public final class Server implements AutoCloseable {
       List<Database> databases = openAll(files, options.groups(), closer);
       LateGuard guard = new LateGuard();
       Node node = starter.start(nodeOptions(options, databases).backupGuard(guard).build());
-      Services services =
-          Services.start(node, files, databases, clientOptions, options.clientPort());
+      Services services = Services.start(node, files, databases, clientOptions, options);
       guard.services.complete(services);
       return new Server(closer, node, openPort(closer, node, services, options, clientOptions));
     } catch (IOException | RuntimeException failure) {
@@ -199,7 +198,7 @@ public final class Server implements AutoCloseable {
       Node node = starter.start(builder.backupGuard(guard).build());
       started.complete(node);
       GroupDirectory cluster = new GroupDirectory(node, replicas, join, options.groups(), origin);
-      Services services = Services.start(cluster, files, clientOptions, options.clientPort());
+      Services services = Services.start(cluster, files, clientOptions, options);
       guard.services.complete(services);
       return new Server(closer, node, openPort(closer, node, services, options, clientOptions));
     } catch (IOException | RuntimeException failure) {
@@ -281,6 +280,7 @@ public final class Server implements AutoCloseable {
       node.close();
       throw failure;
     }
+    services.presence.start(clients.address());
     closer.register(clients::close);
     closer.register(node::close);
     closer.register(services::close);

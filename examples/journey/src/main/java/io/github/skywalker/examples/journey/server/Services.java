@@ -75,6 +75,7 @@ final class Services implements KeyspaceListener, AutoCloseable {
       CacheBuilder.newBuilder().maximumSize(DEPARTED_CLIENTS).build();
 
   final ClusterCommands clusterCommands;
+  final Presence presence;
   final Sentinel sentinel;
   final ClientPause pause;
   final ClientCommands clientCommands;
@@ -94,15 +95,18 @@ final class Services implements KeyspaceListener, AutoCloseable {
   private final ScheduledExecutorService monitor =
       Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("cluster-monitor", true));
 
-  private Services(Groups groups, ClientOptions options, int port) {
+  private Services(Groups groups, ClientOptions options, ServerOptions server) {
+    int port = server.clientPort();
     this.groups = groups;
     clients = new Clients(options, groups.node().self().nodeId());
     largeWrites = new LargeWrites(options.maxMemory());
     topology = new Topology(groups, options.discovery(), port);
+    presence = new Presence(groups, clients, server.lease());
     sentinel =
         new Sentinel(
             groups,
             topology,
+            presence::isCutOff,
             options.discovery().sentinelName(),
             (channel, message) ->
                 subscriptions.publish(Bytes.of(channel), Bytes.of(message), false));
@@ -124,18 +128,21 @@ final class Services implements KeyspaceListener, AutoCloseable {
       DatabaseDirectory files,
       List<Database> databases,
       ClientOptions options,
-      int port) {
+      ServerOptions server) {
     Groups groups = new StaticGroups(node, files, databases, options.redirect());
-    Services services = new Services(groups, options, port);
+    Services services = new Services(groups, options, server);
     databases.forEach(database -> database.listen(services));
     return services.beginObserving();
   }
 
   /** Like the other {@code start}, for a managed cluster. */
   static Services start(
-      GroupDirectory cluster, DatabaseDirectory files, ClientOptions options, int port) {
+      GroupDirectory cluster,
+      DatabaseDirectory files,
+      ClientOptions options,
+      ServerOptions server) {
     Groups groups = new ManagedGroups(cluster, files, options.redirect());
-    Services services = new Services(groups, options, port);
+    Services services = new Services(groups, options, server);
     cluster.start(new EventClients(services));
     return services.beginObserving();
   }
@@ -232,6 +239,7 @@ final class Services implements KeyspaceListener, AutoCloseable {
   @Override
   public void close() {
     monitor.shutdownNow();
+    presence.close();
     registry.close();
     groups.close();
   }

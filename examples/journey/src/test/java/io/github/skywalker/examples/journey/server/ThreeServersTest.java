@@ -7,6 +7,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.examples.journey.server.cluster.Discovery;
 import io.github.skywalker.examples.journey.server.session.ClientOptions;
 import io.github.skywalker.paxos.PaxosNode;
+import io.github.skywalker.util.Await;
 import io.github.skywalker.util.FreePorts;
 import io.netty.handler.ssl.ClientAuth;
 import java.io.IOException;
@@ -197,7 +198,9 @@ class ThreeServersTest {
     assertEquals("$1 1", readOnly.call("GET foo"));
 
     startServer(third.node().self().nodeId(), false);
-    Conditions.await("the recovery", () -> plain.call("CLUSTER INFO").contains("cluster_state:ok"));
+    Await.slowly(60, "the recovery") // The server closes its connections when it returns.
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .until(() -> connect(replica).call("CLUSTER INFO").contains("cluster_state:ok"));
     assertEquals(":2", connect(servers.get(3)).call("INCR foo"));
   }
 }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,7 @@ public final class Sentinel {
   private final Groups groups;
   private final Topology topology;
   private final SlotPlacement placement;
+  private final BooleanSupplier isCutOff;
   private final String name;
   private final BiConsumer<String, String> publish;
 
@@ -45,10 +47,15 @@ public final class Sentinel {
    * @param publish sends a message to the subscribers of this server; takes the channel first
    */
   public Sentinel(
-      Groups groups, Topology topology, String name, BiConsumer<String, String> publish) {
+      Groups groups,
+      Topology topology,
+      BooleanSupplier isCutOff,
+      String name,
+      BiConsumer<String, String> publish) {
     this.groups = groups;
     this.topology = topology;
     this.placement = topology.placement();
+    this.isCutOff = isCutOff;
     this.name = name;
     this.publish = publish;
   }
@@ -66,9 +73,9 @@ public final class Sentinel {
     }
   }
 
-  /** Whether this server has not reached a majority of group 0 for some seconds. */
+  /** Whether this server has not reached a majority of group 0 for a lease, or some seconds. */
   public boolean isDown() {
-    return placement.isDown(0);
+    return isCutOff.getAsBoolean() || placement.isDown(0);
   }
 
   private Optional<Member> elected() {

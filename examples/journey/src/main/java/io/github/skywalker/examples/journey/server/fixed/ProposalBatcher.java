@@ -7,6 +7,7 @@ import io.github.skywalker.examples.journey.server.groups.BatchTrigger;
 import io.github.skywalker.examples.journey.server.groups.CommandSink;
 import io.github.skywalker.examples.journey.server.groups.GroupErrors;
 import io.github.skywalker.examples.journey.server.groups.Outcome;
+import io.github.skywalker.examples.journey.server.groups.Stay;
 import io.github.skywalker.examples.journey.server.wire.Request;
 import io.github.skywalker.examples.journey.store.Proposal;
 import io.netty.util.concurrent.EventExecutor;
@@ -40,6 +41,7 @@ final class ProposalBatcher implements CommandSink {
   private final StaticGroups groups;
   private final int group;
   private final Executor loop;
+  private final Stay stay;
   private final BatchTrigger trigger;
   private final Queue<Batch> complete = new ArrayDeque<>();
   private Proposal open = new Proposal();
@@ -47,10 +49,11 @@ final class ProposalBatcher implements CommandSink {
   private int undecided;
   private int undecidedBytes;
 
-  ProposalBatcher(StaticGroups groups, int group, EventExecutor loop) {
+  ProposalBatcher(StaticGroups groups, int group, EventExecutor loop, Stay stay) {
     this.groups = groups;
     this.group = group;
     this.loop = loop;
+    this.stay = stay;
     this.trigger = new BatchTrigger(loop, this::flush);
   }
 
@@ -109,12 +112,16 @@ final class ProposalBatcher implements CommandSink {
     }
   }
 
-  /** Proposes the batches that are due, or refuses them if the group has no majority. */
+  /**
+   * Proposes the batches that are due, or refuses them if the group has no majority or the stay is
+   * over.
+   */
   void flush() {
     if (undecided == 0 && receivers.isEmpty()) {
       open = new Proposal(); // Only a busy group keeps its buffer.
     }
     String refusal = groups.availability().refusal(group);
+    refusal = refusal != null ? refusal : stay.refusal(group);
     if (refusal != null) {
       refuseWaiting(refusal);
       return;

@@ -10,6 +10,7 @@ import io.github.skywalker.examples.journey.server.groups.CommandSink;
 import io.github.skywalker.examples.journey.server.groups.DiskReaders;
 import io.github.skywalker.examples.journey.server.groups.GroupAccess;
 import io.github.skywalker.examples.journey.server.groups.LocalRead;
+import io.github.skywalker.examples.journey.server.groups.Stay;
 import io.github.skywalker.examples.journey.server.wire.EncodedReply;
 import io.github.skywalker.examples.journey.server.wire.Reply;
 import io.github.skywalker.examples.journey.server.wire.Request;
@@ -30,11 +31,11 @@ final class StaticAccess extends GroupAccess {
   private final List<ProposalBatcher> proposals = new ArrayList<>();
   private final List<GroupReads> reads = new ArrayList<>();
 
-  StaticAccess(StaticGroups groups, DiskReaders readers, EventExecutor loop) {
-    super(groups, loop);
+  StaticAccess(StaticGroups groups, DiskReaders readers, EventExecutor loop, Stay stay) {
+    super(groups, loop, stay);
     this.groups = groups;
     for (int group : groups.all()) {
-      proposals.add(new ProposalBatcher(groups, group, loop));
+      proposals.add(new ProposalBatcher(groups, group, loop, stay));
       reads.add(new GroupReads(groups, group, this, readers));
     }
   }

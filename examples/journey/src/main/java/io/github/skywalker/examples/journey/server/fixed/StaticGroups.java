@@ -12,6 +12,7 @@ import io.github.skywalker.examples.journey.server.groups.DiskReaders;
 import io.github.skywalker.examples.journey.server.groups.GroupAccess;
 import io.github.skywalker.examples.journey.server.groups.Groups;
 import io.github.skywalker.examples.journey.server.groups.SlotPlacement;
+import io.github.skywalker.examples.journey.server.groups.Stay;
 import io.github.skywalker.examples.journey.store.Database;
 import io.github.skywalker.examples.journey.store.DatabaseDirectory;
 import io.github.skywalker.examples.journey.store.Store;
@@ -108,8 +109,8 @@ public final class StaticGroups extends Groups {
   }
 
   @Override
-  public GroupAccess access(EventExecutor loop) {
-    return new StaticAccess(this, readers, loop);
+  public GroupAccess access(EventExecutor loop, Stay stay) {
+    return new StaticAccess(this, readers, loop, stay);
   }
 
   @Override
@@ -145,8 +146,8 @@ public final class StaticGroups extends Groups {
   }
 
   @Override
-  public int memberCount(int id) {
-    return node().membership(id).members().size();
+  public Collection<Integer> voters(int id) {
+    return node().membership(id).members().stream().map(Member::nodeId).toList();
   }
 
   @Override

@@ -184,7 +184,7 @@ public final class BlockedCommand {
 
   /** Begins to register a move that is first in its queue. Returns whether it has begun. */
   private boolean register() {
-    if (!rules.isMove() || !blocked.isFirst(this, source())) {
+    if (!rules.isMove() || !blocked.isFirst(this, source()) || !access.stay().isUndisturbed()) {
       return false;
     }
     MoveRegistry.Registration prepared = registry.prepare(call);

@@ -19,8 +19,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes reads and proposals in the {@link Groups}, for all connections of one event loop.
- * Thread: that event loop, which also completes the futures.
+ * Executes reads and proposals in the {@link Groups}, for all connections of one event loop and one
+ * {@link Stay}. Thread: that event loop, which also completes the futures.
  */
 public abstract class GroupAccess {
   /** A command for one group. */
@@ -28,15 +28,27 @@ public abstract class GroupAccess {
 
   private final Groups groups;
   private final EventExecutor loop;
+  private final Stay stay;
   private final Replies buffer = new Replies();
 
   /** Thread: the event loop, so that the first flush follows the constructor of the subclass. */
-  protected GroupAccess(Groups groups, EventExecutor loop) {
+  protected GroupAccess(Groups groups, EventExecutor loop, Stay stay) {
     this.groups = groups;
     this.loop = loop;
-    // The event loop logs the failure of a plain task. A periodic task would end silently.
-    var unused =
-        loop.scheduleWithFixedDelay(() -> loop.execute(this::flush), 1, 1, TimeUnit.SECONDS);
+    this.stay = stay;
+    flushLater();
+  }
+
+  private void flushLater() {
+    // The event loop logs the failure of a plain task, but not that of a scheduled one.
+    var unused = loop.schedule(() -> loop.execute(this::flushAndRepeat), 1, TimeUnit.SECONDS);
+  }
+
+  private void flushAndRepeat() {
+    if (!stay.isOver()) {
+      flushLater();
+    }
+    flush();
   }
 
   /** Refuses the waiting commands of groups without a majority. Called periodically. */
@@ -103,6 +115,10 @@ public abstract class GroupAccess {
 
   public EventExecutor loop() {
     return loop;
+  }
+
+  public Stay stay() {
+    return stay;
   }
 
   /** The buffer for the reads that do not wait. */

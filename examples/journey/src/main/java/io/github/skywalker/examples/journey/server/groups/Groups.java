@@ -75,8 +75,8 @@ public abstract class Groups implements AutoCloseable {
 
   public abstract SlotPlacement placement();
 
-  /** Creates the access for the connections of an event loop. */
-  public abstract GroupAccess access(EventExecutor loop);
+  /** Creates the access for the connections that an event loop has in a stay. */
+  public abstract GroupAccess access(EventExecutor loop, Stay stay);
 
   /**
    * Whether the other servers may have executed writes without this one for some seconds. Call it
@@ -101,8 +101,8 @@ public abstract class Groups implements AutoCloseable {
   /** Returns the ids in the library of the groups that a connection distinguishes as these. */
   public abstract Collection<Integer> idsOf(BitSet groups);
 
-  /** Returns the number of members of a group, by its id in the library. */
-  public abstract int memberCount(int id);
+  /** Returns the node ids of the members of a group, with its witnesses; empty while unknown. */
+  public abstract Collection<Integer> voters(int id);
 
   /** Returns the nodes that keep the log of a group, by their ids. */
   public abstract Collection<Integer> holders(int id);

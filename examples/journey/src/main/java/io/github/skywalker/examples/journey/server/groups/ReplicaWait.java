@@ -44,7 +44,7 @@ public final class ReplicaWait {
     this.groups = access.groups();
     groups.idsOf(written).forEach(id -> confirmed.put(id, new HashSet<>()));
     this.guaranteed =
-        confirmed.keySet().stream().mapToInt(id -> groups.memberCount(id) / 2).min().orElse(0);
+        confirmed.keySet().stream().mapToInt(id -> groups.voters(id).size() / 2).min().orElse(0);
   }
 
   /** Starts to wait. The reply is the number of nodes that have the writes, minus one. */

@@ -10,6 +10,7 @@ import io.github.skywalker.examples.journey.server.groups.DiskReaders;
 import io.github.skywalker.examples.journey.server.groups.GroupAccess;
 import io.github.skywalker.examples.journey.server.groups.Groups;
 import io.github.skywalker.examples.journey.server.groups.SlotPlacement;
+import io.github.skywalker.examples.journey.server.groups.Stay;
 import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
 import io.github.skywalker.examples.journey.server.managed.SlotMap;
 import io.github.skywalker.examples.journey.store.DatabaseDirectory;
@@ -93,8 +94,8 @@ public final class ManagedGroups extends Groups {
   }
 
   @Override
-  public GroupAccess access(EventExecutor loop) {
-    return new SlotAccess(this, cluster, readers, loop);
+  public GroupAccess access(EventExecutor loop, Stay stay) {
+    return new SlotAccess(this, cluster, readers, loop, stay);
   }
 
   @Override
@@ -134,8 +135,8 @@ public final class ManagedGroups extends Groups {
   }
 
   @Override
-  public int memberCount(int id) {
-    return holders(id).size();
+  public Collection<Integer> voters(int id) {
+    return holders(id);
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.github.skywalker.api.Status;
 import io.github.skywalker.examples.journey.commands.Replies;
 import io.github.skywalker.examples.journey.server.groups.BatchTrigger;
 import io.github.skywalker.examples.journey.server.groups.Outcome;
+import io.github.skywalker.examples.journey.server.groups.Stay;
 import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
 import io.github.skywalker.examples.journey.store.CommandReport;
 import io.github.skywalker.examples.journey.store.Proposal;
@@ -47,6 +48,7 @@ final class RoutedBatcher {
   private final GroupDirectory cluster;
   private final int id;
   private final EventExecutor loop;
+  private final Stay stay;
   private final boolean isClusterMode;
   private final BatchTrigger trigger;
   private final Queue<Waiting> waiting = new ArrayDeque<>();
@@ -60,11 +62,13 @@ final class RoutedBatcher {
   private long openFence;
   private long openMark;
 
-  RoutedBatcher(GroupDirectory cluster, int id, EventExecutor loop, boolean isClusterMode) {
+  RoutedBatcher(
+      GroupDirectory cluster, int id, EventExecutor loop, Stay stay, boolean isClusterMode) {
     this.isClusterMode = isClusterMode;
     this.cluster = cluster;
     this.id = id;
     this.loop = loop;
+    this.stay = stay;
     this.trigger = new BatchTrigger(loop, this::flush);
   }
 
@@ -120,12 +124,16 @@ final class RoutedBatcher {
         && cluster.placement(id) == null;
   }
 
-  /** Proposes the batches that are due, or refuses them if the group has no majority. */
+  /**
+   * Proposes the batches that are due, or refuses them if the group has no majority or the stay is
+   * over.
+   */
   void flush() {
     if (undecidedBytes == 0 && openReceivers.isEmpty()) {
       open = new Proposal(); // Only a busy group keeps its buffer.
     }
-    String refusal = cluster.refusal(id);
+    String outage = cluster.refusal(id);
+    String refusal = outage != null ? outage : stay.refusal(id);
     if (refusal != null || undecidedBytes == 0 || open.size() > BATCH_BYTES) {
       seal();
     }

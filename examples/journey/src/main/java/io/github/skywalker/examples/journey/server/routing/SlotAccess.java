@@ -13,6 +13,7 @@ import io.github.skywalker.examples.journey.server.groups.GroupAccess;
 import io.github.skywalker.examples.journey.server.groups.Groups;
 import io.github.skywalker.examples.journey.server.groups.LocalRead;
 import io.github.skywalker.examples.journey.server.groups.ReadSource;
+import io.github.skywalker.examples.journey.server.groups.Stay;
 import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
 import io.github.skywalker.examples.journey.server.managed.SlotMap;
 import io.github.skywalker.examples.journey.server.wire.EncodedReply;
@@ -50,11 +51,12 @@ final class SlotAccess extends GroupAccess {
   /** The sources for the groups of {@link #knownMap}. They are chosen again at each flush. */
   private @Nullable ReadSource[] sources;
 
-  SlotAccess(Groups groups, GroupDirectory cluster, DiskReaders readers, EventExecutor loop) {
-    super(groups, loop);
+  SlotAccess(
+      Groups groups, GroupDirectory cluster, DiskReaders readers, EventExecutor loop, Stay stay) {
+    super(groups, loop, stay);
     this.cluster = cluster;
     this.readers = readers;
-    this.router = new SlotRouter(cluster, loop, groups.wantsRedirect());
+    this.router = new SlotRouter(cluster, loop, stay, groups.wantsRedirect());
     this.reader = new SlotReader(cluster, loop);
     this.knownMap = cluster.map();
     this.sources = new ReadSource[knownMap.groups()];

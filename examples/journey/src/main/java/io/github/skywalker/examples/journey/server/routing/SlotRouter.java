@@ -2,6 +2,7 @@ package io.github.skywalker.examples.journey.server.routing;
 
 import io.github.skywalker.examples.journey.server.groups.CommandSink;
 import io.github.skywalker.examples.journey.server.groups.Outcome;
+import io.github.skywalker.examples.journey.server.groups.Stay;
 import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
 import io.github.skywalker.examples.journey.server.managed.SlotMap;
 import io.github.skywalker.examples.journey.server.wire.EncodedReply;
@@ -187,6 +188,7 @@ final class SlotRouter implements CommandSink {
 
   private final GroupDirectory cluster;
   private final EventExecutor loop;
+  private final Stay stay;
   private final boolean isClusterMode;
   private final LongObjectMap<Lane> lanes = new LongObjectHashMap<>();
   private final IntObjectMap<RoutedBatcher> batchers = new IntObjectHashMap<>();
@@ -194,10 +196,11 @@ final class SlotRouter implements CommandSink {
   private long commands;
   private boolean hasFormat4;
 
-  SlotRouter(GroupDirectory cluster, EventExecutor loop, boolean isClusterMode) {
+  SlotRouter(GroupDirectory cluster, EventExecutor loop, Stay stay, boolean isClusterMode) {
     this.isClusterMode = isClusterMode;
     this.cluster = cluster;
     this.loop = loop;
+    this.stay = stay;
   }
 
   private boolean hasFormat4() {
@@ -274,7 +277,7 @@ final class SlotRouter implements CommandSink {
   RoutedBatcher batcher(int id) {
     RoutedBatcher batcher = batchers.get(id);
     if (batcher == null) {
-      batcher = new RoutedBatcher(cluster, id, loop, isClusterMode);
+      batcher = new RoutedBatcher(cluster, id, loop, stay, isClusterMode);
       batchers.put(id, batcher);
     }
     return batcher;

@@ -84,7 +84,7 @@ public final class ClientState {
   }
 
   /** Whether the last command is JOURNEY, which the commands for operators send. */
-  boolean isOperator() {
+  public boolean isOperator() {
     return lastCommand.startsWith("journey");
   }
 
@@ -173,7 +173,7 @@ public final class ClientState {
 
   /** Closes the connection in a later task. Thread: any. */
   @SuppressWarnings("FutureReturnValueIgnored") // the channel is closed in any case
-  void close() {
+  public void close() {
     channel.eventLoop().execute(channel::close);
   }
 
