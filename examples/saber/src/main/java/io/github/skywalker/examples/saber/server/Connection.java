@@ -37,6 +37,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
   /** The time in which a client must read its last replies. */
   private static final int LINGER_SECONDS = 2;
 
+  /** The progress of the first request. */
+  private enum Start {
+    NO_REQUEST,
+    AWAITS_PASS,
+    BEGUN
+  }
+
   private final Channel channel;
   private final Shared server;
   private final Client client;
@@ -45,6 +52,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private int inputBytes;
   private boolean hasNewInput;
   private boolean isClosing;
+  private Start start = Start.NO_REQUEST;
 
   Connection(Channel channel, Shared server) {
     this.channel = channel;
@@ -102,7 +110,21 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelReadComplete(ChannelHandlerContext context) {
+    if (start == Start.NO_REQUEST && !input.isEmpty()) {
+      // The connect request may have waited in the accept queue of a paused server. It must not
+      // take the session from the client's next connection. A task that another task schedules
+      // runs after a further pass over the sockets, which shows whether the client has left.
+      start = Start.AWAITS_PASS;
+      channel.eventLoop().execute(() -> channel.eventLoop().schedule(this::begin, 0, SECONDS));
+    }
     serve();
+  }
+
+  private void begin() {
+    if (channel.isActive()) {
+      start = Start.BEGUN;
+      serve();
+    }
   }
 
   @Override
@@ -123,7 +145,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   }
 
   private void serve() {
-    if (isClosing) {
+    if (isClosing || start == Start.AWAITS_PASS) {
       return;
     }
     ByteBuffer output;
