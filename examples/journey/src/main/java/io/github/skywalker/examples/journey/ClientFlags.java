@@ -60,6 +60,14 @@ final class ClientFlags {
   private String sentinelName = Discovery.DEFAULT.sentinelName();
 
   @Option(
+      names = "--sentinel-port-offset",
+      paramLabel = "N",
+      description =
+          "also listen as a sentinel, on the client port plus N, and report the role slave unless"
+              + " this server is the named master; for Predis and StackExchange.Redis")
+  private int sentinelOffset;
+
+  @Option(
       names = "--disconnect-when-down",
       description =
           "close all client connections when the server loses the majority, so that clients look"
@@ -93,7 +101,7 @@ final class ClientFlags {
         maxClients,
         ClientOptions.DEFAULT.maxMemory(),
         auth,
-        new Discovery(announcedHost, announcedPort, sentinelName, disconnectsWhenDown));
+        new Discovery(announcedHost, announcedPort, sentinelName, disconnectsWhenDown, sentinelOffset));
   }
 
   private String password() throws IOException {
@@ -136,6 +144,9 @@ final class ClientFlags {
     }
     if (!sentinelName.equals(Discovery.DEFAULT.sentinelName())) {
       words.addAll(List.of("--sentinel-name", sentinelName));
+    }
+    if (sentinelOffset != 0) {
+      words.add("--sentinel-port-offset=" + sentinelOffset);
     }
     if (disconnectsWhenDown) {
       words.add("--disconnect-when-down");

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey;
 
+import io.github.skywalker.examples.journey.server.cluster.Discovery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -49,6 +50,17 @@ class ClientFlagsTest {
     assertEquals(
         List.of("--redirect", "--maxclients", "5", "--tls-auth-clients", "no"), flags.words());
     assertEquals(Map.of("JOURNEY_PASSWORD", "secret"), flags.environment());
+  }
+
+  @Test
+  void theSentinelPortReachesChildProcessesAndIsChecked() throws IOException {
+    String option = "--sentinel-port-offset=-1000";
+    assertEquals(List.of(option), parse(option).words());
+    Discovery discovery = parse(option).options(false, "", 0).discovery();
+    assertEquals(7001, discovery.sentinelPort(8001));
+    assertThrows(IllegalArgumentException.class, () -> discovery.checkSentinelPort(1000));
+    assertThrows(
+        IllegalArgumentException.class, () -> parse(option, "--redirect").options(false, "", 0));
   }
 
   @ParameterizedTest

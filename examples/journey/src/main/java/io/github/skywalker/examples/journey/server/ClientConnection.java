@@ -82,12 +82,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   private long countedHeldBytes;
 
   ClientConnection(
-      Channel channel, Services services, GroupAccess access, @Nullable ClientTls tls) {
+      Channel channel, Services services, GroupAccess access, @Nullable ClientTls tls, boolean isOnSentinelPort) {
     this.channel = channel;
     this.tls = tls;
     this.stay = access.stay();
     this.clients = services.clients;
-    this.client = clients.add(channel, this);
+    this.client = clients.add(channel, this, isOnSentinelPort);
     this.statistics = services.statistics;
     this.pipeline = new Pipeline(access, services.largeWrites, client, this::serveSoon);
     this.dispatcher = new Dispatcher(services, access, client, pipeline, this);

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.server;
 
+import io.github.skywalker.examples.journey.server.cluster.Role;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.skywalker.api.NodeException;
@@ -44,6 +45,10 @@ final class Dispatcher {
       Set.of("journey", "auth", "hello", "quit", "sentinel");
 
   private static final Set<String> WHILE_SUBSCRIBED = Set.of("ping", "quit", "reset");
+
+  /** The commands on the Sentinel port, besides those that subscribe and unsubscribe. */
+  private static final Set<String> OF_SENTINELS =
+      Set.of("sentinel", "auth", "hello", "client", "command", "info", "role", "ping", "quit", "reset");
 
   private final Services services;
   private final GroupAccess access;
@@ -135,7 +140,7 @@ final class Dispatcher {
 
   private boolean startCall(Request.Call call) {
     CommandTable.Entry entry = CommandTable.find(call);
-    if (entry == null) {
+    if (entry == null || (client.isOnSentinelPort() && !isOfSentinels(entry.name()))) {
       return refuse(ErrorMessages.unknownCommand(call));
     }
     if (entry.data() == null && entry.name().equals("pubsub") && countsClusterWide()) {
@@ -160,6 +165,10 @@ final class Dispatcher {
     return true;
   }
 
+  private static boolean isOfSentinels(String name) {
+    return OF_SENTINELS.contains(name) || name.endsWith("subscribe");
+  }
+
   /** A cluster client asks each server for its own subscribers, and adds the numbers. */
   private boolean countsClusterWide() {
     return services.registry.isEnabled()
@@ -178,14 +187,15 @@ final class Dispatcher {
       return refuse(refusal);
     }
     Groups groups = services.groups;
-    if (groups.isStarting() && !WHILE_STARTING.contains(name)) {
+    boolean mayWait = !client.isOnSentinelPort();
+if (groups.isStarting() && mayWait && !WHILE_STARTING.contains(name)) {
       pipeline.runAlone(() -> groups.started().thenApply(started -> Reply.NONE));
       return false;
     }
     if (!groups.hasFormat3() && !Limits.fitsFormat2(call)) {
       return refuse(ErrorMessages.tooLongBeforeUpgrade("command", Limits.FORMAT_2_REQUEST_BYTES));
     }
-    if (services.pause.mode() != ClientPause.Mode.NONE && isPaused(entry, call)) {
+    if (services.pause.mode() != ClientPause.Mode.NONE && mayWait && isPaused(entry, call)) {
       return false; // The end of the pause wakes the connection.
     }
     client.began(Subcommands.fullName(name, call.words()));
@@ -329,13 +339,13 @@ final class Dispatcher {
       case "unwatch" -> transaction.clear();
       case "command" -> CommandTable.describe(call);
       case "config" -> services.configCommands.answer(call);
-      case "info" -> services.serverCommands.info(call);
-      case "sentinel" -> services.sentinel.answer(call);
+      case "info" -> services.serverCommands.info(call, role());
+      case "sentinel" -> services.sentinel.answer(call, client.isOnSentinelPort());
       case "slowlog" -> services.slowLog.answer(call);
       case "latency" -> services.statistics.latency(call);
       case "monitor" -> client.isMonitor() ? Reply.NONE : monitor();
       case "time" -> ServerCommands.time();
-      case "role" -> ServerCommands.ROLE;
+      case "role" -> role().describe();
       case "pubsub" -> services.subscriptions.describe(call);
 
       case "wait" -> {
@@ -353,6 +363,10 @@ final class Dispatcher {
       }
       default -> services.connectionCommands.answer(name, call, client);
     };
+  }
+
+  private Role role() {
+    return services.sentinel.role(client.isOnSentinelPort());
   }
 
   /**
@@ -390,7 +404,7 @@ final class Dispatcher {
     if (refusal != null) {
       return CompletableFuture.completedFuture(Reply.error(refusal));
     }
-    if (names.size() == 1 && Request.text(names.get(0)).equals(Sentinel.CHANNEL)) {
+    if (client.isOnSentinelPort() || names.stream().map(Request::text).anyMatch(Sentinel.CHANNEL::equals)) {
       // A barrier would wait for the election whose result the client must not miss.
       return confirm(subscriber.subscribe(name, names));
     }

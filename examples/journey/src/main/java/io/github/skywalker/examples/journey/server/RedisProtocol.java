@@ -19,9 +19,10 @@ final class RedisProtocol implements ClientPort.Protocol {
 
   private final Services services;
   private final @Nullable ClientTls tls;
+private final boolean isSentinelPort;
   private final Map<EventExecutor, GroupAccess> accesses = new ConcurrentHashMap<>();
 
-  RedisProtocol(Services services, @Nullable ClientTls tls) {
+  RedisProtocol(Services services, @Nullable ClientTls tls, boolean isSentinelPort) { this.isSentinelPort = isSentinelPort;
     this.services = services;
     this.tls = tls;
   }
@@ -33,7 +34,7 @@ final class RedisProtocol implements ClientPort.Protocol {
 
   @Override
   public void accept(Channel client) {
-    services.presence.queue().accepted(client);
+    if (!isSentinelPort) { services.presence.queue().accepted(client); }
     Stay stay = services.presence.stay();
     if (stay.isOver()) {
       var unused = client.close();
@@ -49,7 +50,7 @@ final class RedisProtocol implements ClientPort.Protocol {
                     : services.groups.access(loop, stay));
     client.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     client.config().setOption(ChannelOption.SO_KEEPALIVE, true);
-    client.pipeline().addLast(new ClientConnection(client, services, access, tls));
+    client.pipeline().addLast(new ClientConnection(client, services, access, tls, isSentinelPort));
   }
 
   @Override

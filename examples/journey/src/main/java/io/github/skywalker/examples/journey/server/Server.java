@@ -1,5 +1,7 @@
 package io.github.skywalker.examples.journey.server;
 
+import org.jspecify.annotations.Nullable;
+import io.github.skywalker.examples.journey.server.cluster.Discovery;
 import com.google.common.io.Closer;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.BackupGuard;
@@ -265,8 +267,9 @@ public final class Server implements AutoCloseable {
       ClientOptions clientOptions)
       throws IOException {
 
-    ClientPort clients;
-    try {
+    ClientPort clients; try {
+Discovery discovery = clientOptions.discovery();
+discovery.checkSentinelPort(options.clientPort());
       ClientTls tls =
           options.tls() == null
               ? null
@@ -274,7 +277,10 @@ public final class Server implements AutoCloseable {
       if (tls != null) {
         closer.register(tls::close);
       }
-      clients = ClientPort.open(options.clientAddress(), new RedisProtocol(services, tls), tls);
+      if (discovery.hasSentinelPort()) {
+        closer.register(openSentinelPort(options.clientAddress(), discovery, services, tls)::close);
+      }
+      clients = ClientPort.open(options.clientAddress(), new RedisProtocol(services, tls, false), tls);
     } catch (IOException | RuntimeException failure) {
       services.close();
       node.close();
@@ -285,6 +291,17 @@ public final class Server implements AutoCloseable {
     closer.register(node::close);
     closer.register(services::close);
     return clients;
+  }
+
+  private static ClientPort openSentinelPort(
+      InetSocketAddress clients, Discovery discovery, Services services, @Nullable ClientTls tls)
+      throws IOException {
+    InetSocketAddress address = new InetSocketAddress(clients.getHostString(), discovery.sentinelPort(clients.getPort()));
+    try {
+      return ClientPort.open(address, new RedisProtocol(services, tls, true), tls);
+    } catch (IOException failure) {
+      throw new IOException(failure.getMessage() + " This is the Sentinel port, which also depends on --sentinel-port-offset.", failure);
+    }
   }
 
   private static NodeOptions.Builder commonOptions(ServerOptions options) {

@@ -106,16 +106,15 @@ final class Services implements KeyspaceListener, AutoCloseable {
         new Sentinel(
             groups,
             topology,
-            presence::isCutOff,
-            options.discovery().sentinelName(),
+            presence::isCutOff, options.discovery(),
             (channel, message) ->
                 subscriptions.publish(Bytes.of(channel), Bytes.of(message), false));
     pause = new ClientPause(clients, topology, groups.node().self().nodeId());
     clientCommands = new ClientCommands(clients, pause);
     registry = new ClientRegistry(groups, topology.placement(), subscriptions);
     router = new KeyRouter(groups, topology, options.redirect());
-    clusterCommands = new ClusterCommands(groups, topology);
-    connectionCommands = new ConnectionCommands(groups, options, clientCommands);
+    clusterCommands = new ClusterCommands(groups, topology, options.discovery());
+    connectionCommands = new ConnectionCommands(groups, options, clientCommands, sentinel);
     serverCommands =
         new ServerCommands(groups, topology, clients, blocked, subscriptions, statistics, port);
     slowLog = new SlowLog(() -> groups.settings().number(Setting.SLOWLOG_MAX_LEN));

@@ -1,5 +1,11 @@
 package io.github.skywalker.examples.journey.libraries;
 
+import org.redisson.config.Config;
+import org.redisson.api.RedissonClient;
+import org.redisson.api.RAtomicLong;
+import org.redisson.Redisson;
+import java.util.stream.Stream;
+import io.github.skywalker.examples.journey.server.RawClient;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -46,8 +52,7 @@ import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.RedisSentinelClient;
 
 /**
- * Connects Jedis, Lettuce, ioredis, redis-py and Sidekiq in Sentinel mode, and Jedis through the
- * HAProxy of the manual. Then kills the server that all of them use and ask first.
+ * Connects Jedis, Lettuce, Redisson, ioredis, redis-py, Predis and Sidekiq in Sentinel mode, and Jedis through the HAProxy of the manual. Then kills the server that all of them use.
  */
 @Timeout(600)
 @Tag("real-time")
@@ -56,6 +61,7 @@ class SentinelClientsTest {
   private static final String HOST = "127.0.0.1";
   private static final String NAME = "mymaster";
   private static final String PASSWORD = "secret";
+private static final int SENTINEL_OFFSET = 500;
 
   @TempDir Path directory;
 
@@ -68,7 +74,10 @@ class SentinelClientsTest {
   private final List<Integer> nodePorts = new ArrayList<>();
 
   private final List<Integer> ports = new ArrayList<>();
-  private @Nullable TlsOptions tls;
+  /** The client port of a server without a majority, if there is one. Clients ask it first. */
+private final List<Integer> stranded = new ArrayList<>();
+
+private @Nullable TlsOptions tls;
   private JedisClientConfig jedisConfig;
 
   @AfterEach
@@ -82,9 +91,13 @@ class SentinelClientsTest {
   @Tag("long")
   void clientsWithAPasswordSurviveTheDeathOfTheirServer() throws Exception {
     choosePorts();
+    String flags = "--sentinel-port-offset " + SENTINEL_OFFSET + " --id %d --members ";
     for (int id = 1; id <= 3; id++) {
-      start(id, "--id %d --members 1=%s,2=%s,3=%s".formatted(id, node(1), node(2), node(3)));
+      start(id, (flags + "1=%s,2=%s,3=%s").formatted(id, node(1), node(2), node(3)));
     }
+    int port = findPort();
+    start(4, (flags + "4=%s:%d,5=%s:%d").formatted(4, HOST, port, HOST, FreePorts.find()));
+    stranded.add(port + Addresses.CLIENT_PORT_OFFSET);
     killTheNamedServer();
   }
 
@@ -108,9 +121,13 @@ class SentinelClientsTest {
 
   private void choosePorts() throws IOException {
     for (int i = 0; i < 3; i++) {
-      nodePorts.add(FreePorts.findBase(0, Addresses.CLIENT_PORT_OFFSET));
+      nodePorts.add(findPort());
       ports.add(nodePorts.get(i) + Addresses.CLIENT_PORT_OFFSET);
     }
+  }
+
+  private static int findPort() {
+    return FreePorts.findBase(0, Addresses.CLIENT_PORT_OFFSET, Addresses.CLIENT_PORT_OFFSET + SENTINEL_OFFSET);
   }
 
   private String node(int id) {
@@ -135,11 +152,16 @@ class SentinelClientsTest {
     Integer named = awaitNamedPort();
     ports.remove(named);
     ports.add(0, named);
+stranded.forEach(this::awaitStranded);
 
-    JobQueue sidekiq = new JobQueue("ruby", "sidekiq_jobs.rb", 0, variables());
+    JobQueue sidekiq = new JobQueue("ruby", "sidekiq_jobs.rb", 0, variables(0));
     closer.register(sidekiq::close);
-    count("ioredis", program("node", "ioredis_counter.js"));
-    count("redis-py", program("/usr/bin/python3", "redis_counter.py"));
+    count("ioredis", program("node", "ioredis_counter.js", 0));
+    count("redis-py", program("/usr/bin/python3", "redis_counter.py", 0));
+    if (tls == null) {
+      count("Predis", program("php", "predis_counter.php", SENTINEL_OFFSET));
+      count("Redisson", redisson());
+    }
     count("Jedis", jedis());
     count("Lettuce", lettuce());
     count("HAProxy", jedisBehindProxy());
@@ -173,6 +195,18 @@ class SentinelClientsTest {
     List<String> address = named.iterator().next();
     assertEquals(tls == null ? HOST : "localhost", address.get(0));
     return Integer.parseInt(address.get(1));
+  }
+
+  private void awaitStranded(int port) {
+    Await.slowly(180, "the server without a majority")
+        .ignoreExceptions()
+        .until(
+            () -> {
+              try (RawClient client = RawClient.local(port)) {
+                client.call("AUTH " + PASSWORD);
+                return client.call("SENTINEL CKQUORUM " + NAME).startsWith("-NOQUORUM");
+              }
+            });
   }
 
   private List<String> askWhenReady(int port) {
@@ -241,10 +275,27 @@ class SentinelClientsTest {
     return () -> commands.incr("lettuce");
   }
 
-  private Map<String, String> variables() {
+  private Callable<Long> redisson() {
+    Config config = new Config().setPassword(PASSWORD).setNettyThreads(2);
+    var sentinels = config.useSentinelServers().setMasterName(NAME).setTimeout(10_000);
+    sentinelPorts(0).forEach(port -> sentinels.addSentinelAddress("redis://" + HOST + ":" + port));
+    RedissonClient client = Redisson.create(config);
+    closer.register(client::shutdown);
+    RAtomicLong counter = client.getAtomicLong("redisson");
+    return () -> {
+      counter.incrementAndGet();
+      return counter.get(); // From a replica.
+    };
+  }
+
+  private Stream<Integer> sentinelPorts(int offset) {
+    return Stream.concat(stranded.stream(), ports.stream()).map(port -> port + offset);
+  }
+
+  private Map<String, String> variables(int offset) {
     Map<String, String> variables = new HashMap<>(Map.of("PASSWORD", PASSWORD));
     variables.put(
-        "SENTINELS", ports.stream().map(String::valueOf).collect(Collectors.joining(",")));
+        "SENTINELS", sentinelPorts(offset).map(String::valueOf).collect(Collectors.joining(",")));
     if (tls != null) {
       variables.put("AUTHORITY", tls.authority().toString());
     }
@@ -252,8 +303,7 @@ class SentinelClientsTest {
   }
 
   /** Starts a program that increments a counter for each line of input, and prints the result. */
-  private Callable<Long> program(String interpreter, String file) throws Exception {
-    Process process = Programs.start(variables(), interpreter, file);
+  private Callable<Long> program(String interpreter, String file, int offset) throws Exception { Process process = Programs.start(variables(offset), interpreter, file);
     closer.register(() -> process.destroyForcibly().onExit().join());
     return () -> {
       process.getOutputStream().write("\n".getBytes(UTF_8));

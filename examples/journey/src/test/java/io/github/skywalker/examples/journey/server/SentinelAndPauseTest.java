@@ -132,7 +132,8 @@ class SentinelAndPauseTest {
     await(first, "SENTINEL MASTERS", ".* name \\$4 shop .* flags \\$6 master .*");
     await(first, "SENTINEL REPLICAS shop", "\\*2( .* flags \\$5 slave .*){2}");
     await(first, "SENTINEL CKQUORUM shop", "\\+OK 3 usable .*");
-    await(first, "CLUSTER SLOTS", ".* host-" + first + " :" + first + " .*");
+    await(first % 3 + 1, "ROLE", "\\*3 \\$6 master .*");
+await(first, "CLUSTER SLOTS", ".* host-" + first + " :" + first + " .*");
     await(first, "SENTINEL GET-MASTER-ADDR-BY-NAME other", "\\*-1");
     await(first, "SENTINEL MASTER other", "-ERR No such master with that name");
     await(first, "SENTINEL MASTER", "-ERR wrong number of arguments for 'sentinel.master' command");
@@ -160,7 +161,10 @@ class SentinelAndPauseTest {
     assertEquals("+PONG", stranded.call("PING"));
     servers.remove(6 - stopped - second).close();
     stranded.expectEnd();
-    await(second, ASK, "\\*-1");
+    await(second, ASK, "-IDONTKNOW .*");
+    await(second, "SENTINEL SLAVES shop", "-IDONTKNOW .*");
+    await(second, "sentinel get-master-addr-by-name shop", "\\*-1"); // The spelling of redis-rb.
+    await(second, "SENTINEL GET-MASTER-ADDR-BY-NAME other", "\\*-1");
     await(second, "SENTINEL MASTERS", ".* s_down,o_down,master,disconnected .*");
     await(second, "SENTINEL CKQUORUM shop", "-NOQUORUM .*");
   }

@@ -30,9 +30,10 @@ public final class ClusterCommands {
 
   private final Groups groups;
   private final Topology topology;
+private final Discovery options;
   private final SlotPlacement placement;
 
-  public ClusterCommands(Groups groups, Topology topology) {
+  public ClusterCommands(Groups groups, Topology topology, Discovery options) { this.options = options;
     this.groups = groups;
     this.topology = topology;
     this.placement = topology.placement();
@@ -40,10 +41,12 @@ public final class ClusterCommands {
 
   /** Answers a command. Thread: the event loop of {@code access}. */
   public CompletableFuture<Reply> answer(Request.Call call, GroupAccess access) {
-    if (!groups.hasSlots()) {
+    String subcommand = call.keyword(1);
+    // StackExchange.Redis takes a server that answers NODES for a cluster, also in Sentinel mode.
+    boolean hidesNodes = options.hasSentinelPort() && !groups.reportsCluster();
+    if (!groups.hasSlots() || (hidesNodes && subcommand.equals("nodes"))) {
       return CompletableFuture.completedFuture(DISABLED);
     }
-    String subcommand = call.keyword(1);
     int words =
         switch (subcommand) {
           case "info", "myid", "nodes", "slots", "shards", "help" -> 2;

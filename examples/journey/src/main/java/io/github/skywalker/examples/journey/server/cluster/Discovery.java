@@ -7,10 +7,16 @@ package io.github.skywalker.examples.journey.server.cluster;
  * @param port the announced port; 0 for the client port itself
  * @param sentinelName the name of the master that Sentinel clients ask for
  * @param disconnectsWhenDown whether the server closes its connections when it loses the majority
+ * @param sentinelOffset the distance from the client port of each server to its Sentinel port; 0 for none
  */
-public record Discovery(String host, int port, String sentinelName, boolean disconnectsWhenDown) {
+public record Discovery(String host, int port, String sentinelName, boolean disconnectsWhenDown, int sentinelOffset) {
 
   public static final Discovery DEFAULT = new Discovery("", 0, "mymaster", false);
+
+  /** Creates the options of a server without a Sentinel port. */
+  public Discovery(String host, int port, String sentinelName, boolean disconnectsWhenDown) {
+    this(host, port, sentinelName, disconnectsWhenDown, 0);
+  }
 
   /** Checks the options. The messages name the options of the command line. */
   public Discovery {
@@ -24,7 +30,25 @@ public record Discovery(String host, int port, String sentinelName, boolean disc
     }
     if (!sentinelName.matches("[\\w.-]{1,255}")) {
       throw new IllegalArgumentException(
-          "--sentinel-name must consist of letters, digits, '.', '-' and '_'; got " + sentinelName);
+          "--sentinel-name must consist of letters, digits, '.', '-' and '_'; got " + sentinelName); } }
+
+  public boolean hasSentinelPort() {
+    return sentinelOffset != 0;
+  }
+
+  /** Returns the port for the command SENTINEL on a server with a client port. */
+  public int sentinelPort(int clientPort) {
+    return clientPort + sentinelOffset;
+  }
+
+  /** Checks that the Sentinel ports of this server are valid. */
+  public void checkSentinelPort(int clientPort) {
+    for (int base : new int[] {clientPort, port == 0 ? clientPort : port}) {
+      long sum = (long) base + sentinelOffset;
+      if (sum < 1 || sum > 65_535) {
+        throw new IllegalArgumentException(
+            "--sentinel-port-offset " + sentinelOffset + " and the client port " + base + " give the port " + sum + "; choose an offset that gives a port between 1 and 65535");
+      }
     }
   }
 }

@@ -29,11 +29,15 @@ public final class Sentinel {
 
   private static final Reply UNKNOWN_NAME = Reply.error("ERR No such master with that name");
 
+  private static final Reply NOT_KNOWN =
+      Reply.error("IDONTKNOW This server knows no master at present; ask another one");
+
   private final Groups groups;
   private final Topology topology;
   private final SlotPlacement placement;
   private final BooleanSupplier isCutOff;
-  private final String name;
+  private final Discovery options;
+private final String name;
   private final BiConsumer<String, String> publish;
 
   /** The last known master, with its announced host and port. Guarded by {@code this}. */
@@ -49,14 +53,13 @@ public final class Sentinel {
   public Sentinel(
       Groups groups,
       Topology topology,
-      BooleanSupplier isCutOff,
-      String name,
+      BooleanSupplier isCutOff, Discovery options,
       BiConsumer<String, String> publish) {
     this.groups = groups;
     this.topology = topology;
     this.placement = topology.placement();
     this.isCutOff = isCutOff;
-    this.name = name;
+    this.options = options; this.name = options.sentinelName();
     this.publish = publish;
   }
 
@@ -100,7 +103,23 @@ public final class Sentinel {
     return topology.isReachable(server);
   }
 
-  public Reply answer(Request.Call call) {
+  /** Returns the role of this server on its client port, or on its Sentinel port. */
+  public Role role(boolean onSentinelPort) {
+    if (!options.hasSentinelPort()) {
+      return new Role.Master();
+    }
+    Optional<Member> named = named();
+    Member master = named.orElse(groups.node().self());
+    if (onSentinelPort) {
+      return new Role.Watcher(name, topology.address(master), named.isPresent(), topology.servers().size());
+    }
+    return named.filter(topology::isSelf).isPresent()
+        ? new Role.Master()
+        : new Role.Replica(topology.host(master), topology.port(master), named.isPresent(), topology.offset());
+  }
+
+  /** Answers SENTINEL. The other sentinels are listed with the kind of port that was asked. */
+  public Reply answer(Request.Call call, boolean onSentinelPort) {
     if (groups.wantsRedirect()) {
       return Reply.error("ERR this server was started with --redirect; use a cluster client");
     }
@@ -112,15 +131,12 @@ public final class Sentinel {
           withArguments(
               call,
               1,
-              () ->
-                  named.isPresent() && call.text(2).equals(name)
-                      ? Reply.lines(List.of(topology.host(master), "" + topology.port(master)))
-                      : ReplyWriter::noArray);
+              () -> address(call, named));
       case "masters" -> withArguments(call, 0, () -> Reply.array(List.of(describeMaster(named))));
       case "master" -> withName(call, () -> describeMaster(named));
       case "replicas", "slaves" ->
-          withName(call, () -> allExcept(master, replica -> describeReplica(replica, master)));
-      case "sentinels" -> withName(call, () -> allExcept(self, this::describeSentinel));
+          withName(call, () -> named.isEmpty() && understandsNotKnown(call) ? NOT_KNOWN : allExcept(master, replica -> describeReplica(replica, master)));
+      case "sentinels" -> withName(call, () -> allExcept(self, other -> describeSentinel(other, onSentinelPort)));
       case "ckquorum" -> withName(call, () -> quorum(named.isPresent()));
       case "myid" -> withArguments(call, 0, () -> to -> to.bulk(Topology.name(self)));
       case "help" ->
@@ -135,6 +151,24 @@ public final class Sentinel {
               "SENTINELS <master-name>");
       default -> Reply.error(ErrorMessages.unknownSubcommand("sentinel", call.text(1)));
     };
+  }
+
+  private Reply address(Request.Call call, Optional<Member> named) {
+    if (!call.text(2).equals(name)) {
+      return ReplyWriter::noArray;
+    }
+    return named
+        .map(master -> Reply.lines(List.of(topology.host(master), "" + topology.port(master))))
+        .orElse(understandsNotKnown(call) ? NOT_KNOWN : ReplyWriter::noArray);
+  }
+
+  /**
+   * Whether a client asks the next server after {@link #NOT_KNOWN}. Redisson and Predis give up
+   * after null, and redis-rb 4 gives up after any error. Only the spelling of the command tells them
+   * apart. The other libraries continue after both replies.
+   */
+  private static boolean understandsNotKnown(Request.Call call) {
+    return !call.text(0).equals("sentinel");
   }
 
   private static Reply withArguments(Request.Call call, int count, Supplier<Reply> reply) {
@@ -164,9 +198,8 @@ public final class Sentinel {
 
   private Reply describeMaster(Optional<Member> named) {
     String others = Integer.toString(Math.max(0, topology.servers().size() - 1));
-    return describe(
-        named.orElse(groups.node().self()),
-        name,
+    Member shown = named.orElse(groups.node().self());
+return describe(shown, topology.port(shown), name,
         named.map(master -> flags(master, "master")).orElse("s_down,o_down,master,disconnected"),
         List.of(
             "role-reported",
@@ -182,9 +215,7 @@ public final class Sentinel {
   }
 
   private Reply describeReplica(Member replica, Member master) {
-    return describe(
-        replica,
-        topology.address(replica),
+    return describe(replica, topology.port(replica), topology.address(replica),
         flags(replica, "slave"),
         List.of(
             "role-reported",
@@ -203,8 +234,9 @@ public final class Sentinel {
             Long.toString(topology.offset())));
   }
 
-  private Reply describeSentinel(Member server) {
-    return describe(server, Topology.name(server), flags(server, "sentinel"), List.of());
+  private Reply describeSentinel(Member server, boolean onSentinelPort) {
+int port = onSentinelPort ? options.sentinelPort(topology.port(server)) : topology.port(server);
+ return describe(server, port, Topology.name(server), flags(server, "sentinel"), List.of());
   }
 
   private String flags(Member server, String role) {
@@ -212,9 +244,9 @@ public final class Sentinel {
   }
 
   /** Returns a map of the fields that all kinds of instances have, and of further ones. */
-  private Reply describe(Member server, String shownName, String flags, List<String> further) {
+  private Reply describe(Member server, int port, String shownName, String flags, List<String> further) {
     List<String> fields = new ArrayList<>(List.of("name", shownName));
-    fields.addAll(List.of("ip", topology.host(server), "port", "" + topology.port(server)));
+    fields.addAll(List.of("ip", topology.host(server), "port", "" + port));
     fields.addAll(List.of("runid", Topology.name(server), "flags", flags));
     fields.addAll(further);
     return to -> {

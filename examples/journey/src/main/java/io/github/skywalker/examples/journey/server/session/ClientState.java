@@ -53,6 +53,7 @@ public final class ClientState {
   private volatile boolean isMonitor;
   private volatile int database;
   private boolean isAuthenticated;
+private final boolean isOnSentinelPort;
   private ReplyMode replyMode = ReplyMode.ON;
 
   // Only CLIENT LIST reads these fields from other threads, and may show earlier values.
@@ -68,7 +69,7 @@ public final class ClientState {
       Channel channel,
       Connection connection,
       Tracker tracker,
-      boolean isAuthenticated) {
+      boolean isAuthenticated, boolean isOnSentinelPort) { this.isOnSentinelPort = isOnSentinelPort;
     this.connection = connection;
     this.globalId = globalId;
     this.tracker = tracker;
@@ -177,7 +178,9 @@ public final class ClientState {
     channel.eventLoop().execute(channel::close);
   }
 
-  public boolean isAuthenticated() {
+  public boolean isOnSentinelPort() { return isOnSentinelPort; }
+
+public boolean isAuthenticated() {
     return isAuthenticated;
   }
 

@@ -63,14 +63,14 @@ public final class Clients {
   }
 
   /** Registers a new connection. It is removed when its channel closes. */
-  public ClientState add(Channel channel, Connection connection) {
+  public ClientState add(Channel channel, Connection connection, boolean isOnSentinelPort) {
     long number = lastId.incrementAndGet();
     long id = firstId + number;
     Tracker tracker =
         tracking.connect(id, () -> channel.eventLoop().execute(connection::serveSoon));
     ClientState client =
         new ClientState(
-            id, firstGlobalId + number, channel, connection, tracker, options.password().isEmpty());
+            id, firstGlobalId + number, channel, connection, tracker, options.password().isEmpty(), isOnSentinelPort);
     byId.put(client.id(), client);
     channel
         .closeFuture()

@@ -1,5 +1,7 @@
 package io.github.skywalker.examples.journey.server.session;
 
+import io.github.skywalker.examples.journey.server.cluster.Sentinel;
+import io.github.skywalker.examples.journey.server.cluster.Role;
 import io.github.skywalker.examples.journey.commands.DatabaseCommands;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.server.cluster.ClusterCommands;
@@ -25,8 +27,9 @@ public final class ConnectionCommands {
   private final Groups groups;
   private final ClientOptions options;
   private final ClientCommands clientCommands;
+private final Sentinel sentinel;
 
-  public ConnectionCommands(Groups groups, ClientOptions options, ClientCommands clientCommands) {
+  public ConnectionCommands(Groups groups, ClientOptions options, ClientCommands clientCommands, Sentinel sentinel) { this.sentinel = sentinel;
     this.groups = groups;
     this.options = options;
     this.clientCommands = clientCommands;
@@ -152,8 +155,10 @@ public final class ConnectionCommands {
     }
     client.setProtocol(protocol);
     int used = protocol;
+Role role = sentinel.role(client.isOnSentinelPort());
+boolean hasData = !(role instanceof Role.Watcher);
     return to -> {
-      to.map(7);
+      to.map(hasData ? 7 : 6);
       to.bulk("server");
       to.bulk("redis");
       to.bulk("version");
@@ -163,9 +168,8 @@ public final class ConnectionCommands {
       to.bulk("id");
       to.number(client.id());
       to.bulk("mode");
-      to.bulk(ServerCommands.mode(groups));
-      to.bulk("role");
-      to.bulk("master");
+      to.bulk(ServerCommands.mode(groups, role));
+      if (hasData) { to.bulk("role"); to.bulk(role instanceof Role.Master ? "master" : "replica"); }
       to.bulk("modules");
       to.array(0);
     };

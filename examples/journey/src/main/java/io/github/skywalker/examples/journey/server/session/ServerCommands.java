@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.server.session;
 
+import io.github.skywalker.examples.journey.server.cluster.Role;
 import com.google.common.hash.Hashing;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.Setting;
@@ -34,14 +35,7 @@ public final class ServerCommands {
   /** The version of Redis whose replies this server gives. Clients choose their commands by it. */
   static final String REDIS_VERSION = "7.0.15";
 
-  /** The reply to ROLE. Every server accepts writes. */
-  public static final Reply ROLE =
-      to -> {
-        to.array(3);
-        to.bulk("master");
-        to.number(0);
-        to.array(0);
-      };
+  
 
   /** The sections that INFO shows only on request. */
   private static final Set<String> LONG_SECTIONS = Set.of("Commandstats", "Latencystats");
@@ -82,18 +76,18 @@ public final class ServerCommands {
             Long.toString(TimeUnit.NANOSECONDS.toMicros(now.getNano()))));
   }
 
-  static String mode(Groups groups) {
-    return groups.reportsCluster() ? "cluster" : "standalone";
+  static String mode(Groups groups, Role role) {
+if (role instanceof Role.Watcher) { return "sentinel"; }
+ return groups.reportsCluster() ? "cluster" : "standalone";
   }
 
   /** Answers {@code INFO}, with all sections or those that are named. */
-  public Reply info(Request.Call call) {
+  public Reply info(Request.Call call, Role role) {
     List<String> wanted = IntStream.range(1, call.size()).mapToObj(call::keyword).toList();
     boolean isAll = wanted.contains("all") || wanted.contains("everything");
     boolean isDefault = wanted.isEmpty() || wanted.contains("default");
     StringBuilder text = new StringBuilder();
-    sections()
-        .forEach(
+    sections(role).forEach(
             (name, lines) -> {
               if (isAll
                   || (isDefault && !LONG_SECTIONS.contains(name))
@@ -105,14 +99,15 @@ public final class ServerCommands {
     return to -> to.text(text.toString());
   }
 
-  private Map<String, Supplier<List<String>>> sections() {
+  private Map<String, Supplier<List<String>>> sections(Role role) {
     Map<String, Supplier<List<String>>> sections = new LinkedHashMap<>();
-    sections.put("Server", this::server);
+    sections.put("Server", () -> server(role));
     sections.put("Clients", this::connections);
-    sections.put("Memory", this::memory);
+    if (role instanceof Role.Watcher) { sections.put("Sentinel", role::lines); return sections; }
+sections.put("Memory", this::memory);
     sections.put("Persistence", () -> List.of("loading:0"));
     sections.put("Stats", this::counters);
-    sections.put("Replication", this::replication);
+    sections.put("Replication", () -> replication(role));
     sections.put("CPU", ProcessUsage::describeProcessor);
     sections.put("Commandstats", statistics::describeCalls);
     sections.put("Errorstats", statistics::describeErrors);
@@ -122,15 +117,15 @@ public final class ServerCommands {
     return sections;
   }
 
-  private List<String> server() {
+  private List<String> server(Role role) {
     Duration uptime = Duration.ofNanos(System.nanoTime() - startedNanos);
     return List.of(
         "redis_version:" + REDIS_VERSION,
-        "redis_mode:" + mode(groups),
+        "redis_mode:" + mode(groups, role),
         "os:" + System.getProperty("os.name") + " " + System.getProperty("os.arch"),
         "process_id:" + ProcessHandle.current().pid(),
         "run_id:" + runId,
-        "tcp_port:" + port,
+        "tcp_port:" + (role instanceof Role.Watcher ? clients.options().discovery().sentinelPort(port) : port),
         "uptime_in_seconds:" + uptime.toSeconds(),
         "uptime_in_days:" + uptime.toDays(),
         "journey_version:" + PaxosNode.version());
@@ -165,12 +160,12 @@ public final class ServerCommands {
     return lines;
   }
 
-  private List<String> replication() {
-    return List.of(
-        "role:master",
-        "connected_slaves:0",
-        "master_failover_state:no-failover",
-        "master_repl_offset:" + topology.offset());
+  private List<String> replication(Role role) {
+    List<String> lines = new ArrayList<>(role.lines());
+    lines.add("connected_slaves:0");
+    lines.add("master_failover_state:no-failover");
+    lines.add("master_repl_offset:" + topology.offset());
+    return lines;
   }
 
   private List<String> keyspace() {
