@@ -101,7 +101,8 @@ final class ClientFlags {
         maxClients,
         ClientOptions.DEFAULT.maxMemory(),
         auth,
-        new Discovery(announcedHost, announcedPort, sentinelName, disconnectsWhenDown, sentinelOffset));
+        new Discovery(
+            announcedHost, announcedPort, sentinelName, disconnectsWhenDown, sentinelOffset));
   }
 
   private String password() throws IOException {

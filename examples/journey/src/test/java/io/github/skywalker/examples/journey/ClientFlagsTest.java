@@ -1,10 +1,10 @@
 package io.github.skywalker.examples.journey;
 
-import io.github.skywalker.examples.journey.server.cluster.Discovery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.github.skywalker.examples.journey.server.cluster.Discovery;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -82,7 +82,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   private long countedHeldBytes;
 
   ClientConnection(
-      Channel channel, Services services, GroupAccess access, @Nullable ClientTls tls, boolean isOnSentinelPort) {
+      Channel channel,
+      Services services,
+      GroupAccess access,
+      @Nullable ClientTls tls,
+      boolean isOnSentinelPort) {
     this.channel = channel;
     this.tls = tls;
     this.stay = access.stay();

@@ -1,12 +1,12 @@
 package io.github.skywalker.examples.journey.server;
 
-import io.github.skywalker.examples.journey.server.cluster.Role;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.examples.journey.commands.CommandSpec;
 import io.github.skywalker.examples.journey.commands.Subcommands;
 import io.github.skywalker.examples.journey.keyspace.Bytes;
+import io.github.skywalker.examples.journey.server.cluster.Role;
 import io.github.skywalker.examples.journey.server.cluster.Sentinel;
 import io.github.skywalker.examples.journey.server.groups.GroupAccess;
 import io.github.skywalker.examples.journey.server.groups.Groups;
@@ -48,7 +48,17 @@ final class Dispatcher {
 
   /** The commands on the Sentinel port, besides those that subscribe and unsubscribe. */
   private static final Set<String> OF_SENTINELS =
-      Set.of("sentinel", "auth", "hello", "client", "command", "info", "role", "ping", "quit", "reset");
+      Set.of(
+          "sentinel",
+          "auth",
+          "hello",
+          "client",
+          "command",
+          "info",
+          "role",
+          "ping",
+          "quit",
+          "reset");
 
   private final Services services;
   private final GroupAccess access;
@@ -188,7 +198,7 @@ final class Dispatcher {
     }
     Groups groups = services.groups;
     boolean mayWait = !client.isOnSentinelPort();
-if (groups.isStarting() && mayWait && !WHILE_STARTING.contains(name)) {
+    if (groups.isStarting() && mayWait && !WHILE_STARTING.contains(name)) {
       pipeline.runAlone(() -> groups.started().thenApply(started -> Reply.NONE));
       return false;
     }
@@ -404,7 +414,8 @@ if (groups.isStarting() && mayWait && !WHILE_STARTING.contains(name)) {
     if (refusal != null) {
       return CompletableFuture.completedFuture(Reply.error(refusal));
     }
-    if (client.isOnSentinelPort() || names.stream().map(Request::text).anyMatch(Sentinel.CHANNEL::equals)) {
+    if (client.isOnSentinelPort()
+        || names.stream().map(Request::text).anyMatch(Sentinel.CHANNEL::equals)) {
       // A barrier would wait for the election whose result the client must not miss.
       return confirm(subscriber.subscribe(name, names));
     }

@@ -19,10 +19,11 @@ final class RedisProtocol implements ClientPort.Protocol {
 
   private final Services services;
   private final @Nullable ClientTls tls;
-private final boolean isSentinelPort;
+  private final boolean isSentinelPort;
   private final Map<EventExecutor, GroupAccess> accesses = new ConcurrentHashMap<>();
 
-  RedisProtocol(Services services, @Nullable ClientTls tls, boolean isSentinelPort) { this.isSentinelPort = isSentinelPort;
+  RedisProtocol(Services services, @Nullable ClientTls tls, boolean isSentinelPort) {
+    this.isSentinelPort = isSentinelPort;
     this.services = services;
     this.tls = tls;
   }
@@ -34,7 +35,9 @@ private final boolean isSentinelPort;
 
   @Override
   public void accept(Channel client) {
-    if (!isSentinelPort) { services.presence.queue().accepted(client); }
+    if (!isSentinelPort) {
+      services.presence.queue().accepted(client);
+    }
     Stay stay = services.presence.stay();
     if (stay.isOver()) {
       var unused = client.close();

@@ -1,7 +1,5 @@
 package io.github.skywalker.examples.journey.server;
 
-import org.jspecify.annotations.Nullable;
-import io.github.skywalker.examples.journey.server.cluster.Discovery;
 import com.google.common.io.Closer;
 import io.github.skywalker.api.Address;
 import io.github.skywalker.api.BackupGuard;
@@ -13,6 +11,7 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeOptions;
 import io.github.skywalker.api.TlsFiles;
 import io.github.skywalker.examples.journey.protocol.ClusterName;
+import io.github.skywalker.examples.journey.server.cluster.Discovery;
 import io.github.skywalker.examples.journey.server.managed.GroupDirectory;
 import io.github.skywalker.examples.journey.server.managed.HostedReplicas;
 import io.github.skywalker.examples.journey.server.managed.JoinOptions;
@@ -35,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One node of the store: a database for each group, the Paxos node that executes commands on them,
@@ -267,9 +267,10 @@ public final class Server implements AutoCloseable {
       ClientOptions clientOptions)
       throws IOException {
 
-    ClientPort clients; try {
-Discovery discovery = clientOptions.discovery();
-discovery.checkSentinelPort(options.clientPort());
+    ClientPort clients;
+    try {
+      Discovery discovery = clientOptions.discovery();
+      discovery.checkSentinelPort(options.clientPort());
       ClientTls tls =
           options.tls() == null
               ? null
@@ -280,7 +281,8 @@ discovery.checkSentinelPort(options.clientPort());
       if (discovery.hasSentinelPort()) {
         closer.register(openSentinelPort(options.clientAddress(), discovery, services, tls)::close);
       }
-      clients = ClientPort.open(options.clientAddress(), new RedisProtocol(services, tls, false), tls);
+      clients =
+          ClientPort.open(options.clientAddress(), new RedisProtocol(services, tls, false), tls);
     } catch (IOException | RuntimeException failure) {
       services.close();
       node.close();
@@ -296,11 +298,15 @@ discovery.checkSentinelPort(options.clientPort());
   private static ClientPort openSentinelPort(
       InetSocketAddress clients, Discovery discovery, Services services, @Nullable ClientTls tls)
       throws IOException {
-    InetSocketAddress address = new InetSocketAddress(clients.getHostString(), discovery.sentinelPort(clients.getPort()));
+    InetSocketAddress address =
+        new InetSocketAddress(clients.getHostString(), discovery.sentinelPort(clients.getPort()));
     try {
       return ClientPort.open(address, new RedisProtocol(services, tls, true), tls);
     } catch (IOException failure) {
-      throw new IOException(failure.getMessage() + " This is the Sentinel port, which also depends on --sentinel-port-offset.", failure);
+      throw new IOException(
+          failure.getMessage()
+              + " This is the Sentinel port, which also depends on --sentinel-port-offset.",
+          failure);
     }
   }
 

@@ -106,7 +106,8 @@ final class Services implements KeyspaceListener, AutoCloseable {
         new Sentinel(
             groups,
             topology,
-            presence::isCutOff, options.discovery(),
+            presence::isCutOff,
+            options.discovery(),
             (channel, message) ->
                 subscriptions.publish(Bytes.of(channel), Bytes.of(message), false));
     pause = new ClientPause(clients, topology, groups.node().self().nodeId());

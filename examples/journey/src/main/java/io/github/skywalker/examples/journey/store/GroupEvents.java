@@ -49,7 +49,8 @@ public record GroupEvents(List<Event> events, long upTo, long messagesAfter, lon
 
     private static final int OVERHEAD_BYTES = 80;
 
-    int bytes() {
+    /** The memory that the event counts. */
+    public int bytes() {
       return OVERHEAD_BYTES + name.length + message.length;
     }
   }

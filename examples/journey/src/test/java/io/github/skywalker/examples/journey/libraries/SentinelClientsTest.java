@@ -1,11 +1,5 @@
 package io.github.skywalker.examples.journey.libraries;
 
-import org.redisson.config.Config;
-import org.redisson.api.RedissonClient;
-import org.redisson.api.RAtomicLong;
-import org.redisson.Redisson;
-import java.util.stream.Stream;
-import io.github.skywalker.examples.journey.server.RawClient;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.io.Closer;
 import io.github.skywalker.api.TestAuthority;
 import io.github.skywalker.api.TlsOptions;
+import io.github.skywalker.examples.journey.server.RawClient;
 import io.github.skywalker.examples.service.cli.LaunchCommand;
 import io.github.skywalker.examples.service.net.Addresses;
 import io.github.skywalker.paxos.tool.ServerLifetime;
@@ -38,12 +33,17 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.redisson.Redisson;
+import org.redisson.api.RAtomicLong;
+import org.redisson.api.RedissonClient;
+import org.redisson.config.Config;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
@@ -52,7 +52,8 @@ import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.RedisSentinelClient;
 
 /**
- * Connects Jedis, Lettuce, Redisson, ioredis, redis-py, Predis and Sidekiq in Sentinel mode, and Jedis through the HAProxy of the manual. Then kills the server that all of them use.
+ * Connects Jedis, Lettuce, Redisson, ioredis, redis-py, Predis and Sidekiq in Sentinel mode, and
+ * Jedis through the HAProxy of the manual. Then kills the server that all of them use.
  */
 @Timeout(600)
 @Tag("real-time")
@@ -61,7 +62,7 @@ class SentinelClientsTest {
   private static final String HOST = "127.0.0.1";
   private static final String NAME = "mymaster";
   private static final String PASSWORD = "secret";
-private static final int SENTINEL_OFFSET = 500;
+  private static final int SENTINEL_OFFSET = 500;
 
   @TempDir Path directory;
 
@@ -74,10 +75,11 @@ private static final int SENTINEL_OFFSET = 500;
   private final List<Integer> nodePorts = new ArrayList<>();
 
   private final List<Integer> ports = new ArrayList<>();
-  /** The client port of a server without a majority, if there is one. Clients ask it first. */
-private final List<Integer> stranded = new ArrayList<>();
 
-private @Nullable TlsOptions tls;
+  /** The client port of a server without a majority, if there is one. Clients ask it first. */
+  private final List<Integer> stranded = new ArrayList<>();
+
+  private @Nullable TlsOptions tls;
   private JedisClientConfig jedisConfig;
 
   @AfterEach
@@ -127,7 +129,8 @@ private @Nullable TlsOptions tls;
   }
 
   private static int findPort() {
-    return FreePorts.findBase(0, Addresses.CLIENT_PORT_OFFSET, Addresses.CLIENT_PORT_OFFSET + SENTINEL_OFFSET);
+    return FreePorts.findBase(
+        0, Addresses.CLIENT_PORT_OFFSET, Addresses.CLIENT_PORT_OFFSET + SENTINEL_OFFSET);
   }
 
   private String node(int id) {
@@ -152,7 +155,7 @@ private @Nullable TlsOptions tls;
     Integer named = awaitNamedPort();
     ports.remove(named);
     ports.add(0, named);
-stranded.forEach(this::awaitStranded);
+    stranded.forEach(this::awaitStranded);
 
     JobQueue sidekiq = new JobQueue("ruby", "sidekiq_jobs.rb", 0, variables(0));
     closer.register(sidekiq::close);
@@ -303,7 +306,8 @@ stranded.forEach(this::awaitStranded);
   }
 
   /** Starts a program that increments a counter for each line of input, and prints the result. */
-  private Callable<Long> program(String interpreter, String file, int offset) throws Exception { Process process = Programs.start(variables(offset), interpreter, file);
+  private Callable<Long> program(String interpreter, String file, int offset) throws Exception {
+    Process process = Programs.start(variables(offset), interpreter, file);
     closer.register(() -> process.destroyForcibly().onExit().join());
     return () -> {
       process.getOutputStream().write("\n".getBytes(UTF_8));

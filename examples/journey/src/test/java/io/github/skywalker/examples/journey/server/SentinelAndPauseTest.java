@@ -133,7 +133,7 @@ class SentinelAndPauseTest {
     await(first, "SENTINEL REPLICAS shop", "\\*2( .* flags \\$5 slave .*){2}");
     await(first, "SENTINEL CKQUORUM shop", "\\+OK 3 usable .*");
     await(first % 3 + 1, "ROLE", "\\*3 \\$6 master .*");
-await(first, "CLUSTER SLOTS", ".* host-" + first + " :" + first + " .*");
+    await(first, "CLUSTER SLOTS", ".* host-" + first + " :" + first + " .*");
     await(first, "SENTINEL GET-MASTER-ADDR-BY-NAME other", "\\*-1");
     await(first, "SENTINEL MASTER other", "-ERR No such master with that name");
     await(first, "SENTINEL MASTER", "-ERR wrong number of arguments for 'sentinel.master' command");

@@ -84,7 +84,8 @@ class SentinelPortTest {
   /** Repeats the connections until all servers agree, and returns the port of the master. */
   private int awaitConnected() {
     return Await.slowly(120, "the connections")
-        .ignoreExceptionsMatching(failure -> failure instanceof AssertionError || failure instanceof IOException)
+        .ignoreExceptionsMatching(
+            failure -> failure instanceof AssertionError || failure instanceof IOException)
         .until(this::connectAsStackExchange, servers::containsKey);
   }
 
@@ -113,7 +114,8 @@ class SentinelPortTest {
           expect(client, "SENTINEL REPLICAS mymaster", ".* port \\$\\d " + other + " .*");
         }
         if (other != port) {
-          expect(client, "SENTINEL SENTINELS mymaster", ".* port \\$\\d " + (other + OFFSET) + " .*");
+          expect(
+              client, "SENTINEL SENTINELS mymaster", ".* port \\$\\d " + (other + OFFSET) + " .*");
         }
       }
     }
@@ -131,7 +133,9 @@ class SentinelPortTest {
       expect(
           client,
           "INFO replication",
-          port == master ? ".*role:master\r\n.*" : ".*role:slave\r\n.*master_port:" + master + "\r\n.*");
+          port == master
+              ? ".*role:master\r\n.*"
+              : ".*role:slave\r\n.*master_port:" + master + "\r\n.*");
       expect(client, "INFO server", ".*redis_mode:standalone\r\n.*");
       expect(client, "CLUSTER NODES", "-ERR This instance has cluster support disabled");
       expect(client, "GET __Booksleeve_TieBreak", "\\$-1");
@@ -139,7 +143,9 @@ class SentinelPortTest {
       expect(
           client,
           "ROLE",
-          port == master ? "\\*3 \\$6 master .*" : "\\*5 \\$5 slave .* :" + master + " \\$9 connected :\\d+");
+          port == master
+              ? "\\*3 \\$6 master .*"
+              : "\\*5 \\$5 slave .* :" + master + " \\$9 connected :\\d+");
       expect(client, "SET key value", "\\+OK");
     }
   }
@@ -149,8 +155,10 @@ class SentinelPortTest {
     RawClient client = RawClient.local(port);
     closer.register(client::close);
     assertEquals("%", client.ask("hello", "3", "auth", "default", "secret").head().substring(0, 1));
-    assertEquals("+OK", client.ask("client", "setinfo", "LIB-NAME", "go-redis(,go1.24)").head().strip());
-    assertEquals(2, client.ask("sentinel", "get-master-addr-by-name", "mymaster").elements().size());
+    assertEquals(
+        "+OK", client.ask("client", "setinfo", "LIB-NAME", "go-redis(,go1.24)").head().strip());
+    assertEquals(
+        2, client.ask("sentinel", "get-master-addr-by-name", "mymaster").elements().size());
     for (String kind : List.of("sentinels", "replicas")) {
       List<Resp> listed = client.ask("sentinel", kind, "mymaster").elements();
       assertEquals(2, listed.size());
@@ -184,7 +192,8 @@ class SentinelPortTest {
     try (RawClient replica = RawClient.local(other)) {
       assertTrue(hello(replica).contains("replica"));
     }
-    List<RawClient> subscribers = List.of(connectAsGoRedis(other), connectAsGoRedis(other + OFFSET));
+    List<RawClient> subscribers =
+        List.of(connectAsGoRedis(other), connectAsGoRedis(other + OFFSET));
 
     servers.remove(first).close();
     int second = awaitConnected();

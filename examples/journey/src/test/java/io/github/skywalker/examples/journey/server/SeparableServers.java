@@ -19,7 +19,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The processes of the servers 0, 1 and 2, which can be frozen and cut off. Each resolves the name "peer" to its own loopback address, where its relays to the other servers listen.
+ * The processes of the servers 0, 1 and 2, which can be frozen and cut off. Each resolves the name
+ * "peer" to its own loopback address, where its relays to the other servers listen.
  */
 final class SeparableServers implements AutoCloseable {
   static final Duration LEASE = Duration.ofSeconds(2);

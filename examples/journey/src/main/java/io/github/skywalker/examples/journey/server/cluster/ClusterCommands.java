@@ -30,10 +30,11 @@ public final class ClusterCommands {
 
   private final Groups groups;
   private final Topology topology;
-private final Discovery options;
+  private final Discovery options;
   private final SlotPlacement placement;
 
-  public ClusterCommands(Groups groups, Topology topology, Discovery options) { this.options = options;
+  public ClusterCommands(Groups groups, Topology topology, Discovery options) {
+    this.options = options;
     this.groups = groups;
     this.topology = topology;
     this.placement = topology.placement();

@@ -7,9 +7,11 @@ package io.github.skywalker.examples.journey.server.cluster;
  * @param port the announced port; 0 for the client port itself
  * @param sentinelName the name of the master that Sentinel clients ask for
  * @param disconnectsWhenDown whether the server closes its connections when it loses the majority
- * @param sentinelOffset the distance from the client port of each server to its Sentinel port; 0 for none
+ * @param sentinelOffset the distance from the client port of each server to its Sentinel port; 0
+ *     for none
  */
-public record Discovery(String host, int port, String sentinelName, boolean disconnectsWhenDown, int sentinelOffset) {
+public record Discovery(
+    String host, int port, String sentinelName, boolean disconnectsWhenDown, int sentinelOffset) {
 
   public static final Discovery DEFAULT = new Discovery("", 0, "mymaster", false);
 
@@ -30,7 +32,9 @@ public record Discovery(String host, int port, String sentinelName, boolean disc
     }
     if (!sentinelName.matches("[\\w.-]{1,255}")) {
       throw new IllegalArgumentException(
-          "--sentinel-name must consist of letters, digits, '.', '-' and '_'; got " + sentinelName); } }
+          "--sentinel-name must consist of letters, digits, '.', '-' and '_'; got " + sentinelName);
+    }
+  }
 
   public boolean hasSentinelPort() {
     return sentinelOffset != 0;
@@ -47,7 +51,13 @@ public record Discovery(String host, int port, String sentinelName, boolean disc
       long sum = (long) base + sentinelOffset;
       if (sum < 1 || sum > 65_535) {
         throw new IllegalArgumentException(
-            "--sentinel-port-offset " + sentinelOffset + " and the client port " + base + " give the port " + sum + "; choose an offset that gives a port between 1 and 65535");
+            "--sentinel-port-offset "
+                + sentinelOffset
+                + " and the client port "
+                + base
+                + " give the port "
+                + sum
+                + "; choose an offset that gives a port between 1 and 65535");
       }
     }
   }

@@ -37,7 +37,7 @@ public final class Sentinel {
   private final SlotPlacement placement;
   private final BooleanSupplier isCutOff;
   private final Discovery options;
-private final String name;
+  private final String name;
   private final BiConsumer<String, String> publish;
 
   /** The last known master, with its announced host and port. Guarded by {@code this}. */
@@ -53,13 +53,15 @@ private final String name;
   public Sentinel(
       Groups groups,
       Topology topology,
-      BooleanSupplier isCutOff, Discovery options,
+      BooleanSupplier isCutOff,
+      Discovery options,
       BiConsumer<String, String> publish) {
     this.groups = groups;
     this.topology = topology;
     this.placement = topology.placement();
     this.isCutOff = isCutOff;
-    this.options = options; this.name = options.sentinelName();
+    this.options = options;
+    this.name = options.sentinelName();
     this.publish = publish;
   }
 
@@ -111,11 +113,13 @@ private final String name;
     Optional<Member> named = named();
     Member master = named.orElse(groups.node().self());
     if (onSentinelPort) {
-      return new Role.Watcher(name, topology.address(master), named.isPresent(), topology.servers().size());
+      return new Role.Watcher(
+          name, topology.address(master), named.isPresent(), topology.servers().size());
     }
     return named.filter(topology::isSelf).isPresent()
         ? new Role.Master()
-        : new Role.Replica(topology.host(master), topology.port(master), named.isPresent(), topology.offset());
+        : new Role.Replica(
+            topology.host(master), topology.port(master), named.isPresent(), topology.offset());
   }
 
   /** Answers SENTINEL. The other sentinels are listed with the kind of port that was asked. */
@@ -127,16 +131,18 @@ private final String name;
     Member master = named.orElse(groups.node().self());
     Member self = groups.node().self();
     return switch (call.keyword(1)) {
-      case "get-master-addr-by-name" ->
-          withArguments(
-              call,
-              1,
-              () -> address(call, named));
+      case "get-master-addr-by-name" -> withArguments(call, 1, () -> address(call, named));
       case "masters" -> withArguments(call, 0, () -> Reply.array(List.of(describeMaster(named))));
       case "master" -> withName(call, () -> describeMaster(named));
       case "replicas", "slaves" ->
-          withName(call, () -> named.isEmpty() && understandsNotKnown(call) ? NOT_KNOWN : allExcept(master, replica -> describeReplica(replica, master)));
-      case "sentinels" -> withName(call, () -> allExcept(self, other -> describeSentinel(other, onSentinelPort)));
+          withName(
+              call,
+              () ->
+                  named.isEmpty() && understandsNotKnown(call)
+                      ? NOT_KNOWN
+                      : allExcept(master, replica -> describeReplica(replica, master)));
+      case "sentinels" ->
+          withName(call, () -> allExcept(self, other -> describeSentinel(other, onSentinelPort)));
       case "ckquorum" -> withName(call, () -> quorum(named.isPresent()));
       case "myid" -> withArguments(call, 0, () -> to -> to.bulk(Topology.name(self)));
       case "help" ->
@@ -164,8 +170,8 @@ private final String name;
 
   /**
    * Whether a client asks the next server after {@link #NOT_KNOWN}. Redisson and Predis give up
-   * after null, and redis-rb 4 gives up after any error. Only the spelling of the command tells them
-   * apart. The other libraries continue after both replies.
+   * after null, and redis-rb 4 gives up after any error. Only the spelling of the command tells
+   * them apart. The other libraries continue after both replies.
    */
   private static boolean understandsNotKnown(Request.Call call) {
     return !call.text(0).equals("sentinel");
@@ -199,7 +205,10 @@ private final String name;
   private Reply describeMaster(Optional<Member> named) {
     String others = Integer.toString(Math.max(0, topology.servers().size() - 1));
     Member shown = named.orElse(groups.node().self());
-return describe(shown, topology.port(shown), name,
+    return describe(
+        shown,
+        topology.port(shown),
+        name,
         named.map(master -> flags(master, "master")).orElse("s_down,o_down,master,disconnected"),
         List.of(
             "role-reported",
@@ -215,7 +224,10 @@ return describe(shown, topology.port(shown), name,
   }
 
   private Reply describeReplica(Member replica, Member master) {
-    return describe(replica, topology.port(replica), topology.address(replica),
+    return describe(
+        replica,
+        topology.port(replica),
+        topology.address(replica),
         flags(replica, "slave"),
         List.of(
             "role-reported",
@@ -235,8 +247,8 @@ return describe(shown, topology.port(shown), name,
   }
 
   private Reply describeSentinel(Member server, boolean onSentinelPort) {
-int port = onSentinelPort ? options.sentinelPort(topology.port(server)) : topology.port(server);
- return describe(server, port, Topology.name(server), flags(server, "sentinel"), List.of());
+    int port = onSentinelPort ? options.sentinelPort(topology.port(server)) : topology.port(server);
+    return describe(server, port, Topology.name(server), flags(server, "sentinel"), List.of());
   }
 
   private String flags(Member server, String role) {
@@ -244,7 +256,8 @@ int port = onSentinelPort ? options.sentinelPort(topology.port(server)) : topolo
   }
 
   /** Returns a map of the fields that all kinds of instances have, and of further ones. */
-  private Reply describe(Member server, int port, String shownName, String flags, List<String> further) {
+  private Reply describe(
+      Member server, int port, String shownName, String flags, List<String> further) {
     List<String> fields = new ArrayList<>(List.of("name", shownName));
     fields.addAll(List.of("ip", topology.host(server), "port", "" + port));
     fields.addAll(List.of("runid", Topology.name(server), "flags", flags));

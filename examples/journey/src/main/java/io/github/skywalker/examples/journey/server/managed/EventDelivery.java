@@ -4,16 +4,19 @@ import io.github.skywalker.examples.journey.store.EventBatch;
 import io.github.skywalker.examples.journey.store.EventTopic;
 import io.github.skywalker.examples.journey.store.GroupEvents;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Passes the events of one group to the clients of this server. Thread: any. */
 final class EventDelivery {
 
   private final Audience audience;
+  private final Consumer<GroupEvents.Event> messages;
 
   /** Guarded by {@code this}. */
   private final TrackedReads reads;
 
-  EventDelivery(Audience audience) {
+  EventDelivery(Audience audience, Consumer<GroupEvents.Event> messages) {
+    this.messages = messages;
     this.audience = audience;
     this.reads = new TrackedReads(audience);
   }
@@ -29,8 +32,7 @@ final class EventDelivery {
     }
     for (GroupEvents.Event event : batch.events()) {
       switch (event.kind()) {
-        case MESSAGE -> audience.published(event.name(), event.message(), false);
-        case SHARD_MESSAGE -> audience.published(event.name(), event.message(), true);
+        case MESSAGE, SHARD_MESSAGE -> messages.accept(event);
         case READY -> audience.keyReady(event.name());
         case CHANGES -> reads.changed(event);
         case FLUSHED -> lost(topic, event.position());

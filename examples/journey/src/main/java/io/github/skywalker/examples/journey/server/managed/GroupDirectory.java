@@ -75,6 +75,7 @@ public final class GroupDirectory implements AutoCloseable {
   private final CompletableFuture<Void> started =
       new CompletableFuture<Void>().completeOnTimeout(null, START_SECONDS, TimeUnit.SECONDS);
   private volatile @Nullable Audience audience;
+  private volatile @Nullable MessageOrder order;
   private volatile List<Layout.Host> hosts = List.of();
   private volatile Map<Integer, Layout.Group> placed = Map.of();
   private volatile boolean hasStaticGroups;
@@ -98,6 +99,7 @@ public final class GroupDirectory implements AutoCloseable {
   /** Begins to follow the groups, and to move slots. */
   public void start(Audience clients) {
     audience = clients;
+    order = new MessageOrder(new Followed(), clients, monitor);
     replicas.listen(new OwnReplicas(watches, clients));
     monitor.execute(this::tickAndRepeat);
     resharder.start();
@@ -131,6 +133,7 @@ public final class GroupDirectory implements AutoCloseable {
                 group.replicas().stream().mapToLong(Layout.Replica::chosenUpTo).max().orElse(0);
             watch.tick(now, chosenUpTo, statusPause(group));
           });
+      order().tick(now);
     } catch (RuntimeException | Error failure) {
       if (!monitor.isShutdown()) {
         log.warn("Cannot determine the state of the groups", failure);
@@ -166,12 +169,21 @@ public final class GroupDirectory implements AutoCloseable {
     placed = found;
     if (!watches.keySet().equals(found.keySet())) {
       for (int id : List.copyOf(Sets.difference(watches.keySet(), found.keySet()))) {
-        requireNonNull(watches.remove(id)).end();
+        GroupWatch deleted = requireNonNull(watches.remove(id));
+        deleted.end();
+        order().ended(deleted.state());
       }
       outages.keySet().retainAll(found.keySet());
       for (int id : found.keySet()) {
         watches.computeIfAbsent(
-            id, added -> new GroupWatch(node, id, audience(), this::rebuildMap));
+            id,
+            added ->
+                new GroupWatch(
+                    node,
+                    id,
+                    audience(),
+                    message -> order().publish(id, message),
+                    this::rebuildMap));
       }
       rebuildMap();
     }
@@ -212,6 +224,10 @@ public final class GroupDirectory implements AutoCloseable {
 
   public Audience audience() {
     return requireNonNull(audience);
+  }
+
+  private MessageOrder order() {
+    return requireNonNull(order);
   }
 
   public HostedReplicas replicas() {
@@ -340,6 +356,27 @@ public final class GroupDirectory implements AutoCloseable {
    * @return whether all of them have answered; never fails
    */
   public CompletableFuture<Boolean> catchUp() {
+    return catchUpWatches().thenCompose(all -> order().released().thenApply(delivered -> all));
+  }
+
+  private final class Followed implements MessageOrder.Groups {
+    @Override
+    public SlotMap map() {
+      return map;
+    }
+
+    @Override
+    public CompletableFuture<Boolean> catchUp() {
+      return catchUpWatches();
+    }
+
+    @Override
+    public boolean haveMajorities() {
+      return outages.isEmpty();
+    }
+  }
+
+  private CompletableFuture<Boolean> catchUpWatches() {
     List<CompletableFuture<?>> answers = new ArrayList<>();
     watches.forEach(
         (id, watch) -> {

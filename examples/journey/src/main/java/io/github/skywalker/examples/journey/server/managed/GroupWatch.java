@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,12 +67,17 @@ final class GroupWatch {
   private long urgentNanos = System.nanoTime();
   private long refreshNanos = System.nanoTime() - TimeUnit.MINUTES.toNanos(1);
 
-  GroupWatch(Node node, int id, Audience audience, Runnable onSlotChange) {
+  GroupWatch(
+      Node node,
+      int id,
+      Audience audience,
+      Consumer<GroupEvents.Event> publish,
+      Runnable onSlotChange) {
     this.feed = node.feeds().group(id);
     this.id = id;
     this.audience = audience;
     this.onSlotChange = onSlotChange;
-    this.delivery = new EventDelivery(audience);
+    this.delivery = new EventDelivery(audience, publish);
     this.polling = new UpgradePolling(node, id, delivery, this::question);
     this.messages = new TopicFollower(feed, EventTopic.MESSAGES, delivery);
     this.changes = new TopicFollower(feed, EventTopic.CHANGED_KEYS, delivery);

@@ -30,6 +30,7 @@ public final class SlotMap {
   private final long[] fences;
   private final long[] restingVersions;
   private final int[] servers = new int[Slots.COUNT];
+  private final int[] owners;
   private final List<SlotPlan.Range> ranges;
   private final int serverOfAll;
   private final boolean isSharded;
@@ -51,7 +52,7 @@ public final class SlotMap {
       plan.ranges()
           .forEach(range -> Arrays.fill(targets, range.first(), range.last() + 1, range.group()));
     }
-    int[] owners = targets.clone();
+    this.owners = targets.clone();
     Arrays.fill(servers, NO_GROUP);
     BitSet arrived = new BitSet();
     int all = NO_GROUP;
@@ -125,6 +126,11 @@ public final class SlotMap {
       case SlotScope.ALL -> serverOfAll;
       default -> servers[scope];
     };
+  }
+
+  /** Returns the id of the group that has a slot in {@link #ranges}, or {@link #NO_GROUP}. */
+  int ownerOf(int slot) {
+    return id(owners[slot]);
   }
 
   /** Returns all slots with their owners. A slot between two owners counts for the next one. */

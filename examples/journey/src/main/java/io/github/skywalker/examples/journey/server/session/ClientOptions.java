@@ -36,7 +36,8 @@ public record ClientOptions(
   /** Checks the options. The messages name the options of the command line. */
   public ClientOptions {
     if (maxClients < 1) {
-      throw new IllegalArgumentException("--maxclients must be at least 1; got " + maxClients); }
+      throw new IllegalArgumentException("--maxclients must be at least 1; got " + maxClients);
+    }
     if (redirect && discovery.hasSentinelPort()) {
       throw new IllegalArgumentException(
           "A server with --redirect refuses SENTINEL; omit --redirect or --sentinel-port-offset");

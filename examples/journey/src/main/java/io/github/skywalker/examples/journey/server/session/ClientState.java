@@ -53,7 +53,7 @@ public final class ClientState {
   private volatile boolean isMonitor;
   private volatile int database;
   private boolean isAuthenticated;
-private final boolean isOnSentinelPort;
+  private final boolean isOnSentinelPort;
   private ReplyMode replyMode = ReplyMode.ON;
 
   // Only CLIENT LIST reads these fields from other threads, and may show earlier values.
@@ -69,7 +69,9 @@ private final boolean isOnSentinelPort;
       Channel channel,
       Connection connection,
       Tracker tracker,
-      boolean isAuthenticated, boolean isOnSentinelPort) { this.isOnSentinelPort = isOnSentinelPort;
+      boolean isAuthenticated,
+      boolean isOnSentinelPort) {
+    this.isOnSentinelPort = isOnSentinelPort;
     this.connection = connection;
     this.globalId = globalId;
     this.tracker = tracker;
@@ -178,9 +180,11 @@ private final boolean isOnSentinelPort;
     channel.eventLoop().execute(channel::close);
   }
 
-  public boolean isOnSentinelPort() { return isOnSentinelPort; }
+  public boolean isOnSentinelPort() {
+    return isOnSentinelPort;
+  }
 
-public boolean isAuthenticated() {
+  public boolean isAuthenticated() {
     return isAuthenticated;
   }
 

@@ -70,7 +70,13 @@ public final class Clients {
         tracking.connect(id, () -> channel.eventLoop().execute(connection::serveSoon));
     ClientState client =
         new ClientState(
-            id, firstGlobalId + number, channel, connection, tracker, options.password().isEmpty(), isOnSentinelPort);
+            id,
+            firstGlobalId + number,
+            channel,
+            connection,
+            tracker,
+            options.password().isEmpty(),
+            isOnSentinelPort);
     byId.put(client.id(), client);
     channel
         .closeFuture()

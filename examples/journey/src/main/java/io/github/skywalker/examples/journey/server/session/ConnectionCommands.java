@@ -1,10 +1,10 @@
 package io.github.skywalker.examples.journey.server.session;
 
-import io.github.skywalker.examples.journey.server.cluster.Sentinel;
-import io.github.skywalker.examples.journey.server.cluster.Role;
 import io.github.skywalker.examples.journey.commands.DatabaseCommands;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.server.cluster.ClusterCommands;
+import io.github.skywalker.examples.journey.server.cluster.Role;
+import io.github.skywalker.examples.journey.server.cluster.Sentinel;
 import io.github.skywalker.examples.journey.server.groups.Groups;
 import io.github.skywalker.examples.journey.server.wire.ErrorMessages;
 import io.github.skywalker.examples.journey.server.wire.Reply;
@@ -27,9 +27,11 @@ public final class ConnectionCommands {
   private final Groups groups;
   private final ClientOptions options;
   private final ClientCommands clientCommands;
-private final Sentinel sentinel;
+  private final Sentinel sentinel;
 
-  public ConnectionCommands(Groups groups, ClientOptions options, ClientCommands clientCommands, Sentinel sentinel) { this.sentinel = sentinel;
+  public ConnectionCommands(
+      Groups groups, ClientOptions options, ClientCommands clientCommands, Sentinel sentinel) {
+    this.sentinel = sentinel;
     this.groups = groups;
     this.options = options;
     this.clientCommands = clientCommands;
@@ -155,8 +157,8 @@ private final Sentinel sentinel;
     }
     client.setProtocol(protocol);
     int used = protocol;
-Role role = sentinel.role(client.isOnSentinelPort());
-boolean hasData = !(role instanceof Role.Watcher);
+    Role role = sentinel.role(client.isOnSentinelPort());
+    boolean hasData = !(role instanceof Role.Watcher);
     return to -> {
       to.map(hasData ? 7 : 6);
       to.bulk("server");
@@ -169,7 +171,10 @@ boolean hasData = !(role instanceof Role.Watcher);
       to.number(client.id());
       to.bulk("mode");
       to.bulk(ServerCommands.mode(groups, role));
-      if (hasData) { to.bulk("role"); to.bulk(role instanceof Role.Master ? "master" : "replica"); }
+      if (hasData) {
+        to.bulk("role");
+        to.bulk(role instanceof Role.Master ? "master" : "replica");
+      }
       to.bulk("modules");
       to.array(0);
     };

@@ -1,11 +1,11 @@
 package io.github.skywalker.examples.journey.server.session;
 
-import io.github.skywalker.examples.journey.server.cluster.Role;
 import com.google.common.hash.Hashing;
 import io.github.skywalker.examples.journey.keyspace.Keyspace;
 import io.github.skywalker.examples.journey.keyspace.Setting;
 import io.github.skywalker.examples.journey.keyspace.Settings;
 import io.github.skywalker.examples.journey.keyspace.Usage;
+import io.github.skywalker.examples.journey.server.cluster.Role;
 import io.github.skywalker.examples.journey.server.cluster.Topology;
 import io.github.skywalker.examples.journey.server.groups.BlockedClients;
 import io.github.skywalker.examples.journey.server.groups.Groups;
@@ -34,8 +34,6 @@ public final class ServerCommands {
 
   /** The version of Redis whose replies this server gives. Clients choose their commands by it. */
   static final String REDIS_VERSION = "7.0.15";
-
-  
 
   /** The sections that INFO shows only on request. */
   private static final Set<String> LONG_SECTIONS = Set.of("Commandstats", "Latencystats");
@@ -77,8 +75,10 @@ public final class ServerCommands {
   }
 
   static String mode(Groups groups, Role role) {
-if (role instanceof Role.Watcher) { return "sentinel"; }
- return groups.reportsCluster() ? "cluster" : "standalone";
+    if (role instanceof Role.Watcher) {
+      return "sentinel";
+    }
+    return groups.reportsCluster() ? "cluster" : "standalone";
   }
 
   /** Answers {@code INFO}, with all sections or those that are named. */
@@ -87,7 +87,8 @@ if (role instanceof Role.Watcher) { return "sentinel"; }
     boolean isAll = wanted.contains("all") || wanted.contains("everything");
     boolean isDefault = wanted.isEmpty() || wanted.contains("default");
     StringBuilder text = new StringBuilder();
-    sections(role).forEach(
+    sections(role)
+        .forEach(
             (name, lines) -> {
               if (isAll
                   || (isDefault && !LONG_SECTIONS.contains(name))
@@ -103,8 +104,11 @@ if (role instanceof Role.Watcher) { return "sentinel"; }
     Map<String, Supplier<List<String>>> sections = new LinkedHashMap<>();
     sections.put("Server", () -> server(role));
     sections.put("Clients", this::connections);
-    if (role instanceof Role.Watcher) { sections.put("Sentinel", role::lines); return sections; }
-sections.put("Memory", this::memory);
+    if (role instanceof Role.Watcher) {
+      sections.put("Sentinel", role::lines);
+      return sections;
+    }
+    sections.put("Memory", this::memory);
     sections.put("Persistence", () -> List.of("loading:0"));
     sections.put("Stats", this::counters);
     sections.put("Replication", () -> replication(role));
@@ -125,7 +129,10 @@ sections.put("Memory", this::memory);
         "os:" + System.getProperty("os.name") + " " + System.getProperty("os.arch"),
         "process_id:" + ProcessHandle.current().pid(),
         "run_id:" + runId,
-        "tcp_port:" + (role instanceof Role.Watcher ? clients.options().discovery().sentinelPort(port) : port),
+        "tcp_port:"
+            + (role instanceof Role.Watcher
+                ? clients.options().discovery().sentinelPort(port)
+                : port),
         "uptime_in_seconds:" + uptime.toSeconds(),
         "uptime_in_days:" + uptime.toDays(),
         "journey_version:" + PaxosNode.version());

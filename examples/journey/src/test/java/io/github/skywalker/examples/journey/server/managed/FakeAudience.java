@@ -4,6 +4,7 @@ import io.github.skywalker.examples.journey.keyspace.Bytes;
 import io.github.skywalker.examples.journey.keyspace.CommandClient;
 import io.github.skywalker.examples.journey.store.CommandReport;
 import io.github.skywalker.examples.journey.store.EventTopic;
+import io.github.skywalker.examples.journey.store.GroupEvents;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -24,6 +25,10 @@ final class FakeAudience implements Audience, CommandReport.Receiver {
   @Override
   public void published(byte[] channel, byte[] message, boolean isSharded) {
     told.add((isSharded ? "shard " : "") + Bytes.text(channel) + " " + Bytes.text(message));
+  }
+
+  void published(GroupEvents.Event event) {
+    published(event.name(), event.message(), event.kind() == GroupEvents.Kind.SHARD_MESSAGE);
   }
 
   @Override

@@ -66,7 +66,7 @@ class GroupWatchTest {
 
   private void start(int version) throws IOException {
     group = new FakeGroup(replica, version);
-    watch = new GroupWatch(group.node(), 0, clients, () -> {});
+    watch = new GroupWatch(group.node(), 0, clients, clients::published, () -> {});
     now = System.nanoTime();
     group.execute(SlotSteps.found(1, 1));
   }
@@ -273,7 +273,7 @@ class GroupWatchTest {
     follow();
     run(OTHER_SERVER, "PUBLISH news old");
     reload(checkpoint);
-    watch = new GroupWatch(group.node(), 0, clients, () -> {});
+    watch = new GroupWatch(group.node(), 0, clients, clients::published, () -> {});
     watch.catchUp().join();
     clients.wanted = Set.of(EventTopic.MESSAGES);
     run(OTHER_SERVER, "PUBLISH news new");
