@@ -44,13 +44,24 @@ final class ServiceFlags {
       description = "size of journey's data; default: three times the heap")
   private @Nullable Integer dataMebibytes;
 
+  @Option(names = "--no-witness", description = "with ledger: the third node is a full node too")
+  private boolean lacksWitness;
+
   ServiceSettings settings() {
+    if (lacksWitness && kind != ServiceSettings.Kind.LEDGER) {
+      throw new IllegalArgumentException("--no-witness needs --service ledger");
+    }
     if (dataMebibytes != null && kind != ServiceSettings.Kind.JOURNEY) {
       throw new IllegalArgumentException("--data-mb needs --service journey");
     }
     int heap = Objects.requireNonNullElse(heapMebibytes, kind.heapMebibytes);
     int data = Objects.requireNonNullElse(dataMebibytes, ServiceSettings.HEAPS_OF_DATA * heap);
     return new ServiceSettings(
-        kind, Optional.ofNullable(jar), heap, data, Optional.ofNullable(formerJar));
+        kind,
+        Optional.ofNullable(jar),
+        heap,
+        data,
+        Optional.ofNullable(formerJar),
+        kind == ServiceSettings.Kind.LEDGER && !lacksWitness);
   }
 }

@@ -11,6 +11,7 @@ import io.github.skywalker.examples.torture.cluster.RunSettings;
 import io.github.skywalker.examples.torture.cluster.Service;
 import io.github.skywalker.examples.torture.cluster.ServiceSettings;
 import io.github.skywalker.examples.torture.fault.FaultInjector;
+import io.github.skywalker.examples.torture.fault.LedgerRestarts;
 import io.github.skywalker.examples.torture.fault.NodeRecovery;
 import io.github.skywalker.examples.torture.history.History;
 import io.github.skywalker.examples.torture.history.HistoryCheck;
@@ -19,6 +20,7 @@ import io.github.skywalker.examples.torture.service.LibraryService;
 import io.github.skywalker.examples.torture.service.journey.GrowthService;
 import io.github.skywalker.examples.torture.service.journey.JourneyService;
 import io.github.skywalker.examples.torture.service.ledger.LedgerService;
+import io.github.skywalker.examples.torture.service.ledger.LedgerWork;
 import io.github.skywalker.examples.torture.service.managed.ManagedService;
 import io.github.skywalker.examples.torture.service.saber.SaberService;
 import io.github.skywalker.examples.torture.workload.Keys;
@@ -195,6 +197,11 @@ final class Torture {
     try {
       if (cluster.service instanceof GrowthService growing) {
         new Growth(cluster, recovery, injector, out).run(growing);
+      }
+      if (cluster.service instanceof LedgerService ledger
+          && background instanceof LedgerWork work) {
+        new LedgerRestarts(cluster, ledger, recovery).rollOut(injector, out);
+        work.useNewVersion();
       }
       injector.run(System.nanoTime() + TimeUnit.SECONDS.toNanos(settings.seconds()));
       heal(recovery, checks);

@@ -8,6 +8,8 @@ public enum Fault {
   KILL_ALL(6, Needs.NOTHING),
   /** Kills one node repeatedly while it starts. */
   KILL_LOOP(3, Needs.NOTHING),
+  /** Closes and starts each node in turn, as soon as the cluster can do without it. */
+  ROLLING_RESTART(10, Needs.NOTHING),
   /** SIGSTOP for less than a lease. */
   PAUSE_SHORT(4, Needs.NOTHING),
   /** SIGSTOP for more than a lease. */
@@ -94,7 +96,7 @@ public enum Fault {
       case KILL_ZONE, LOSE_ZONE, EMPTY_DISK, EMPTY_ZONE, EMPTY_JOIN_NODES, DRAIN -> isManaged;
       case FLIPPED_BIT, CUT_FILE, DELETED_FILE, SWAPPED_FILE ->
           !service.isManaged() || service == ServiceSettings.Kind.LEDGER;
-      case DAMAGED_TABLE -> service == ServiceSettings.Kind.LEDGER;
+      case DAMAGED_TABLE, ROLLING_RESTART -> service == ServiceSettings.Kind.LEDGER;
       case LEAVE_AND_RETURN, REPLACE -> !service.isManaged();
       case RETIRE -> service != ServiceSettings.Kind.GROWTH;
       default -> true;

@@ -12,9 +12,15 @@ import java.util.Optional;
  * @param heapMebibytes the heap of a node
  * @param dataMebibytes the size of the data that journey gets before the first fault
  * @param formerJar the jar with which a run of growth begins, as a cluster with {@code --members}
+ * @param hasWitness whether the last node of the ledger is a witness
  */
 public record ServiceSettings(
-    Kind kind, Optional<Path> jar, int heapMebibytes, int dataMebibytes, Optional<Path> formerJar) {
+    Kind kind,
+    Optional<Path> jar,
+    int heapMebibytes,
+    int dataMebibytes,
+    Optional<Path> formerJar,
+    boolean hasWitness) {
 
   /** The default size of journey's data, as a multiple of the heap. */
   public static final int HEAPS_OF_DATA = 3;
@@ -81,6 +87,7 @@ public record ServiceSettings(
         Optional.empty(),
         kind.heapMebibytes,
         HEAPS_OF_DATA * kind.heapMebibytes,
-        Optional.empty());
+        Optional.empty(),
+        kind == Kind.LEDGER);
   }
 }

@@ -7,6 +7,7 @@ import io.github.skywalker.examples.torture.cluster.FaultyDisk;
 import io.github.skywalker.examples.torture.cluster.MembershipClient;
 import io.github.skywalker.examples.torture.cluster.Results;
 import io.github.skywalker.examples.torture.cluster.RunSettings;
+import io.github.skywalker.examples.torture.service.ledger.LedgerService;
 import io.github.skywalker.examples.torture.service.managed.ManagedService;
 import io.github.skywalker.examples.torture.workload.Workload;
 import java.io.IOException;
@@ -117,6 +118,9 @@ public final class FaultInjector {
       case KILL_MASTER -> killAndRestart(List.of(master()));
       case KILL_ALL -> killAndRestart(randomNodes(cluster.nodes().size()));
       case KILL_LOOP -> killLoop(randomNode());
+      case ROLLING_RESTART ->
+          new LedgerRestarts(cluster, (LedgerService) cluster.service, recovery)
+              .inTurn(randomNodes(cluster.nodes().size()));
       case PAUSE_SHORT -> pause(randomNode(), 0.1, 0.8);
       case PAUSE_LONG -> pause(randomNode(), 1.2, 4);
       case PAUSE_MASTER -> pause(master(), 0.8, 4);

@@ -10,10 +10,11 @@ import io.github.skywalker.examples.torture.cluster.BrokenCluster;
 import io.github.skywalker.examples.torture.service.Retry;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 
 /**
@@ -28,14 +29,13 @@ final class EventCheck implements AutoCloseable {
   private final Map<String, FeedPosition> positions = new HashMap<>();
 
   private final Map<String, List<String>> changes = new HashMap<>();
+  private final Set<String> opened = new HashSet<>();
   private long events;
 
-  /** Begins after the present events. */
-  EventCheck(Feeds feeds, List<String> tenants) throws IOException, InterruptedException {
+  /** Begins with the first event. */
+  EventCheck(Feeds feeds, List<String> tenants) {
     this.feeds = feeds;
-    for (String tenant : tenants) {
-      Retry.untilDone("find the end of a feed", () -> positions.put(tenant, newest(feeds, tenant)));
-    }
+    tenants.forEach(tenant -> positions.put(tenant, FeedPosition.BEFORE_EVENTS));
     this.subscription = feeds.type("ledger").after(Map.copyOf(positions)).listen(this::receive);
   }
 
@@ -52,23 +52,34 @@ final class EventCheck implements AutoCloseable {
     if (last == null || event.position().number() != last.number() + 1) {
       throw new BrokenCluster(event.group() + ": event " + event.position() + " follows " + last);
     }
-    if (new String(event.key(), UTF_8).startsWith(Teller.PREFIX)) {
-      changes
-          .computeIfAbsent(event.group(), tenant -> new ArrayList<>())
-          .add(new String(event.value(), UTF_8));
+    String account = new String(event.key(), UTF_8);
+    String line = new String(event.value(), UTF_8);
+    if (account.startsWith(Teller.PREFIX) && !isOpening(event.group(), account, line)) {
+      changes.computeIfAbsent(event.group(), tenant -> new ArrayList<>()).add(line);
     }
     events++;
+  }
+
+  /** The accounts that are opened after the rollout begin with an event that no teller books. */
+  private boolean isOpening(String tenant, String account, String line) {
+    boolean isFirst =
+        Integer.parseInt(account.substring(Teller.PREFIX.length())) >= Teller.FIRST_ACCOUNTS
+            && opened.add(tenant + "/" + account);
+    if (isFirst && !line.equals(account + " 0")) {
+      throw new BrokenCluster(tenant + ": the first event of an account is " + line);
+    }
+    return isFirst;
   }
 
   /**
    * Waits for the last event of a tenant, and compares the events with the changes of its teller.
    */
-  void audit(String tenant, List<String> booked) throws IOException, InterruptedException {
+  void audit(String tenant, Changes booked) throws IOException, InterruptedException {
     Retry.untilDone(
         "receive all events of " + tenant, () -> compare(tenant, newest(feeds, tenant), booked));
   }
 
-  private synchronized void compare(String tenant, FeedPosition newest, List<String> booked)
+  private synchronized void compare(String tenant, FeedPosition newest, Changes booked)
       throws IOException {
     if (subscription.ended().isDone()) {
       throw new BrokenCluster(
@@ -78,13 +89,7 @@ final class EventCheck implements AutoCloseable {
     if (!newest.equals(positions.get(tenant))) {
       throw new IOException("the subscriber is at " + positions.get(tenant) + " of " + newest);
     }
-    List<String> seen = changes.getOrDefault(tenant, List.of());
-    int first = Arrays.mismatch(booked.toArray(), seen.toArray());
-    if (first >= 0) {
-      throw new BrokenCluster(
-          "%s: the %d events differ from the %d changes of the teller, first at index %d"
-              .formatted(tenant, seen.size(), booked.size(), first));
-    }
+    booked.requireEvents(tenant, changes.getOrDefault(tenant, List.of()));
   }
 
   synchronized long events() {

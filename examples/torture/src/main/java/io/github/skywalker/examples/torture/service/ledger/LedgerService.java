@@ -6,6 +6,7 @@ import com.google.gson.JsonParser;
 import io.github.skywalker.client.Client;
 import io.github.skywalker.examples.torture.cluster.Addresses;
 import io.github.skywalker.examples.torture.cluster.Background;
+import io.github.skywalker.examples.torture.cluster.BrokenCluster;
 import io.github.skywalker.examples.torture.cluster.Cluster;
 import io.github.skywalker.examples.torture.cluster.Connection;
 import io.github.skywalker.examples.torture.cluster.FileTrees;
@@ -36,11 +37,11 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The servers of {@code ledger server}. Each group is a tenant with a replica on every node. The
- * clients run in this process, so faults of the network do not reach them.
+ * The servers of {@code ledger server}. The last node may be a witness instead. Each group is a
+ * tenant with a replica on every node. The clients run in this process, so faults of the network do
+ * not reach them.
  */
 public final class LedgerService implements ServerService {
   private static final int DISK_MEBIBYTES = 1024;
@@ -52,6 +53,7 @@ public final class LedgerService implements ServerService {
   private final RunSettings settings;
   private final Addresses addresses;
   private final ServerJar jar;
+  private final Releases releases;
   private final String token = UUID.randomUUID().toString();
   private final Path tokenFile;
   private final Map<Integer, Path> directories = new ConcurrentHashMap<>();
@@ -67,6 +69,7 @@ public final class LedgerService implements ServerService {
     this.settings = settings;
     this.addresses = addresses;
     this.jar = new ServerJar(settings);
+    this.releases = new Releases(fullNodes());
     this.tokenFile = Files.createTempFile(settings.directory(), "admin-", ".token");
     Files.writeString(tokenFile, token);
   }
@@ -83,19 +86,39 @@ public final class LedgerService implements ServerService {
   @Override
   public List<String> command(int node, Path data, List<Integer> contacts, boolean hasOwnDisk) {
     directories.put(node, data);
-    return jar.command(
-        "server",
-        "--address=" + address(node),
-        "--zone=zone-" + node,
-        "--join=" + allAddresses(),
-        "--data=" + data,
-        "--admin-port=" + Addresses.words(addresses.admin(node)),
-        "--admin-token-file=" + tokenFile,
-        "--lease-ms=" + settings.leaseMillis(),
-        "--checkpoint-instances=" + settings.checkpointInstances(),
-        "--kept-instances=" + settings.keptInstances(),
-        "--digest-instances=" + settings.checkpointInstances(),
-        ServerJar.STOP_AT_END_OF_INPUT);
+    List<String> words = new ArrayList<>();
+    if (node > fullNodes()) {
+      words.addAll(jar.tool());
+      words.add("witness");
+    } else {
+      words.addAll(
+          jar.command(
+              "server",
+              "--release=" + releases.of(node),
+              "--checkpoint-instances=" + settings.checkpointInstances(),
+              "--kept-instances=" + settings.keptInstances(),
+              "--digest-instances=" + settings.checkpointInstances()));
+    }
+    words.addAll(
+        List.of(
+            "--address=" + address(node),
+            "--zone=zone-" + node,
+            "--join=" + allAddresses(),
+            "--data=" + data,
+            "--admin-port=" + Addresses.words(addresses.admin(node)),
+            "--admin-token-file=" + tokenFile,
+            "--lease-ms=" + settings.leaseMillis(),
+            ServerJar.STOP_AT_END_OF_INPUT));
+    return words;
+  }
+
+  /** Returns the number of nodes with machines. A witness is the last node. */
+  public int fullNodes() {
+    return settings.nodes() - (settings.service().hasWitness() ? 1 : 0);
+  }
+
+  public Releases releases() {
+    return releases;
   }
 
   @Override
@@ -113,12 +136,17 @@ public final class LedgerService implements ServerService {
     return DISK_MEBIBYTES;
   }
 
-  private static String name(int group) {
+  static String name(int group) {
     return "tenant-" + group;
   }
 
-  private Tenant tenant(int client, int group) {
-    return new Tenant(clients.get(client % clients.size()).group(name(group)));
+  /** Returns one of the clients that last for the whole run. */
+  Client client(int number) {
+    return clients.get(number % clients.size());
+  }
+
+  Tenant tenant(int client, int group) {
+    return new Tenant(client(client).group(name(group)));
   }
 
   @Override
@@ -212,7 +240,8 @@ public final class LedgerService implements ServerService {
 
   @Override
   public void retire(int master, int group, int successor, int answerMillis) throws IOException {
-    operate(master, "move-master?group=" + groups.get(group) + "&id=" + idOf(successor));
+    int fullNode = successor > fullNodes() ? 1 : successor;
+    operate(master, "move-master?group=" + groups.get(group) + "&id=" + idOf(fullNode));
   }
 
   /** Compares the progress. The nodes compare the accounts themselves, by their digests. */
@@ -234,7 +263,7 @@ public final class LedgerService implements ServerService {
     return ServerJar.measure(pid, data);
   }
 
-  private void createTenants() throws IOException, InterruptedException {
+  void createTenants() throws IOException, InterruptedException {
     for (int group = 0; group < settings.groups(); group++) {
       String create =
           "create-group?type=ledger&name=" + name(group) + "&replicas=" + settings.nodes();
@@ -249,80 +278,70 @@ public final class LedgerService implements ServerService {
             throw new IOException(weakness);
           }
         });
-    Duration timeout = Duration.ofMillis(3L * settings.leaseMillis());
     for (int node = 1; node <= settings.nodes(); node++) {
-      clients.add(Client.builder(allAddresses()).timeout(timeout).start());
+      clients.add(newClient());
     }
+  }
+
+  /** Starts a client, which the caller closes. Its addresses include that of the witness. */
+  Client newClient() throws IOException {
+    Duration timeout = Duration.ofMillis(3L * settings.leaseMillis());
+    return Client.builder(allAddresses()).timeout(timeout).start();
+  }
+
+  void takeCheckpoints() throws IOException, InterruptedException {
+    Retry.untilDone("take checkpoints", () -> operate(1, "checkpoint"));
+  }
+
+  /** Waits until the cluster says that all groups can continue without a node. */
+  public void awaitStoppable(int node) throws InterruptedException {
+    require(
+        "stop node " + node + " safely",
+        () -> new AdminPort(addresses, node, ANSWER_MILLIS).get("/health/stoppable"));
+  }
+
+  /** Requires that each tenant executes a command. */
+  public void requireService(String situation) throws InterruptedException {
+    for (int group = 0; group < groups.size(); group++) {
+      Tenant tenant = tenant(0, group);
+      require("use a tenant " + situation, () -> tenant.open(List.of("probe")));
+    }
+  }
+
+  /** Waits until all tenants have version 1 on all full nodes, which they must reach unaided. */
+  void awaitNewVersion() throws InterruptedException {
+    require(
+        "see the new version in all tenants",
+        () -> {
+          List<JsonObject> replicas =
+              rows(new AdminPort(addresses, 1, ANSWER_MILLIS).get("/operations/versions"));
+          if (replicas.stream().filter(LedgerService::hasRisen).count()
+              != (long) groups.size() * fullNodes()) {
+            throw new IOException("the versions are " + replicas);
+          }
+        });
+    releases.haveRisen();
+  }
+
+  private static boolean hasRisen(JsonObject row) {
+    return row.has("groupVersion") && row.get("groupVersion").getAsInt() == 1;
+  }
+
+  private static void require(String what, Retry.Attempt attempt) throws InterruptedException {
+    try {
+      Retry.untilDone(what, attempt);
+    } catch (IOException late) {
+      throw new BrokenCluster(String.valueOf(late.getMessage()));
+    }
+  }
+
+  LedgerBackups backups(List<Transfers> transfers, Results results) {
+    return new LedgerBackups(settings, addresses, jar, tokenFile, transfers, results);
   }
 
   @Override
   public Background background(Cluster cluster, Results results) {
-    List<Teller> tellers = new ArrayList<>();
-    List<Transfers> transfers =
-        IntStream.range(0, settings.groups())
-            .mapToObj(
-                group ->
-                    new Transfers(
-                        name(group),
-                        name((group + 1) % settings.groups()),
-                        settings.seed() + group))
-            .toList();
-    LedgerBackups backups =
-        new LedgerBackups(settings, addresses, jar, tokenFile, transfers, results);
-    return new Background() {
-      private @Nullable EventCheck subscriber;
-
-      @Override
-      public void prepare() throws IOException, InterruptedException {
-        createTenants();
-        for (int group = 0; group < settings.groups(); group++) {
-          Teller teller = new Teller(tenant(group, group), settings.seed() + group);
-          teller.openAccounts();
-          tellers.add(teller);
-        }
-        for (Transfers pair : transfers) {
-          Retry.untilDone("fund the transfers", () -> pair.openAccounts(clients.get(0)));
-        }
-        List<String> names =
-            IntStream.range(0, settings.groups()).mapToObj(LedgerService::name).toList();
-        subscriber = new EventCheck(clients.get(0).feeds(), names);
-        Retry.untilDone("take checkpoints", () -> operate(1, "checkpoint"));
-      }
-
-      @Override
-      public List<Activity> activities() {
-        List<Activity> all = new ArrayList<>(List.of(backups));
-        tellers.forEach(teller -> all.add(teller::serve));
-        transfers.forEach(pair -> all.add(() -> pair.send(clients.get(0))));
-        return all;
-      }
-
-      @Override
-      public void check() throws IOException, InterruptedException {
-        for (Teller teller : tellers) {
-          Retry.untilDone("read all balances", teller::audit);
-        }
-        results.note(
-            tellers.stream().mapToInt(Teller::checkedReplies).sum()
-                + " replies and "
-                + tellers.size() * Teller.ACCOUNTS
-                + " final balances checked");
-        for (Transfers pair : transfers) {
-          // At least 1: the sum would also be right if all transfers were refunded.
-          pair.audit("the cluster", clients.get(0), Math.max(1, pair.received()));
-        }
-        results.note(
-            transfers.stream().mapToInt(Transfers::accepted).sum() + " transfers between tenants");
-        try (EventCheck events = Objects.requireNonNull(subscriber)) {
-          for (int group = 0; group < settings.groups(); group++) {
-            events.audit(name(group), tellers.get(group).changes());
-          }
-          results.note(events.events() + " events without a gap or a repetition");
-        }
-        backups.check();
-        results.note(backups.toString());
-      }
-    };
+    return new LedgerWork(this, settings, results);
   }
 
   @Override

@@ -3,7 +3,6 @@ package io.github.skywalker.examples.torture.service.ledger;
 import io.github.skywalker.examples.torture.cluster.BrokenCluster;
 import io.github.skywalker.examples.torture.service.Retry;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,11 +13,14 @@ import java.util.stream.IntStream;
 
 /**
  * Makes deposits and transfers among accounts that no other client uses, and compares each reply
- * with its own books. Thread: one at a time.
+ * with its own books. Thread: one at a time; {@link #openAccounts} may run beside {@link #serve}.
  */
 final class Teller {
   /** Exceeds the limit of version 0. */
   static final int ACCOUNTS = 12_000;
+
+  /** The accounts that are opened in version 0, and so without events. */
+  static final int FIRST_ACCOUNTS = 1000;
 
   static final String PREFIX = "account-";
   private static final int OPENED_AT_ONCE = 1000;
@@ -26,36 +28,46 @@ final class Teller {
   private static final int MAX_PAUSE_MILLIS = 40;
 
   private final Tenant tenant;
+  private final Releases releases;
   private final Random random;
   private final SortedMap<String, Long> books = new TreeMap<>();
 
   /** The new balances of a command whose outcome is unknown, in the order of its reply. */
   private final Map<String, Long> unsettled = new LinkedHashMap<>();
 
-  private final List<String> changes = new ArrayList<>();
+  private final Changes changes = new Changes();
+
+  /** The number of open accounts. */
+  private volatile int accounts;
+
+  /** The stage before the last command. */
+  private Releases.Stage stage = Releases.Stage.OLD;
 
   private String lastCredited = PREFIX + 0;
   private int replies;
 
-  Teller(Tenant tenant, long seed) {
+  Teller(Tenant tenant, Releases releases, long seed) {
+    this.releases = releases;
     this.tenant = tenant;
     this.random = new Random(seed);
   }
 
-  void openAccounts() throws IOException, InterruptedException {
-    for (int first = 0; first < ACCOUNTS; first += OPENED_AT_ONCE) {
+  /** Opens further accounts, until there are {@code total}. */
+  void openAccounts(int total) throws IOException, InterruptedException {
+    for (int first = accounts; first < total; first += OPENED_AT_ONCE) {
       List<String> names =
           IntStream.range(first, first + OPENED_AT_ONCE).mapToObj(i -> PREFIX + i).toList();
       Retry.untilDone("open the accounts", () -> tenant.open(names));
-      names.forEach(name -> books.put(name, 0L));
+      accounts = first + OPENED_AT_ONCE;
     }
   }
 
   /** Makes one deposit or transfer. Some transfers must be refused. */
   void serve() throws IOException, InterruptedException {
     settle();
+    stage = releases.stage();
     String from = lastCredited;
-    String to = PREFIX + random.nextInt(ACCOUNTS);
+    String to = PREFIX + random.nextInt(accounts);
     long amount = 1L + random.nextInt(MAX_AMOUNT);
     String transfer = "transfer " + from + " " + to + " " + amount;
     lastCredited = to;
@@ -81,11 +93,10 @@ final class Teller {
 
   private void book() {
     books.putAll(unsettled);
-    lines(unsettled).lines().forEach(changes::add);
+    changes.add(lines(unsettled).lines().toList(), stage, releases.stage());
   }
 
-  /** Returns each new balance since the accounts were opened, in order. */
-  List<String> changes() {
+  Changes changes() {
     return changes;
   }
 
@@ -111,6 +122,7 @@ final class Teller {
   /** Compares all balances with the books. */
   void audit() throws IOException {
     settle();
+    IntStream.range(0, accounts).forEach(i -> books.putIfAbsent(PREFIX + i, 0L));
     Map<String, Long> found = new TreeMap<>();
     for (SortedMap<String, Long> page = tenant.page(PREFIX, PREFIX);
         !page.isEmpty();

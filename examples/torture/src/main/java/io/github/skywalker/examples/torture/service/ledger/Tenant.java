@@ -19,6 +19,7 @@ import java.util.concurrent.CompletionException;
  */
 record Tenant(RemoteGroup group) {
   static final String REFUSED = "Refused: ";
+  static final String DISKS_ARE_FULL = "The disks of the group are full";
 
   /** Returns the reply to a command. After an {@link IOException}, its outcome is unknown. */
   String execute(String command) throws IOException {
@@ -32,7 +33,7 @@ record Tenant(RemoteGroup group) {
   private String reply(ProposeResult result) throws IOException {
     if (result.output() instanceof byte[] output) {
       String reply = new String(output, UTF_8);
-      if (reply.startsWith(REFUSED + "The disks of the group are full")) {
+      if (reply.startsWith(REFUSED + DISKS_ARE_FULL)) {
         throw new IOException(group.name() + ": " + reply);
       }
       return reply;

@@ -25,14 +25,17 @@ final class Transfers {
   private final String target;
   private final String from;
   private final String to;
+  private final Releases releases;
   private final Random random;
   private volatile long received;
   private int accepted;
+  private int tooEarly;
 
   /** A balance, and the sum of its transfers without a reply. */
   private record Account(long balance, long outgoing) {}
 
-  Transfers(String source, String target, long seed) {
+  Transfers(String source, String target, Releases releases, long seed) {
+    this.releases = releases;
     this.source = source;
     this.target = target;
     this.from = "wire-to-" + target;
@@ -59,11 +62,25 @@ final class Transfers {
           };
       commands.add("transfer " + from + " " + account + " " + (1 + random.nextInt(MAX_AMOUNT)));
     }
+    Releases.Stage before = releases.stage();
     for (String reply : new Tenant(client.group(source)).executeAll(commands)) {
-      accepted += Tenant.isAccepted(reply, "too many transfers") ? 1 : 0;
+      count(reply, before);
     }
     Thread.sleep(random.nextInt(MAX_PAUSE_MILLIS));
     received = checkSum("the cluster", client, received);
+  }
+
+  /** Version 0 takes the target for the name of an account, and refuses it. */
+  void count(String reply, Releases.Stage before) {
+    if (before != Releases.Stage.NEW
+        && reply.startsWith(Tenant.REFUSED + "the name of an account")) {
+      tooEarly++;
+    } else if (releases.stage() == Releases.Stage.OLD) {
+      throw new BrokenCluster(
+          source + " has used version 1 while a node has the old release: " + reply);
+    } else if (Tenant.isAccepted(reply, "too many transfers")) {
+      accepted++;
+    }
   }
 
   /**
@@ -113,6 +130,10 @@ final class Transfers {
   /** Returns the balance of the target that was read last. */
   long received() {
     return received;
+  }
+
+  int tooEarly() {
+    return tooEarly;
   }
 
   int accepted() {
