@@ -1,5 +1,6 @@
 package io.github.skywalker.testkit.sim;
 
+import io.github.skywalker.testkit.sim.scenarios.Pairs;
 import io.github.skywalker.testkit.sim.scenarios.SimulatedRun;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Scenario;
@@ -26,7 +27,10 @@ final class SeedRunner {
   record Outcome(Figures figures, String failures, double seconds) {
 
     String summary() {
-      return String.format(Locale.ROOT, "%n %s%n%s", line(), figures.table());
+      Figures others = new Figures();
+      others.addAll(figures.counts());
+      others.counts().keySet().removeIf(Pairs::isPair); // They have a table of their own.
+      return String.format(Locale.ROOT, "%n %s%n%s", line(), others.table());
     }
 
     String line() {

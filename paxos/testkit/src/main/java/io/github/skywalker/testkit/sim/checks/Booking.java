@@ -15,6 +15,7 @@ import org.jspecify.annotations.NullMarked;
  * @param number counts the bookings of the group from 1
  * @param balance the balance of the group after the booking
  * @param partner the name of the target; at the target, that of the sender
+ * @param wakeUpAt the time at which the machine must be woken next, in milliseconds; 0 for never
  */
 @NullMarked
 public record Booking(
@@ -24,13 +25,16 @@ public record Booking(
     Kind kind,
     Transfer transfer,
     long balance,
-    String partner) {
+    String partner,
+    long wakeUpAt) {
 
   /** The key of an event is the name of its kind. */
   public enum Kind {
     /* For a proposal. */
     SENT,
     BACKLOG_FULL,
+    /** The run has no messages, or a disk is full. */
+    KEPT,
     /* For a message. */
     CREDITED,
     REFUSED,
@@ -39,7 +43,10 @@ public record Booking(
     REFUNDED,
     NO_GROUP,
     TARGET_DELETED,
-    OTHER_REPLY;
+    OTHER_REPLY,
+
+    /* For a call of wakeUp. */
+    WOKEN;
 
     public byte[] key() {
       return name().getBytes(UTF_8);

@@ -119,6 +119,13 @@ public final class Bookings {
     return booking.kind() == Booking.Kind.CREDITED || booking.kind() == Booking.Kind.REFUSED;
   }
 
+  private static boolean isReply(Booking booking) {
+    return switch (booking.kind()) {
+      case CONFIRMED, REFUNDED, NO_GROUP, TARGET_DELETED, OTHER_REPLY -> true;
+      case SENT, BACKLOG_FULL, KEPT, CREDITED, REFUSED, WOKEN -> false;
+    };
+  }
+
   private Optional<Booking> sendingOf(Booking.Transfer transfer) {
     List<Booking> all = of(transfer.sender());
     return transfer.number() > all.size()
@@ -196,7 +203,7 @@ public final class Bookings {
       Queue<Booking> waiting = byTarget.computeIfAbsent(each.partner(), none -> new ArrayDeque<>());
       if (each.kind() == Booking.Kind.SENT) {
         waiting.add(each);
-      } else if (each.kind() != Booking.Kind.BACKLOG_FULL && !isReceipt(each)) {
+      } else if (isReply(each)) {
         Booking oldest = waiting.poll();
         Booking receipt = receipts.get(each.transfer());
         if (oldest == null

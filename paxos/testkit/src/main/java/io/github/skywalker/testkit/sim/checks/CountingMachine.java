@@ -51,6 +51,11 @@ public final class CountingMachine implements QueryMachine, Checkpoint {
     return ByteBuffer.allocate(Integer.BYTES).putInt(++count).array();
   }
 
+  /** Takes the state after an instance, as a machine does that has stored it. */
+  void continueAfter(long instance) {
+    count = (int) history.executionsUpTo(instance);
+  }
+
   @Override
   public void discardStoredState() {
     count = 0;

@@ -4,7 +4,7 @@ import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Judge;
-import io.github.skywalker.testkit.sim.world.SimProcess;
+import io.github.skywalker.testkit.sim.world.Sender;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,35 +17,41 @@ import java.util.Map;
  */
 public final class GroupHistory {
 
-  /** A proposal of a process. */
   private static final class Proposal {
     final long number;
-    final SimProcess process;
+    final Sender sender;
     ProposeResult result;
     long instance;
 
     /** The number of executions up to this one; 0 if it is not executed. */
     int place;
 
-    Proposal(long number, SimProcess process) {
+    Proposal(long number, Sender sender) {
       this.number = number;
-      this.process = process;
+      this.sender = sender;
     }
 
     @Override
     public String toString() {
-      return "proposal " + number + " of host " + process.host().id();
+      return "proposal " + number + " of " + sender.name();
     }
   }
 
   private final int group;
   private final Judge judge;
+
+  /**
+   * A replica does not know the outputs that were in the stored state of its machine at a start.
+   */
+  private final boolean mayLoseOutputs;
+
   private final List<Proposal> proposals = new ArrayList<>();
   private final List<Proposal> executed = new ArrayList<>();
-  private final Map<SimProcess, Proposal> lastExecuted = new HashMap<>();
-  private final Map<SimProcess, Proposal> lastAnswered = new HashMap<>();
+  private final Map<Sender, Proposal> lastExecuted = new HashMap<>();
+  private final Map<Sender, Proposal> lastAnswered = new HashMap<>();
 
-  public GroupHistory(int group, Judge judge) {
+  public GroupHistory(int group, Judge judge, boolean mayLoseOutputs) {
+    this.mayLoseOutputs = mayLoseOutputs;
     this.group = group;
     this.judge = judge;
   }
@@ -56,8 +62,8 @@ public final class GroupHistory {
   }
 
   /** Returns the number of a new proposal. */
-  public int proposed(SimProcess process) {
-    proposals.add(new Proposal(proposals.size(), process));
+  public int proposed(Sender sender) {
+    proposals.add(new Proposal(proposals.size(), sender));
     return proposals.size() - 1;
   }
 
@@ -102,7 +108,7 @@ public final class GroupHistory {
   }
 
   private void executedFirst(Proposal proposal, long instance) {
-    Proposal last = lastExecuted.put(proposal.process, proposal);
+    Proposal last = lastExecuted.put(proposal.sender, proposal);
     if (proposal.place != 0) {
       fail(
           "execution without gap or repetition",
@@ -132,13 +138,10 @@ public final class GroupHistory {
    */
   public void answered(int number, ProposeResult result, boolean isRefusal) {
     Proposal proposal = proposals.get(number);
-    Proposal last = isRefusal ? null : lastAnswered.put(proposal.process, proposal);
+    Proposal last = isRefusal ? null : lastAnswered.put(proposal.sender, proposal);
     boolean isTrue =
         switch (result.fate()) {
-          case APPLIED ->
-              result.instance() == proposal.instance
-                  && result.output() instanceof byte[] output
-                  && ByteBuffer.wrap(output).getInt() == proposal.place;
+          case APPLIED -> isResultOf(proposal, result);
           case NEVER -> proposal.place == 0;
           case UNKNOWN -> true;
         };
@@ -157,10 +160,34 @@ public final class GroupHistory {
     proposal.result = result;
   }
 
+  /**
+   * Checks the result of one attempt of a request with an id. A refusal says nothing about the
+   * other attempts. Rule E8.
+   */
+  public void attemptAnswered(int number, ProposeResult result) {
+    Proposal proposal = proposals.get(number);
+    if (result.fate() == Status.Fate.APPLIED && !isResultOf(proposal, result)) {
+      fail(
+          "correct results",
+          "%s gets %s, and is execution %d, at %d",
+          proposal,
+          result,
+          proposal.place,
+          proposal.instance);
+    }
+  }
+
+  private boolean isResultOf(Proposal proposal, ProposeResult result) {
+    return result.instance() == proposal.instance
+        && (result.output() instanceof byte[] output
+            ? ByteBuffer.wrap(output).getInt() == proposal.place
+            : mayLoseOutputs && !result.isOutputKnown() && proposal.place != 0);
+  }
+
   /** Describes a proposal of a running process that has no result; null if there is none. */
   public String unanswered() {
     return proposals.stream()
-        .filter(each -> each.result == null && each.process.isAlive())
+        .filter(each -> each.result == null && each.sender.isAlive())
         .findFirst()
         .map(each -> "the result of " + each + " in group " + group)
         .orElse(null);

@@ -160,6 +160,12 @@ public final class GroupOracle {
         host.nodeId(), id -> new ObservedReplica(group, host, judge));
   }
 
+  /** Whether a node has opened the group as a witness. */
+  boolean hasWitness(int node) {
+    ObservedReplica observed = observedReplicas.get(node);
+    return observed != null && observed.host().isWitness();
+  }
+
   public RecordingMachine machine(int id, Host host, MachineDisk held) {
     List<Long> known = states.computeIfAbsent(id, one -> new ArrayList<>());
     return new RecordingMachine(

@@ -210,6 +210,7 @@ public final class Oracle {
 
       @Override
       public void applied(int group, long instance) {
+        process.reached(group, instance);
         if (isChecked && observes(group)) {
           group(group).applied(group(group).observed(host), instance);
         }
@@ -217,6 +218,7 @@ public final class Oracle {
 
       @Override
       public void restored(int group, long instance) {
+        process.reached(group, instance);
         if (isChecked && observes(group)) {
           trace.line(host.id(), "[%d] restored at %d", group, instance);
           group(group).restored(group(group).observed(host), instance);

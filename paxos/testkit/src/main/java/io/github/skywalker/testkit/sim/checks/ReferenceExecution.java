@@ -1,6 +1,7 @@
 package io.github.skywalker.testkit.sim.checks;
 
 import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.RequestId;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.BuiltInState.Verdict;
@@ -11,6 +12,7 @@ import io.github.skywalker.testkit.sim.world.Fabric;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Judge;
 import io.github.skywalker.testkit.sim.world.Payload;
+import io.github.skywalker.testkit.sim.world.Sender;
 import io.github.skywalker.testkit.sim.world.SimProcess;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -38,7 +40,7 @@ public final class ReferenceExecution {
   /** A proposal, and its place in the log once it is chosen. */
   public static final class Command {
     public final int id;
-    public final SimProcess proposer;
+    public final Sender proposer;
     final int requiredVersion;
 
     /** The processes in which it throws. */
@@ -62,8 +64,7 @@ public final class ReferenceExecution {
     /** The instance of its first skip; 0 if there is none. */
     public long skippedAt;
 
-    private Command(
-        int id, SimProcess proposer, int requiredVersion, Predicate<SimProcess> throwsIn) {
+    private Command(int id, Sender proposer, int requiredVersion, Predicate<SimProcess> throwsIn) {
       this.id = id;
       this.proposer = proposer;
       this.requiredVersion = requiredVersion;
@@ -100,6 +101,9 @@ public final class ReferenceExecution {
   /** The last sequence number of each session. No session ends within a run. */
   private final Map<Long, Long> sessions = new HashMap<>();
 
+  /** The ids of the requests in the log. None is forgotten within a run. */
+  private final Set<RequestId> requests = new HashSet<>();
+
   /** The version of the group after each instance that has raised it. */
   private final TreeMap<Long, Integer> versions = new TreeMap<>(Map.of(0L, 0));
 
@@ -123,10 +127,15 @@ public final class ReferenceExecution {
     return group;
   }
 
+  /** Returns the newest members. */
+  public Set<Integer> members() {
+    return log.members(log.version());
+  }
+
   /* Calls of clients and of the operator. */
 
   /** Returns a new command, which the caller proposes. */
-  public Command propose(SimProcess proposer, int requiredVersion, Predicate<SimProcess> throwsIn) {
+  public Command propose(Sender proposer, int requiredVersion, Predicate<SimProcess> throwsIn) {
     Command command = new Command(proposed.size(), proposer, requiredVersion, throwsIn);
     proposed.add(command);
     return command;
@@ -223,6 +232,16 @@ public final class ReferenceExecution {
         .orElse(null);
   }
 
+  /** Returns the state after an instance, if no replica has executed a skipped command. */
+  public BitSet stateAfter(long instance) {
+    update();
+    BitSet state = new BitSet();
+    chosen.stream()
+        .filter(each -> each.instance <= instance && each.skippedAt == 0)
+        .forEach(each -> state.set(each.position));
+    return state;
+  }
+
   /** Describes how a state differs from the one after an instance; null if it does not. */
   public @Nullable String difference(BitSet state, long instance) {
     update();
@@ -273,19 +292,21 @@ public final class ReferenceExecution {
   private int read(long instance, int number, Entry entry) {
     ByteBuffer payload = entry.payload();
     switch (entry.machine()) {
-      case Entry.TIME_RESET -> {}
+      case Entry.TIME_RESET, Entry.FEED -> {}
       case Entry.RAISE_VERSIONS -> raise(instance, VersionRaise.of(entry));
       case Entry.SKIP -> skip(instance, entry.node(), payload.getLong(), payload.getInt());
       case Entry.SESSION, Entry.RUN -> {
-        return readSession(instance, number, payload, entry.machine() == Entry.RUN);
+        return readSession(instance, number, entry);
       }
-      default -> add(instance, number, payload);
+      default -> add(instance, number, payload, entry.request());
     }
     return 1;
   }
 
   /** Reads the proposals in an entry of a session, and returns their number. Rule E10. */
-  private int readSession(long instance, int number, ByteBuffer payload, boolean isRun) {
+  private int readSession(long instance, int number, Entry entry) {
+    ByteBuffer payload = entry.payload();
+    boolean isRun = entry.machine() == Entry.RUN;
     long session = payload.getLong();
     long sequence = payload.getLong();
     int machine = payload.position(payload.position() + Long.BYTES).getInt();
@@ -297,7 +318,7 @@ public final class ReferenceExecution {
       if (sequence + count == sessions.getOrDefault(session, 0L) + 1) {
         sessions.put(session, sequence + count);
         if (machine != Entry.TOMBSTONE) {
-          add(instance, number + count, value);
+          add(instance, number + count, value, entry.request());
         }
       }
       count++;
@@ -305,7 +326,10 @@ public final class ReferenceExecution {
     return count;
   }
 
-  private void add(long instance, int number, ByteBuffer payload) {
+  private void add(long instance, int number, ByteBuffer payload, @Nullable RequestId request) {
+    if (request != null && !requests.add(request)) {
+      return; // Rule E8.
+    }
     Command command = find(payload);
     if (command == null || command.position >= 0) {
       fail("execution without gap or repetition", "instance %d holds %s", instance, command);
@@ -333,7 +357,7 @@ public final class ReferenceExecution {
   private void raise(long instance, VersionRaise raise) {
     int version = raise.versions().get(StateMachine.FIRST_USER_MACHINE_ID);
     for (int member : log.members(raise.epoch())) {
-      if (highestVersions.getOrDefault(member, 0) < version) {
+      if (highestVersions.getOrDefault(member, 0) < version && !group.hasWitness(member)) {
         fail(
             "a version rises only when all members have it",
             "instance %d raises it to %d, which node %d has never had",

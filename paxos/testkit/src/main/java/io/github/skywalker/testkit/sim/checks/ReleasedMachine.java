@@ -207,7 +207,8 @@ public class ReleasedMachine implements QueryMachine, Checkpoint {
     state.or(restored);
   }
 
-  private void checkUsable(String call) {
+  /** Fails the run if the machine has thrown before. */
+  public void checkUsable(String call) {
     if (thrownAt != null) {
       fail("no call of a machine that has thrown", "calls " + call + " after " + thrownAt);
     }

@@ -3,6 +3,7 @@ package io.github.skywalker.testkit.sim.checks;
 import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.GroupOptions;
 import io.github.skywalker.testkit.sim.checks.ReferenceExecution.Command;
+import io.github.skywalker.testkit.sim.world.Feature;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Script;
@@ -52,7 +53,7 @@ public final class ReleasedMachines {
     this.script = script;
     this.oracle = oracle;
     this.risesByItself = script.random.nextInt(3) != 0;
-    this.firstVersion = script.random.nextInt(2);
+    this.firstVersion = script.swarm.has(Feature.VERSIONS) ? script.random.nextInt(2) : 0;
     oracle.excuseHalts(this::excusesHalt);
     oracle.excuseDeletions(this::excusesDeletion);
   }
@@ -92,7 +93,8 @@ public final class ReleasedMachines {
         .toList();
   }
 
-  private ReferenceExecution reference(int group) {
+  /** Returns the reference of a group that some node has opened. */
+  public ReferenceExecution reference(int group) {
     return references.computeIfAbsent(
         group,
         id ->
@@ -101,14 +103,21 @@ public final class ReleasedMachines {
 
   /** Adds a new machine to the options of a group. */
   public GroupOptions.Builder addMachine(SimProcess process, GroupOptions.Builder options) {
+    return options
+        .autoRaiseVersions(risesByItself)
+        .machine(create(process, options.id(), script.swarm.durableMachines));
+  }
+
+  /** Creates the machine for a new replica in a process. */
+  public ReleasedMachine create(SimProcess process, int group, boolean isDurable) {
     starts(process);
     Host host = process.host();
-    int group = options.id();
+
     int version = version(process);
     Place place = new Place(host, group);
     Figures figures = script.fabric.figures();
     ReleasedMachine machine =
-        script.swarm.durableMachines
+        isDurable
             ? new ReleasedMachine.Durable(
                 process,
                 version,
@@ -123,13 +132,43 @@ public final class ReleasedMachines {
     if (oracle.group(group) != null) {
       oracle.group(group).observed(host).renewed();
     }
-    return options.autoRaiseVersions(risesByItself).machine(machine);
+    return machine;
   }
 
   /** Returns the newest machine of a group in the running process of a host, or null. */
   public @Nullable ReleasedMachine machine(Host host, int group) {
     ReleasedMachine machine = machines.get(new Place(host, group));
     return machine != null && machine.process.isAlive() ? machine : null;
+  }
+
+  /** Returns the members of a group whose disks are intact. */
+  public List<Host> soundMembers(ReferenceExecution group) {
+    return script.hosts.stream()
+        .filter(host -> host.isSound() && group.members().contains(host.nodeId()))
+        .toList();
+  }
+
+  /**
+   * Describes a member that lags; null if there is none. Compares the others with the reference.
+   */
+  public @Nullable String missingState(ReferenceExecution group) {
+    int id = group.group().group();
+    long last = group.group().chosen().size();
+    for (Host host : soundMembers(group)) {
+      if (host.isWitness()) {
+        continue;
+      }
+      ReleasedMachine machine = machine(host, id);
+      if (machine == null || group.group().observed(host).appliedUpTo() < last) {
+        return "instance " + last + " of group " + id + " on host " + host.id();
+      }
+      String difference = group.difference(machine.state, last);
+      if (difference != null) {
+        group.fail(
+            ReferenceExecution.EQUAL_STATES, "at the end, on host %d, %s", host.id(), difference);
+      }
+    }
+    return null;
   }
 
   /** Deletes the files of the machine of a group. */

@@ -8,11 +8,15 @@ import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
+import io.github.skywalker.testkit.sim.world.Feature;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Payload;
+import io.github.skywalker.testkit.sim.world.Scheduler;
+import io.github.skywalker.testkit.sim.world.Swarm;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +27,9 @@ import org.jspecify.annotations.NullMarked;
  * A machine with one balance, which begins at 0. Each proposal sends an amount to a group. The
  * target refuses some amounts, and the sender then takes them back. Each execution is a {@link
  * Booking}, and emits one event. A {@link CountingMachine} beside it checks the proposals.
+ *
+ * <p>The machine sends and emits only if the run has these {@link Feature}s. With {@link
+ * Feature#TIME}, a proposal also sets a timer, whose end is a booking too. Rule T3.
  */
 @NullMarked
 public final class TransferMachine implements QueryMachine, Checkpoint {
@@ -31,6 +38,7 @@ public final class TransferMachine implements QueryMachine, Checkpoint {
   private static final int MAX_AMOUNT = 1_000_000;
 
   private final Host host;
+  private final Swarm swarm;
   private final Disk disk;
   private final int group;
   private final CountingMachine counter;
@@ -38,9 +46,11 @@ public final class TransferMachine implements QueryMachine, Checkpoint {
   private final FeedOptions feed;
   private int number;
   private long balance;
+  private long wakeUpAt;
 
   public TransferMachine(Host host, GroupHistory history, Bookings bookings, FeedOptions feed) {
     this.host = host;
+    this.swarm = host.swarm();
     this.disk = host.disk();
     this.group = history.group();
     this.counter = new CountingMachine(machineId(), host, history, 0, bookings.judge);
@@ -50,11 +60,64 @@ public final class TransferMachine implements QueryMachine, Checkpoint {
 
   @Override
   public Optional<FeedOptions> feedOptions() {
-    return Optional.of(feed);
+    return swarm.hasEvents() || swarm.has(Feature.MESSAGES) ? Optional.of(feed) : Optional.empty();
+  }
+
+  /** Returns the number of bookings. */
+  public int bookings() {
+    return number;
+  }
+
+  /** Takes the state after an instance, as a machine does that has stored it. */
+  public void continueAfter(long instance) {
+    List<Booking> contained = bookings.upTo(group, instance);
+    counter.continueAfter(instance);
+    number = contained.size();
+    balance = Bookings.balanceAfter(contained);
+    wakeUpAt = contained.isEmpty() ? 0 : contained.get(number - 1).wakeUpAt();
+  }
+
+  @Override
+  public boolean usesTime() {
+    return swarm.has(Feature.TIME);
+  }
+
+  @Override
+  public Optional<Instant> wakeUpTime() {
+    return wakeUpAt == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(wakeUpAt));
+  }
+
+  @Override
+  public void wakeUp(Instant time, Effects effects) {
+    if (wakeUpAt == 0 || time.toEpochMilli() < wakeUpAt) {
+      failTimer("is woken", time);
+    }
+    wakeUpAt = 0;
+    number++;
+    book(
+        host.process().applying(group),
+        effects,
+        Booking.Kind.WOKEN,
+        new Booking.Transfer(group, number, 0),
+        "");
+  }
+
+  private void failTimer(String what, Instant time) {
+    bookings.judge.fail(
+        "a machine is woken at its time",
+        "group %d, host %d %s at %d, with a timer for %d",
+        group,
+        host.id(),
+        what,
+        time.toEpochMilli(),
+        wakeUpAt);
   }
 
   @Override
   public byte[] execute(Execution execution) {
+    if (wakeUpAt != 0 && execution.time().toEpochMilli() >= wakeUpAt) {
+      failTimer("executes", execution.time());
+    }
     number++;
     if (execution.reply().isPresent()) {
       settle(execution, execution.reply().get());
@@ -71,8 +134,18 @@ public final class TransferMachine implements QueryMachine, Checkpoint {
   private void send(Execution execution) {
     SplittableRandom random =
         new SplittableRandom(Payload.operation(execution.value()) << Integer.SIZE | group);
-    String target = "group-" + random.nextInt(host.swarm().groups + 1);
+    String target = "group-" + random.nextInt(swarm.groups + 1);
     Booking.Transfer transfer = new Booking.Transfer(group, number, 1 + random.nextInt(MAX_AMOUNT));
+    if (usesTime() && wakeUpAt == 0) {
+      wakeUpAt =
+          execution.time().toEpochMilli()
+              + 1
+              + random.nextLong(swarm.leaseNanos / Scheduler.MILLIS);
+    }
+    if (!swarm.has(Feature.MESSAGES) || (swarm.has(Feature.FULL_DISKS) && execution.isDiskFull())) {
+      book(execution, Booking.Kind.KEPT, transfer, target);
+      return;
+    }
     byte[] command = Booking.commandOf(transfer);
     Effects effects = execution.effects();
     if (random.nextInt(4) == 0) {
@@ -115,9 +188,20 @@ public final class TransferMachine implements QueryMachine, Checkpoint {
 
   private void book(
       Execution execution, Booking.Kind kind, Booking.Transfer transfer, String partner) {
+    book(execution.instance(), execution.effects(), kind, transfer, partner);
+  }
+
+  private void book(
+      long instance,
+      Effects effects,
+      Booking.Kind kind,
+      Booking.Transfer transfer,
+      String partner) {
     Booking booking =
-        new Booking(group, number, execution.instance(), kind, transfer, balance, partner);
-    execution.effects().emit(kind.key(), booking.encode());
+        new Booking(group, number, instance, kind, transfer, balance, partner, wakeUpAt);
+    if (swarm.hasEvents()) {
+      effects.emit(kind.key(), booking.encode());
+    }
     bookings.executed(host, booking);
   }
 
@@ -162,9 +246,7 @@ public final class TransferMachine implements QueryMachine, Checkpoint {
   @Override
   public void restore(long instance, Path directory) throws IOException {
     counter.restore(instance, directory);
-    List<Booking> contained = bookings.upTo(group, instance);
-    number = contained.size();
-    balance = Bookings.balanceAfter(contained);
+    continueAfter(instance);
     if (!Arrays.equals(state(), DurableFiles.read(disk, directory.resolve(FILE)))) {
       if (!host.storage().mayReturnWrongData()) {
         bookings.judge.fail(

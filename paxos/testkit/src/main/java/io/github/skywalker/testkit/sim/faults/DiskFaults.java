@@ -146,6 +146,19 @@ final class DiskFaults {
         crashes.randomDuration(random), () -> host.storage().reportSpace(Long.MAX_VALUE));
   }
 
+  /**
+   * Makes all disks report less space than their reserve, so that no majority can grow. Rule C15.
+   */
+  void shortenAll(SplittableRandom random) {
+    trace.event(0, "has only full disks");
+    for (Host host : hosts) {
+      host.storage().reportSpace(random.nextLong(RESERVE_BYTES * 3 / 4, RESERVE_BYTES));
+      scheduler.after(
+          random.nextLong(2 * swarm.leaseNanos, 6 * swarm.leaseNanos),
+          () -> host.storage().reportSpace(Long.MAX_VALUE));
+    }
+  }
+
   /** Makes the next write of the log take several seconds. */
   void hang(SplittableRandom random, Host host) {
     long nanos = LEAST_HANG_NANOS + random.nextLong(LEAST_HANG_NANOS);

@@ -4,6 +4,7 @@ import io.github.skywalker.testkit.sim.checks.Oracle;
 import io.github.skywalker.testkit.sim.world.Agenda;
 import io.github.skywalker.testkit.sim.world.Fabric;
 import io.github.skywalker.testkit.sim.world.Fault;
+import io.github.skywalker.testkit.sim.world.Feature;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Scheduler;
@@ -99,6 +100,9 @@ public final class FaultInjector {
     schedule(Fault.SLOW_DISKS, 1, disks::hang);
     schedule(Fault.CUT_LOGS, 1, disks::cut);
     schedule(Fault.WRONG_VALUES, 1, (random, host) -> wrongValues.inject(random));
+    if (swarm.has(Feature.FULL_DISKS)) {
+      agenda.recur("all disks fill up", swarm.runNanos / 2, disks::shortenAll);
+    }
   }
 
   public Crashes crashes() {

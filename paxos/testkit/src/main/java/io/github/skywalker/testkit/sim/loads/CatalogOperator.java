@@ -8,6 +8,7 @@ import io.github.skywalker.testkit.sim.checks.Oracle;
 import io.github.skywalker.testkit.sim.faults.Crashes;
 import io.github.skywalker.testkit.sim.world.Agenda;
 import io.github.skywalker.testkit.sim.world.Fault;
+import io.github.skywalker.testkit.sim.world.Feature;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.ManagedHosts;
@@ -114,6 +115,11 @@ public final class CatalogOperator implements Bookings.Names {
     if (!returns && !swarm.has(Fault.SECOND_PROCESSES)) {
       recur("zone outage", run, this::stopZone);
     }
+    beginLosses();
+  }
+
+  private void beginLosses() {
+    long run = swarm.runNanos;
     if (swarm.has(Fault.LOST_DISKS)) {
       recur("empty disk", run / 3, this::emptyDisk);
     }
@@ -127,6 +133,17 @@ public final class CatalogOperator implements Bookings.Names {
     for (int i = 0; i < swarm.groups; i++) {
       groups.add(new Created("group-" + i, 3));
     }
+  }
+
+  /** Begins the actions that the features and faults of a run need. The groups stay the same. */
+  public void beginForFeatures() {
+    if (swarm.has(Feature.FOLLOWERS)) {
+      beginMoves();
+    }
+    if (swarm.has(Feature.ZONES)) {
+      recur("zone outage", swarm.runNanos / 2, this::stopZone);
+    }
+    beginLosses();
   }
 
   /** Begins only to drain nodes. */

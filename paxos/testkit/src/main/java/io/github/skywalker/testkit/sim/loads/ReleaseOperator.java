@@ -13,6 +13,7 @@ import io.github.skywalker.testkit.sim.checks.ReleasedMachine;
 import io.github.skywalker.testkit.sim.checks.ReleasedMachines;
 import io.github.skywalker.testkit.sim.faults.Crashes;
 import io.github.skywalker.testkit.sim.world.Agenda;
+import io.github.skywalker.testkit.sim.world.Feature;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Script;
 import io.github.skywalker.testkit.sim.world.SimProcess;
@@ -26,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deploys releases, raises versions, changes the members of static groups, and repairs replicas
@@ -69,9 +71,14 @@ public final class ReleaseOperator {
   }
 
   public void begin() {
-    agenda.recur("roll out", swarm.runNanos / 3, this::rollOut);
-    agenda.recur("roll back", swarm.runNanos / 3, this::rollBack);
     agenda.recur("repair", swarm.leaseNanos / 2, this::repair);
+    if (!swarm.has(Feature.VERSIONS)) {
+      return;
+    }
+    // A mixed run is shorter, and has many other restarts.
+    long everyNanos = swarm.runNanos / (swarm.isMixed() ? 2 : 3);
+    agenda.recur("roll out", everyNanos, this::rollOut);
+    agenda.recur("roll back", everyNanos, this::rollBack);
     agenda.recur(
         "raise",
         releases.risesByItself() ? swarm.runNanos / 4 : swarm.leaseNanos,
@@ -145,6 +152,7 @@ public final class ReleaseOperator {
 
   private static boolean isMember(Host host, int group) {
     return host.isOpen()
+        && !host.isWitness()
         && Script.node(host).groups().contains(group)
         && Script.node(host).report(group).membership().contains(host.nodeId());
   }
@@ -313,5 +321,23 @@ public final class ReleaseOperator {
                     process.after(0, () -> then.accept(result));
                   }
                 });
+  }
+
+  /**
+   * Returns null if a group has the newest version, and otherwise asks for it. A version cannot
+   * rise while a member is lost.
+   */
+  public @Nullable String missingVersion(ReferenceExecution group) {
+    List<Host> members = releases.soundMembers(group);
+    if (group.version() == newest || members.size() < group.members().size()) {
+      return null;
+    }
+    if (!releases.risesByItself()) {
+      members.stream()
+          .filter(host -> !host.isWitness())
+          .findFirst()
+          .ifPresent(host -> raise(host, group));
+    }
+    return "version " + newest + " in group " + group.group().group();
   }
 }

@@ -7,13 +7,16 @@ import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.testkit.sim.checks.GroupHistory;
 import io.github.skywalker.testkit.sim.checks.HostedMachines;
+import io.github.skywalker.testkit.sim.checks.ReleasedMachines;
 import io.github.skywalker.testkit.sim.checks.Releases;
 import io.github.skywalker.testkit.sim.world.Agenda;
+import io.github.skywalker.testkit.sim.world.Feature;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Judge;
 import io.github.skywalker.testkit.sim.world.Payload;
 import io.github.skywalker.testkit.sim.world.Script;
+import io.github.skywalker.testkit.sim.world.Sender;
 import io.github.skywalker.testkit.sim.world.SimProcess;
 import io.github.skywalker.testkit.sim.world.Swarm;
 import java.nio.ByteBuffer;
@@ -48,11 +51,20 @@ public final class RoutedClients {
   /** The process of each query that waits. */
   private final List<SimProcess> asking = new ArrayList<>();
 
+  /** Gets each proposal too; null if the machines have no releases. */
+  private final ReleasedMachines releases;
+
   /** The history that new groups continue; null if each has its own. */
   private GroupHistory recovered;
 
   public RoutedClients(Script script, Agenda agenda, HostedMachines hosted) {
+    this(script, agenda, hosted, null);
+  }
+
+  public RoutedClients(
+      Script script, Agenda agenda, HostedMachines hosted, ReleasedMachines releases) {
     this.hosted = hosted;
+    this.releases = releases;
     this.lastCommands = agenda.draws().of("last commands");
     this.script = script;
     this.agenda = agenda;
@@ -68,7 +80,10 @@ public final class RoutedClients {
   public GroupHistory history(int group, int machine) {
     return histories.computeIfAbsent(
         new HostedMachines.Key(group, machine),
-        key -> recovered != null ? recovered : new GroupHistory(group, judge));
+        key ->
+            recovered != null
+                ? recovered
+                : new GroupHistory(group, judge, script.swarm.has(Feature.STORED_STATE)));
   }
 
   /** Lets all later groups continue the history of a group, as its recoveries without a loss do. */
@@ -109,11 +124,11 @@ public final class RoutedClients {
                 count -> {}));
   }
 
-  private interface Request {
+  interface Request {
     void send(SplittableRandom random, Host host, CatalogOperator.Created group);
   }
 
-  private void recur(String name, long meanNanos, CatalogOperator operator, Request request) {
+  void recur(String name, long meanNanos, CatalogOperator operator, Request request) {
     agenda.recur(
         name,
         meanNanos,
@@ -143,8 +158,17 @@ public final class RoutedClients {
       proposeCommand(lastCommands, host, group, callback);
       return;
     }
-    int number = history(group).proposed(host.process());
+    int number = announce(group, host.process(), 0, false);
     propose(host, group, ProposeOptions.DEFAULT, number, Payload.of(number, bytes), callback);
+  }
+
+  /** Tells the checks of a new proposal, and returns its number. */
+  int announce(int group, Sender sender, int requiredVersion, boolean throwsEverywhere) {
+    if (releases != null) {
+      var unused =
+          releases.reference(group).propose(sender, requiredVersion, process -> throwsEverywhere);
+    }
+    return history(group).proposed(sender);
   }
 
   /** Proposes a command of a user to any of the machines. */
@@ -167,7 +191,7 @@ public final class RoutedClients {
         });
   }
 
-  private void propose(
+  void propose(
       Host host,
       int group,
       ProposeOptions options,

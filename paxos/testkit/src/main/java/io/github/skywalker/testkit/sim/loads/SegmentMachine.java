@@ -26,34 +26,39 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class SegmentMachine implements StateMachine, Checkpoint {
 
-  /** The directory of the files. */
+  /** The directory of the files, if a node has only one such machine. */
   public static final Path DIRECTORY = Path.of("/data/segments").toAbsolutePath();
 
   /** The position of the first value in a file. */
   public static final int HEADER_BYTES = Long.BYTES;
 
   private final Disk disk;
+  private final Path home;
   private final Figures figures;
   private final List<Long> unwritten = new ArrayList<>();
   private long upTo;
 
   public SegmentMachine(Disk disk, Figures figures) {
+    this(disk, DIRECTORY, figures);
+  }
+
+  SegmentMachine(Disk disk, Path home, Figures figures) {
+    this.home = home;
     this.disk = disk;
     this.figures = figures;
   }
 
   /** Returns the names of the files, oldest first. */
   public List<String> files() throws IOException {
-    return disk.exists(DIRECTORY)
-        ? disk.list(DIRECTORY).stream()
+    return disk.exists(home)
+        ? disk.list(home).stream()
             .filter(name -> !name.endsWith(DurableFiles.TEMPORARY_SUFFIX))
             .toList()
         : List.of();
   }
 
   private ByteBuffer read(String name) throws IOException {
-    return ByteBuffer.wrap(
-        Objects.requireNonNull(DurableFiles.read(disk, DIRECTORY.resolve(name))));
+    return ByteBuffer.wrap(Objects.requireNonNull(DurableFiles.read(disk, home.resolve(name))));
   }
 
   /** Returns all executed values, as the files have them now. */
@@ -85,9 +90,13 @@ public final class SegmentMachine implements StateMachine, Checkpoint {
 
   @Override
   public @Nullable Object execute(Execution execution) {
-    unwritten.add(Payload.operation(execution.value()));
-    upTo = execution.instance();
+    add(execution.instance(), Payload.operation(execution.value()));
     return null;
+  }
+
+  void add(long instance, long value) {
+    unwritten.add(value);
+    upTo = instance;
   }
 
   @Override
@@ -101,15 +110,15 @@ public final class SegmentMachine implements StateMachine, Checkpoint {
       ByteBuffer file = ByteBuffer.allocate(HEADER_BYTES + Long.BYTES * unwritten.size());
       file.putLong(upTo);
       unwritten.forEach(file::putLong);
-      DurableFiles.createDirectories(disk, DIRECTORY);
-      DurableFiles.write(disk, DIRECTORY.resolve("" + (100_000 + files().size())), file.array());
+      DurableFiles.createDirectories(disk, home);
+      DurableFiles.write(disk, home.resolve("" + (100_000 + files().size())), file.array());
       unwritten.clear();
     }
     List<String> captured = files();
     return new Snapshot() {
       @Override
       public void writeTo(Path directory) throws IOException {
-        link(captured, DIRECTORY, directory);
+        link(captured, home, directory);
       }
 
       @Override
@@ -124,15 +133,15 @@ public final class SegmentMachine implements StateMachine, Checkpoint {
 
   @Override
   public void restore(long instance, Path directory) throws IOException {
-    DurableFiles.createDirectories(disk, DIRECTORY);
+    DurableFiles.createDirectories(disk, home);
     for (String name : files()) {
-      if (disk.isSameFile(DIRECTORY.resolve(name), directory.resolve(name))) {
+      if (disk.isSameFile(home.resolve(name), directory.resolve(name))) {
         figures.count("immutable files that were not sent");
       }
-      disk.delete(DIRECTORY.resolve(name));
+      disk.delete(home.resolve(name));
     }
-    link(disk.list(directory), directory, DIRECTORY);
-    disk.syncDirectory(DIRECTORY);
+    link(disk.list(directory), directory, home);
+    disk.syncDirectory(home);
     unwritten.clear();
   }
 

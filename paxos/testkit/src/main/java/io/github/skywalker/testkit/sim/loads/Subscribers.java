@@ -15,6 +15,7 @@ import io.github.skywalker.testkit.sim.checks.Bookings;
 import io.github.skywalker.testkit.sim.checks.CheckedListener;
 import io.github.skywalker.testkit.sim.world.Agenda;
 import io.github.skywalker.testkit.sim.world.ClientProcess;
+import io.github.skywalker.testkit.sim.world.Feature;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.ManagedHosts;
 import io.github.skywalker.testkit.sim.world.Script;
@@ -139,7 +140,8 @@ public final class Subscribers {
     agenda.note("%s, %s", home.name, group);
     Feed feed = group == null ? home.feeds.type(ManagedHosts.TYPE) : home.feeds.group(group);
     // A consumer holds events back, so that no subscriber falls behind. Only some runs have one.
-    switch (random.nextInt(options.heldBytes() == 0 ? 4 : 7)) {
+    int firstKind = script.swarm.has(Feature.FEEDS) ? 0 : 4;
+    switch (firstKind + random.nextInt((options.heldBytes() == 0 ? 4 : 7) - firstKind)) {
       case 0 -> listen(random, home, group, "from now", feed, fromNow());
       case 1 ->
           listen(random, home, group, "from the oldest", feed.fromOldest(), this::mayBeOldest);

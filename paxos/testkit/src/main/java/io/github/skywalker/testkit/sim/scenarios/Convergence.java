@@ -13,6 +13,7 @@ import io.github.skywalker.testkit.sim.checks.Oracle;
 import io.github.skywalker.testkit.sim.loads.CatalogOperator;
 import io.github.skywalker.testkit.sim.loads.RoutedClients;
 import io.github.skywalker.testkit.sim.world.Host;
+import io.github.skywalker.testkit.sim.world.IdleGroups;
 import io.github.skywalker.testkit.sim.world.ManagedHosts;
 import io.github.skywalker.testkit.sim.world.Script;
 import java.util.List;
@@ -44,7 +45,9 @@ final class Convergence {
   }
 
   private List<Host> running() {
-    return script.hosts.stream().filter(Host::isOpen).toList();
+    return script.hosts.stream()
+        .filter(host -> host.isOpen() && !managed.awaitsUpgrade(host))
+        .toList();
   }
 
   /**
@@ -66,7 +69,7 @@ final class Convergence {
   }
 
   /** The members before a change are needed until a later value is chosen. */
-  private boolean hasLostMajority() {
+  boolean hasLostMajority() {
     Set<Integer> survivors = managed.survivors();
     return oracle.groups().stream()
         .filter(GroupOracle::isActive)
@@ -243,5 +246,71 @@ final class Convergence {
 
   private static boolean isOk(ProposeResult result) {
     return result != null && result.status() == Status.OK;
+  }
+
+  /**
+   * Restarts only the nodes that need it. Returns false if the disks of the join addresses are
+   * lost.
+   */
+  boolean endFaults() {
+    script.fabric.conditions().calm();
+    script.fabric.conditions().healAll();
+    script.fabric.trace().event(0, "has no more faults");
+    for (Host host : script.hosts) {
+      host.resume();
+      host.storage().calm();
+      if (host.isUp() && (!host.process().isOpen() || host.mayHalt())) {
+        host.kill();
+      }
+    }
+    for (Host host : script.hosts) {
+      if (!host.isSound() && !managed.mayLoseDisk(host)) {
+        script.fabric.figures().count("runs that no majority survived");
+        return false;
+      } else if (!host.isSound()) {
+        managed.emptyDisk(host);
+      }
+      host.start();
+    }
+    script.await("running nodes", () -> script.hosts.stream().allMatch(Host::isOpen));
+    return true;
+  }
+
+  /** Waits until no group sends messages. */
+  void awaitSilence() {
+    IdleGroups idle = script.fabric.idleGroups();
+    idle.watch((node, group) -> true);
+    script.await(
+        () ->
+            idle.silentNanos() > 2 * script.swarm.leaseNanos
+                ? null
+                : "silence, after " + idle.lastActivity());
+    idle.watch((node, group) -> false);
+  }
+
+  /** Checks all memberships that a group has had. Rule W6. */
+  void checkWitnesses(GroupOracle group) {
+    group
+        .chosen()
+        .memberships()
+        .forEach(
+            (version, members) -> {
+              long witnesses = members.stream().filter(managed::wasWitness).count();
+              if (witnesses > 0) {
+                script.fabric.figures().count("memberships with witnesses");
+              }
+              if (!Evenness.mayHave(members.size(), witnesses)) {
+                script
+                    .fabric
+                    .judge()
+                    .fail(
+                        "enough full members",
+                        "group %d has %d witnesses among %s in version %d",
+                        group.group(),
+                        witnesses,
+                        members,
+                        version);
+              }
+            });
   }
 }

@@ -5,7 +5,6 @@ import io.github.skywalker.api.FeedException;
 import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.FeedPosition;
 import io.github.skywalker.api.FeedStatus;
-import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.paxos.backup.BackupManifest;
 import io.github.skywalker.testkit.sim.checks.Booking;
 import io.github.skywalker.testkit.sim.checks.Bookings;
@@ -20,10 +19,12 @@ import io.github.skywalker.testkit.sim.loads.CatalogOperator;
 import io.github.skywalker.testkit.sim.loads.RoutedClients;
 import io.github.skywalker.testkit.sim.loads.Subscribers;
 import io.github.skywalker.testkit.sim.world.Agenda;
+import io.github.skywalker.testkit.sim.world.Feature;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Judge;
 import io.github.skywalker.testkit.sim.world.ManagedHosts;
 import io.github.skywalker.testkit.sim.world.Script;
+import io.github.skywalker.testkit.sim.world.Swarm;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -37,13 +38,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Adds transfers between groups and subscribers to a {@link ManagedRun}. The last task is a
- * restore, or the outage and the recovery of a group, with transfers on their way.
+ * Adds transfers between groups and subscribers to a {@link ManagedRun} or a {@link MixedRun}. The
+ * last task is a restore, or the outage and the recovery of a group, with transfers on their way.
  */
 @NullMarked
 final class FeedsRun {
 
   private static final int BURST = 3;
+
+  /** A mixed run emits lost events again only up to this number, as an early backup loses many. */
+  private static final int MAX_REGROWTH = 12;
 
   private final Script script;
   private final Agenda agenda;
@@ -83,17 +87,23 @@ final class FeedsRun {
         FeedOptions.DEFAULT
             .withKeptTime(Duration.ofDays(36_500))
             .withKeptBytes(1L << random.nextInt(10, 16))
-            .withHeldBytes(random.nextBoolean() ? 0 : 1 << 30);
+            .withHeldBytes(hasConsumer(script.swarm, random) ? 1 << 30 : 0);
     this.bookings = new Bookings(script.fabric, operator, this::received);
     this.subscribers = new Subscribers(script, agenda, operator, bookings, options);
   }
 
-  StateMachine machine(Host host, int group) {
+  private static boolean hasConsumer(Swarm swarm, SplittableRandom random) {
+    return swarm.isMixed() ? swarm.has(Feature.CONSUMERS) : !random.nextBoolean();
+  }
+
+  TransferMachine machine(Host host, int group) {
     return new TransferMachine(host, clients.history(group), bookings, options);
   }
 
   void begin() {
-    subscribers.begin();
+    if (script.swarm.hasEvents()) {
+      subscribers.begin();
+    }
     agenda.recur("audit", 2 * script.swarm.leaseNanos, random -> bookings.audit());
     agenda.recur("aim at a message", 4 * script.swarm.leaseNanos, random -> isFaultDue = true);
   }
@@ -120,7 +130,7 @@ final class FeedsRun {
       faults.pause(random, master, false);
     }
     Host caller = script.hosts.get(random.nextInt(script.hosts.size()));
-    if (caller.isOpen() && random.nextInt(6) == 0) {
+    if (caller.isOpen() && random.nextInt(6) == 0 && !script.swarm.isMixed()) {
       operator.groups().stream()
           .filter(group -> group.id == receipt.group() && !group.isDeleted)
           .forEach(group -> operator.delete(caller, group, group.id));
@@ -129,21 +139,38 @@ final class FeedsRun {
 
   /** Plays the rest of the run, after the cluster has converged. */
   void end(Runnable awaitSilence) {
-    operator.groups().stream()
-        .filter(group -> !group.isDeleted)
-        .forEach(group -> serving.put(group.name, group.id));
-    awaitArrivals();
-    subscribers.closeAll();
+    settle();
     awaitSilence.run();
     if (script.hasFailed() || serving.isEmpty()) {
       return;
     }
-    String name = List.copyOf(serving.keySet()).get(script.random.nextInt(serving.size()));
+    String name = anyName();
     if (script.random.nextBoolean()) {
-      restore(name);
+      try (SimulatedBackup backup = backUp()) {
+        restore(name, backup, () -> {});
+      }
     } else {
       recover(name);
     }
+  }
+
+  /** Waits for all results, replies, timers and events, and ends the subscriptions. */
+  void settle() {
+    noteGroups();
+    script.await(
+        "the end of all timers", () -> serving.keySet().stream().noneMatch(this::hasTimer));
+    awaitArrivals();
+    subscribers.closeAll();
+  }
+
+  private void noteGroups() {
+    operator.groups().stream()
+        .filter(group -> !group.isDeleted)
+        .forEach(group -> serving.put(group.name, group.id));
+  }
+
+  String anyName() {
+    return List.copyOf(serving.keySet()).get(script.random.nextInt(serving.size()));
   }
 
   private Host anyHost() {
@@ -182,7 +209,13 @@ final class FeedsRun {
   private void awaitArrivals() {
     script.await(clients::unanswered);
     awaitReplies(sent -> true);
+
     script.await(subscribers::missing);
+  }
+
+  private boolean hasTimer(String name) {
+    List<Booking> all = bookings.of(name);
+    return !all.isEmpty() && all.get(all.size() - 1).wakeUpAt() != 0;
   }
 
   /**
@@ -248,31 +281,57 @@ final class FeedsRun {
     return members.size() <= 2 && members.contains(host.nodeId());
   }
 
-  /** Replaces the cluster by one from a backup that was taken during transfers. */
-  private void restore(String name) {
+  /** Takes a backup during transfers. */
+  SimulatedBackup backUp() {
+    noteGroups();
+    SimulatedBackup backup = new SimulatedBackup(script, this::transfer);
+    try {
+      backup.write();
+    } catch (IOException failed) {
+      script.fabric.judge().fail("liveness", "the backup fails: %s", failed);
+    }
+    return backup;
+  }
+
+  /**
+   * Replaces the cluster by one from a backup.
+   *
+   * @param name the group in which a position is lost
+   * @param beforeStart runs while all hosts are down
+   */
+  void restore(String name, SimulatedBackup backup, Runnable beforeStart) {
+    if (script.hasFailed()) {
+      return;
+    }
     script.fabric.figures().count("last task: restore with transfers");
-    FeedPosition lost;
-    try (SimulatedBackup backup = new SimulatedBackup(script, this::transfer)) {
-      BackupManifest saved = backup.write();
-      clients.write(anyHost(), operator.idOf(name), 1);
-      lost = newest(name);
-      awaitArrivals();
-      backup.restore(managed);
-      for (BackupManifest.Group group : saved.groups()) {
+    clients.write(anyHost(), operator.idOf(name), 1);
+    FeedPosition lost = script.swarm.hasEvents() ? newest(name) : FeedPosition.START;
+    awaitArrivals();
+    try {
+      for (BackupManifest.Group group : backup.restore(managed).groups()) {
         bookings.rewind(group.id(), group.instance());
         clients.history(group.id()).rewind(group.instance());
       }
     } catch (IOException failed) {
-      script.fabric.judge().fail("liveness", "the backup or its restore fails: %s", failed);
+      script.fabric.judge().fail("liveness", "the restore fails: %s", failed);
       return;
     }
     script.fabric.figures().add("transfers on their way at a restore", bookings.audit().size());
     oracle.ignoreAllGroups();
+    beforeStart.run();
     script.hosts.forEach(Host::start);
     script.awaitReady(script.hosts);
+    if (!script.swarm.hasEvents()) {
+      serving.values().forEach(group -> clients.write(anyHost(), group, 1));
+      awaitArrivals();
+      return;
+    }
     subscribers.followAll(anyHost());
     awaitArrivals();
     expectEnd(name, lost);
+    if (lost.number() - bookings.of(name).size() > MAX_REGROWTH && script.swarm.isMixed()) {
+      return;
+    }
     while (!script.hasFailed() && bookings.of(name).size() <= lost.number()) {
       transfer();
       awaitArrivals();

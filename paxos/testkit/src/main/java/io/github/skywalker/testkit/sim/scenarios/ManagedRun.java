@@ -8,7 +8,6 @@ import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.testkit.sim.checks.ChosenLog;
 import io.github.skywalker.testkit.sim.checks.CountingMachine;
 import io.github.skywalker.testkit.sim.checks.Evenness;
-import io.github.skywalker.testkit.sim.checks.GroupOracle;
 import io.github.skywalker.testkit.sim.checks.HostedMachines;
 import io.github.skywalker.testkit.sim.checks.Oracle;
 import io.github.skywalker.testkit.sim.faults.FaultInjector;
@@ -18,7 +17,6 @@ import io.github.skywalker.testkit.sim.loads.RoutedClients;
 import io.github.skywalker.testkit.sim.world.Agenda;
 import io.github.skywalker.testkit.sim.world.Fabric;
 import io.github.skywalker.testkit.sim.world.Host;
-import io.github.skywalker.testkit.sim.world.IdleGroups;
 import io.github.skywalker.testkit.sim.world.ManagedHosts;
 import io.github.skywalker.testkit.sim.world.Scenario;
 import io.github.skywalker.testkit.sim.world.Script;
@@ -139,33 +137,8 @@ final class ManagedRun {
       playExperiment();
     } else {
       playWithFaults();
-      oracle.groups().forEach(this::checkWitnesses);
+      oracle.groups().forEach(convergence::checkWitnesses);
     }
-  }
-
-  /** Checks all memberships that a group has had. Rule W6. */
-  private void checkWitnesses(GroupOracle group) {
-    group
-        .chosen()
-        .memberships()
-        .forEach(
-            (version, members) -> {
-              long witnesses = members.stream().filter(managed::wasWitness).count();
-              if (witnesses > 0) {
-                fabric.figures().count("memberships with witnesses");
-              }
-              if (!Evenness.mayHave(members.size(), witnesses)) {
-                fabric
-                    .judge()
-                    .fail(
-                        "enough full members",
-                        "group %d has %d witnesses among %s in version %d",
-                        group.group(),
-                        witnesses,
-                        members,
-                        version);
-              }
-            });
   }
 
   private void playWithFaults() {
@@ -193,12 +166,12 @@ final class ManagedRun {
     script.pass(swarm.runNanos);
     agenda.stop();
     faults.end();
-    if (endFaults() && convergence.await(0)) {
+    if (convergence.endFaults() && convergence.await(0)) {
       fabric.figures().count("managed clusters converged");
       if (feeds != null) {
-        feeds.end(this::awaitSilence);
+        feeds.end(convergence::awaitSilence);
       } else {
-        awaitSilence();
+        convergence.awaitSilence();
         if (managed.fullHosts().equals(hosts)
             || new WitnessTasks(script, managed, clients, convergence).play()) {
           playLastTask();
@@ -222,7 +195,7 @@ final class ManagedRun {
     faults.begin();
     script.pass(swarm.runNanos);
     agenda.stop();
-    if (!endFaults()) {
+    if (!convergence.endFaults()) {
       return;
     }
     script.await(deployment::missing);
@@ -232,34 +205,6 @@ final class ManagedRun {
     }
   }
 
-  /**
-   * Restarts only the nodes that need it. Returns false if the disks of the join addresses are
-   * lost.
-   */
-  private boolean endFaults() {
-    fabric.conditions().calm();
-    fabric.conditions().healAll();
-    fabric.trace().event(0, "has no more faults");
-    for (Host host : hosts) {
-      host.resume();
-      host.storage().calm();
-      if (host.isUp() && (!host.process().isOpen() || host.mayHalt())) {
-        host.kill();
-      }
-    }
-    for (Host host : hosts) {
-      if (!host.isSound() && !managed.mayLoseDisk(host)) {
-        fabric.figures().count("runs that no majority survived");
-        return false;
-      } else if (!host.isSound()) {
-        managed.emptyDisk(host);
-      }
-      host.start();
-    }
-    script.await("running nodes", () -> hosts.stream().allMatch(Host::isOpen));
-    return true;
-  }
-
   /** Keeps a founder from all other nodes for longer than the founding delay. Rule J3. */
   private void cutOffAtFirst(Host founder) {
     for (Host other : hosts) {
@@ -267,17 +212,6 @@ final class ManagedRun {
       fabric.conditions().cut(other.id(), founder.id());
     }
     fabric.scheduler().after(FOUNDING_LEASES * swarm.leaseNanos, fabric.conditions()::healAll);
-  }
-
-  private void awaitSilence() {
-    IdleGroups idle = fabric.idleGroups();
-    idle.watch((node, group) -> true);
-    script.await(
-        () ->
-            idle.silentNanos() > 2 * swarm.leaseNanos
-                ? null
-                : "silence, after " + idle.lastActivity());
-    idle.watch((node, group) -> false);
   }
 
   /* The last tasks. */

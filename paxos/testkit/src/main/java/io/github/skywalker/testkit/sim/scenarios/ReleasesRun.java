@@ -6,12 +6,10 @@ import io.github.skywalker.api.ManagedOptions;
 import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.testkit.sim.checks.ChosenLog;
 import io.github.skywalker.testkit.sim.checks.GroupOracle;
 import io.github.skywalker.testkit.sim.checks.Oracle;
 import io.github.skywalker.testkit.sim.checks.ReferenceExecution;
 import io.github.skywalker.testkit.sim.checks.ReferenceExecution.Command;
-import io.github.skywalker.testkit.sim.checks.ReleasedMachine;
 import io.github.skywalker.testkit.sim.checks.ReleasedMachines;
 import io.github.skywalker.testkit.sim.faults.FaultInjector;
 import io.github.skywalker.testkit.sim.loads.CatalogOperator;
@@ -170,7 +168,7 @@ final class ReleasesRun {
   private Predicate<SimProcess> drawBug(SplittableRandom random, ReferenceExecution group) {
     long correctedAt = fabric.scheduler().now() + random.nextLong(4 * swarm.leaseNanos);
     Predicate<SimProcess> isOld = process -> releases.startedAt(process) <= correctedAt;
-    List<Integer> members = List.copyOf(members(group));
+    List<Integer> members = List.copyOf(group.members());
     int one = members.get(random.nextInt(members.size()));
     return switch (random.nextInt(6)) {
       case 0 -> isOld.and(process -> process.nodeId() == one);
@@ -217,17 +215,8 @@ final class ReleasesRun {
 
   /* After the faults. */
 
-  private static Set<Integer> members(ReferenceExecution group) {
-    ChosenLog log = group.group().chosen();
-    return log.members(log.version());
-  }
-
   private List<Host> sound() {
     return hosts.stream().filter(Host::isSound).toList();
-  }
-
-  private List<Host> soundMembers(ReferenceExecution group) {
-    return sound().stream().filter(host -> members(group).contains(host.nodeId())).toList();
   }
 
   /** Hosts with damaged disks stay down. The others get the newest release. */
@@ -288,7 +277,7 @@ final class ReleasesRun {
       for (Host host : sound()) {
         awaitService(host, group);
       }
-      await(() -> missingVersion(group));
+      await(() -> operator.missingVersion(group));
     }
     await(
         () ->
@@ -306,7 +295,7 @@ final class ReleasesRun {
     await(
         () -> {
           Command before = last[0];
-          if ((!isManaged && !members(group).contains(host.nodeId()))
+          if ((!isManaged && !group.members().contains(host.nodeId()))
               || (before != null && before.result != null && before.result.status() == Status.OK)) {
             return null;
           }
@@ -338,34 +327,12 @@ final class ReleasesRun {
         .orElse(host);
   }
 
-  /** A version cannot rise while a member is lost. */
-  private @Nullable String missingVersion(ReferenceExecution group) {
-    List<Host> members = soundMembers(group);
-    if (group.version() == operator.newest() || members.size() < members(group).size()) {
-      return null;
-    }
-    if (!releases.risesByItself()) {
-      operator.raise(members.get(0), group);
-    }
-    return "version " + operator.newest() + " in group " + group.group().group();
-  }
-
   private @Nullable String missingState(ReferenceExecution group) {
-    int id = group.group().group();
-    long last = group.group().chosen().size();
-    for (Host host : soundMembers(group)) {
-      ReleasedMachine machine = releases.machine(host, id);
-      if (machine == null || group.group().observed(host).appliedUpTo() < last) {
-        return "instance " + last + " of group " + id + " on host " + host.id();
-      }
-      String difference = group.difference(machine.state, last);
-      if (difference != null) {
-        group.fail(
-            ReferenceExecution.EQUAL_STATES, "at the end, on host %d, %s", host.id(), difference);
-      }
-    }
-    Command waiting = group.unanswered();
-    return waiting == null ? null : "the result of " + waiting + " in group " + id;
+    String missing = releases.missingState(group);
+    Command waiting = missing == null ? group.unanswered() : null;
+    return waiting == null
+        ? missing
+        : "the result of " + waiting + " in group " + group.group().group();
   }
 
   private @Nullable String unanswered() {

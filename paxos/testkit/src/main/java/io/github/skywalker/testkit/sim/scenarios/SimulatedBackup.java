@@ -10,7 +10,9 @@ import io.github.skywalker.paxos.backup.BackupSource;
 import io.github.skywalker.paxos.backup.ClusterBackup;
 import io.github.skywalker.paxos.backup.ManagedRestore;
 import io.github.skywalker.paxos.managed.CatalogImages;
+import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.testkit.sim.world.CheckpointFiles;
+import io.github.skywalker.testkit.sim.world.Feature;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.ManagedHosts;
 import io.github.skywalker.testkit.sim.world.ScratchDirectory;
@@ -18,8 +20,10 @@ import io.github.skywalker.testkit.sim.world.Script;
 import io.github.skywalker.util.Checksum;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -30,6 +34,7 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -71,7 +76,7 @@ final class SimulatedBackup implements BackupSource, AutoCloseable {
     this.beforeCheckpoint = beforeCheckpoint;
   }
 
-  BackupManifest write() throws IOException {
+  void write() throws IOException {
     BackupManifest manifest =
         ClusterBackup.of(this).bytesPerSecond(Long.MAX_VALUE).writeTo(directory);
     Path file = directory.resolve(BackupManifest.FILE);
@@ -83,13 +88,13 @@ final class SimulatedBackup implements BackupSource, AutoCloseable {
             + "checksum="
             + HexFormat.of().toHexDigits(Checksum.of(content.getBytes(UTF_8)))
             + "\n");
-    return manifest;
+    script.fabric.figures().count(Feature.BACKUPS.figure());
   }
 
-  /** Stops all hosts, and gives them the data directories of a new cluster. */
-  void restore(ManagedHosts managed) throws IOException {
+  /** Stops all hosts, and gives them the data directories of a new cluster. Returns the content. */
+  BackupManifest restore(ManagedHosts managed) throws IOException {
     List<String> nodes =
-        script.hosts.stream()
+        managed.fullHosts().stream()
             .map(host -> ManagedHosts.address(host) + "=" + managed.zone(host))
             .sorted()
             .toList();
@@ -103,12 +108,32 @@ final class SimulatedBackup implements BackupSource, AutoCloseable {
             DIGITS + hash.substring(DIGITS.length()));
     for (Host host : script.hosts) {
       managed.emptyDisk(host);
+      if (managed.isWitness(host)) {
+        continue; // It joins the new cluster.
+      }
       new CheckpointFiles(host.disk(), scratch)
           .save(
               Path.of("/data").toAbsolutePath(),
-              local -> restore.createNode(Address.parse(ManagedHosts.address(host)), local));
+              local -> {
+                restore.createNode(Address.parse(ManagedHosts.address(host)), local);
+                if (script.swarm.isMixed()) {
+                  shortenSegments(local.resolve(NodeDirectory.LOG));
+                }
+              });
     }
     managed.replaceCluster(restore.clusterId());
+    return BackupManifest.read(directory);
+  }
+
+  /** Cuts the unused end of each file of a log, whose scan would take longer than the whole run. */
+  private static void shortenSegments(Path log) throws IOException {
+    try (Stream<Path> files = Files.list(log)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+          channel.truncate(MAX_FILE_BYTES);
+        }
+      }
+    }
   }
 
   @Override
@@ -131,6 +156,7 @@ final class SimulatedBackup implements BackupSource, AutoCloseable {
     beforeCheckpoint.run();
     List<Node> replicas =
         script.hosts.stream()
+            .filter(host -> host.isUp() && !host.isWitness())
             .map(Script::node)
             .filter(each -> each.groups().contains(group))
             .toList();

@@ -26,6 +26,7 @@ import io.github.skywalker.testkit.sim.world.Draws;
 import io.github.skywalker.testkit.sim.world.Experiment;
 import io.github.skywalker.testkit.sim.world.Fabric;
 import io.github.skywalker.testkit.sim.world.Fault;
+import io.github.skywalker.testkit.sim.world.Feature;
 import io.github.skywalker.testkit.sim.world.Figures;
 import io.github.skywalker.testkit.sim.world.Host;
 import io.github.skywalker.testkit.sim.world.Judge;
@@ -123,6 +124,9 @@ public final class SimulatedRun {
   /** Null in all other scenarios. */
   private final SharedFiles files;
 
+  /** Null in all other scenarios. */
+  private final MixedRun mixed;
+
   private SimulatedRun(Seed seed, boolean keepsLines, Reduction reduction, Experiment experiment) {
     draws = new Draws(seed.number());
     swarm = new Swarm(draws, seed, reduction, experiment);
@@ -173,8 +177,9 @@ public final class SimulatedRun {
         seed.scenario().hasReleases()
             ? new ReleasesRun(script, agenda, oracle, faultInjector)
             : null;
+    mixed = swarm.isMixed() ? new MixedRun(script, agenda, oracle, faultInjector) : null;
     managed =
-        seed.scenario().isManaged() && releases == null
+        seed.scenario().isManaged() && releases == null && mixed == null
             ? new ManagedRun(script, agenda, oracle, faultInjector, hosted)
             : null;
   }
@@ -264,6 +269,7 @@ public final class SimulatedRun {
       case SITES -> new Sites(script).play();
       case MANAGED, RETURNS, FEEDS, MANAGED_WITNESSES -> managed.play();
       case RELEASES, ROLLOUTS -> releases.play();
+      case MIXED -> mixed.play();
       default -> playRandomly();
     }
     figures.count("seeds");
@@ -369,8 +375,11 @@ public final class SimulatedRun {
             .catchUpPieceBytes(swarm.pieceBytes)
             .catchUpBytesPerSecond(swarm.catchUpBytesPerSecond)
             .diskReserveBytes(1 << 20);
-    if (swarm.seed.scenario() == Scenario.FEEDS) {
+    if (swarm.has(Feature.MESSAGES)) {
       node.maxBacklogBytes(2 << 10); // A few transfers fill a target.
+    }
+    if (mixed != null) {
+      return mixed.options(process, node, this::limit);
     }
     if (managed != null) {
       return node.witness(managed.isWitness(process.host()))

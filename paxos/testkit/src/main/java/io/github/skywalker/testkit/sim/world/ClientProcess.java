@@ -18,7 +18,7 @@ import java.util.Timer;
 import java.util.concurrent.CompletableFuture;
 
 /** A process that runs the code of a client, with simulated connections and the true time. */
-public final class ClientProcess {
+public final class ClientProcess implements Sender {
 
   /** The number of the clients' host in the {@link NetworkConditions}. No node runs there. */
   public static final int HOST = 0;
@@ -29,6 +29,8 @@ public final class ClientProcess {
   private final SimClientTransport transport;
   private final ClientDestinations destinations;
   private final Feeds feeds;
+  private final Loop loop = new Loop();
+  private boolean isAlive = true;
 
   /** Starts a client that knows the address of one host, and waits until it is connected. */
   public ClientProcess(Script script, Host first, RequestRouter.Limits limits) {
@@ -44,7 +46,6 @@ public final class ClientProcess {
   /** Starts a client that also knows its zone. */
   public ClientProcess(Script script, List<Host> known, String zone, RequestRouter.Limits limits) {
     this.fabric = script.fabric;
-    Loop loop = new Loop();
     this.transport = new SimClientTransport(fabric, loop);
     List<Address> addresses =
         known.stream().map(host -> Address.parse(ManagedHosts.address(host))).toList();
@@ -66,6 +67,25 @@ public final class ClientProcess {
 
   public ClientDestinations destinations() {
     return destinations;
+  }
+
+  @Override
+  public boolean isAlive() {
+    return isAlive;
+  }
+
+  @Override
+  public String name() {
+    return "a client";
+  }
+
+  /** Ends the process: closes its connections, and drops its tasks. */
+  public void end() {
+    loop.execute(
+        () -> {
+          destinations.close();
+          isAlive = false;
+        });
   }
 
   public Feeds feeds() {
@@ -111,6 +131,9 @@ public final class ClientProcess {
     }
 
     private void run(Runnable task) {
+      if (!isAlive) {
+        return;
+      }
       fabric.trace().mix(fabric.scheduler().now());
       isRunning = true;
       try {

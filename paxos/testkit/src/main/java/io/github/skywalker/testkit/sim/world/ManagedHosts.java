@@ -36,8 +36,7 @@ public final class ManagedHosts {
   private final int maxDownPercent;
   private final boolean replacesSoon;
 
-  /** The hosts whose ids are multiples of three are witnesses, up to this id. */
-  private final int lastWitness;
+  private final Set<Integer> witnessHosts;
 
   /** The ids of all nodes that have run as witnesses. */
   private final Set<Integer> witnessIds = new HashSet<>();
@@ -59,18 +58,29 @@ public final class ManagedHosts {
   public ManagedHosts(Script script) {
     this.script = script;
     SplittableRandom random = script.random.split();
-    this.zones = random.nextBoolean() ? 3 : 1 + random.nextInt(4);
+    Swarm swarm = script.swarm;
+    if (swarm.isMixed()) {
+      this.zones = swarm.has(Feature.ZONES) ? 3 : 1;
+    } else {
+      this.zones = random.nextBoolean() ? 3 : 1 + random.nextInt(4);
+    }
     this.joinHosts = random.nextInt(5) == 0 ? 1 : 3;
     this.maxMovesPerNode = 1 << random.nextInt(4);
     this.maxDownPercent = random.nextBoolean() ? FEW_DOWN_PERCENT : 50;
     this.replacesSoon = random.nextInt(3) != 0;
-    boolean hasWitnesses = script.swarm.seed.scenario() == Scenario.MANAGED_WITNESSES;
-    this.lastWitness = !hasWitnesses ? 0 : random.nextInt(4) == 0 ? 3 : 6;
+    if (swarm.seed.scenario() == Scenario.MANAGED_WITNESSES) {
+      this.witnessHosts = random.nextInt(4) == 0 ? Set.of(3) : Set.of(3, 6);
+    } else if (swarm.has(Feature.WITNESSES)) {
+      // In the older format, a witness cannot be at a join address.
+      this.witnessHosts = Set.of(swarm.has(Feature.OLDER_FORMAT) ? 4 : 3);
+    } else {
+      this.witnessHosts = Set.of();
+    }
   }
 
   /** With three zones, all witnesses are in one of them. */
   public boolean isWitness(Host host) {
-    return host.id() % 3 == 0 && host.id() <= lastWitness;
+    return witnessHosts.contains(host.id());
   }
 
   public boolean wasWitness(int nodeId) {
@@ -192,6 +202,18 @@ public final class ManagedHosts {
       }
     }
     script.fabric.scheduler().after(script.swarm.leaseNanos / 4, this::watch);
+  }
+
+  /**
+   * Whether a running host is a witness that cannot join, because the cluster has an older format.
+   */
+  public boolean awaitsUpgrade(Host host) {
+    return script.swarm.has(Feature.OLDER_FORMAT)
+        && isWitness(host)
+        && clusterOf(host).isEmpty()
+        && fullHosts().stream()
+            .filter(Host::isOpen)
+            .noneMatch(full -> Script.node(full).formats().isFinalized());
   }
 
   public boolean hasJoined(Host host) {

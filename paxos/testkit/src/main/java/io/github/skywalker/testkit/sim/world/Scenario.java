@@ -2,6 +2,8 @@ package io.github.skywalker.testkit.sim.world;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The subject of a run. {@link #SWARM} combines faults of all kinds. Each other scenario
@@ -110,7 +112,9 @@ public enum Scenario {
   FEEDS,
 
   /** Like {@link #MANAGED}, with one or two witnesses; see also {@code WitnessTasks}. */
-  MANAGED_WITNESSES;
+  MANAGED_WITNESSES,
+  /** A managed cluster with any combination of the {@link Feature}s; see {@code MixedRun}. */
+  MIXED;
 
   /** Finds a scenario by its name in lower case. */
   public static Scenario named(String name) {
@@ -132,7 +136,8 @@ public enum Scenario {
         || this == RETURNS
         || this == ROLLOUTS
         || this == FEEDS
-        || this == MANAGED_WITNESSES;
+        || this == MANAGED_WITNESSES
+        || this == MIXED;
   }
 
   /** Whether machines throw and have versions. */
@@ -170,7 +175,25 @@ public enum Scenario {
 
   /** Whether the time of day may jump. A jump ends sessions, which some scripts rely on. */
   boolean hasWrongClocks() {
-    return !placesMasters() && !hasReleases() && this != SENDERS && !hasManagedScript();
+    return !placesMasters()
+        && !hasReleases()
+        && this != SENDERS
+        && this != MIXED
+        && !hasManagedScript();
+  }
+
+  /** Returns the features of a run. */
+  Set<Feature> features(Draws draws) {
+    return switch (this) {
+      case MIXED ->
+          Set.copyOf(
+              Stream.of(Feature.values())
+                  .filter(feature -> draws.of("swarm, feature " + feature).nextBoolean())
+                  .toList());
+      case FEEDS -> Set.of(Feature.FEEDS, Feature.CONSUMERS, Feature.MESSAGES);
+      case RELEASES, ROLLOUTS -> Set.of(Feature.VERSIONS, Feature.SKIPS);
+      default -> Set.of();
+    };
   }
 
   /** The random draws that differ from those of {@link #SWARM}. */
@@ -343,6 +366,32 @@ public enum Scenario {
               .part("groups", 0.13, 0.49)
               .part("distance", 0.17, 0.7)
               .part("load", 0, 0.3);
+      case MIXED ->
+          managed()
+              .always(Fault.RESTARTS)
+              .often(Fault.KILLS, Fault.POWER_CUTS, Fault.WANDERING_CUTS)
+              .sometimes(Fault.BLACKOUTS, Fault.PAUSES, Fault.SLOW_MACHINES, Fault.RETIREMENTS)
+              .sometimes(
+                  Fault.LOSS, Fault.REPETITION, Fault.REORDERING, Fault.RESETS, Fault.PARTITIONS)
+              .sometimes(Fault.DISK_ERRORS, Fault.FULL_DISKS, Fault.LOST_DISKS)
+              .without("durable machines")
+              .part("cluster", 0, 0.3)
+              .part("spares", 0, 0.5)
+              .part("groups", 0.13, 0.3)
+              .part("strikes of RESTARTS", 0.4, 0.9)
+              .part("strikes of KILLS", 0, 0.6)
+              .part("strikes of POWER_CUTS", 0, 0.6)
+              .part("strikes of BLACKOUTS", 0, 0.6)
+              .part("strikes of DISK_ERRORS", 0, 0.6)
+              .part("strikes of FULL_DISKS", 0, 0.6)
+              .part("disk", 0.4, 0.8)
+              .part("retry", 0.3, 0.6)
+              .part("window", 0, 0.3)
+              .part("distance", 0.17, 0.9)
+              .part("load", 0, 0)
+              .no("long ways")
+              .no("long payloads")
+              .no("few pending bytes");
       case RETURNS ->
           managed()
               .often(Fault.KILLS, Fault.POWER_CUTS, Fault.RESTARTS, Fault.LATE_REPETITION)
@@ -606,6 +655,7 @@ public enum Scenario {
               "checkpoints loaded",
               "membership changes",
               "transfers on their way at a restore");
+      case MIXED -> List.of("stops in good order that ended", "routed proposal: OK", "query: OK");
       case RETURNS -> List.of("returns within a boot", "checkpoints loaded", "entries with a run");
       case RELEASES, ROLLOUTS ->
           List.of("machines that threw", "skip: OK", "versions raised", "membership changes");

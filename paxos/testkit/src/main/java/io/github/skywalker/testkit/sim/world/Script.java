@@ -103,8 +103,16 @@ public final class Script {
       if (fabric.scheduler().now() > end) {
         fabric.judge().fail("liveness", "still missing: %s; %s", missing, healths());
       }
-      pass(swarm.seed.scenario().isManaged() ? swarm.leaseNanos / 4 : swarm.retryNanos / 2);
+      pass(stepNanos());
     }
+  }
+
+  /** The time between two looks at a goal. */
+  private long stepNanos() {
+    if (swarm.isMixed()) {
+      return swarm.leaseNanos / 12; // Most of its waits are short.
+    }
+    return swarm.seed.scenario().isManaged() ? swarm.leaseNanos / 4 : swarm.retryNanos / 2;
   }
 
   /** Repeats a call until it succeeds, and returns its result; empty if the run has failed. */

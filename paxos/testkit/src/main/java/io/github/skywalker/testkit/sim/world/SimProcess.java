@@ -15,13 +15,15 @@ import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.util.Clock;
 import io.github.skywalker.util.RunLoop;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
  * One process of a node, from its start to its end. All tasks of the process are scheduled through
  * this class, so that they stop when the process ends.
  */
-public final class SimProcess implements SimulatedNode.Surroundings {
+public final class SimProcess implements SimulatedNode.Surroundings, Sender {
 
   private final Host host;
   private final Fabric fabric;
@@ -29,6 +31,7 @@ public final class SimProcess implements SimulatedNode.Surroundings {
   private final long number;
   private final Bounds bounds;
   private final SentAccepts sentAccepts;
+  private final Map<Integer, Long> appliedUpTo = new HashMap<>();
   private SimulatedNode node;
   private SimNetwork network;
   private int boot;
@@ -78,8 +81,24 @@ public final class SimProcess implements SimulatedNode.Surroundings {
     return fabric.transfers();
   }
 
+  @Override
   public boolean isAlive() {
     return alive;
+  }
+
+  @Override
+  public String name() {
+    return "host " + host.id();
+  }
+
+  /** Notes that the machines of a group have executed an instance, or loaded its checkpoint. */
+  public void reached(int group, long instance) {
+    appliedUpTo.put(group, instance);
+  }
+
+  /** Returns the instance that the machines of a group are executing. */
+  public long applying(int group) {
+    return appliedUpTo.getOrDefault(group, 0L) + 1;
   }
 
   /** Returns whether the process is started, runs and was not asked to close. */

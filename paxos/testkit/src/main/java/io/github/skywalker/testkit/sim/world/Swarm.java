@@ -27,6 +27,9 @@ public final class Swarm {
   /** The length of the run of a scenario, in leases. */
   private static final int RUN_LEASES = 30;
 
+  /** {@link Scenario#MIXED} has many short runs, because each has only some of the combinations. */
+  private static final int MIXED_RUN_LEASES = 14;
+
   /** The largest error of the rate of a clock, in ppm. */
   private static final int CLOCK_PPM = 1_000;
 
@@ -65,6 +68,8 @@ public final class Swarm {
 
   public final int groupsWithoutMaster;
   public final EnumSet<Fault> faults = EnumSet.noneOf(Fault.class);
+
+  private final EnumSet<Feature> features = EnumSet.noneOf(Feature.class);
 
   public final long leaseNanos;
   public final long retryNanos;
@@ -132,6 +137,7 @@ public final class Swarm {
     this.experiment = experiment;
     this.seed = seed;
     this.bias = experiment == null ? seed.scenario().bias() : seed.scenario().biasOfExperiment();
+    features.addAll(seed.scenario().features(draws));
     int dice = below("cluster", 10);
     int drawnFounders = dice < 4 ? 3 : dice < 7 ? 5 : new int[] {1, 2, 4, 7}[below("odd", 4)];
     founders = experiment == null ? drawnFounders : experiment.nodes();
@@ -142,7 +148,7 @@ public final class Swarm {
     comingGroups = chance("groups come", 3) ? 1 + below("coming groups", 3) : 0;
     int drawnMachines = chance("machines", 4) ? 2 : 1;
     machines = experiment == null ? drawnMachines : experiment.subjects().size();
-    durableMachines = chance("durable machines", 3);
+    durableMachines = isMixed() ? has(Feature.STORED_STATE) : chance("durable machines", 3);
     timedMachine = durableMachines && chance("timed machine", 3);
     groupsWithoutMaster = chance("masters", 4) ? below("without master", groups + 1) : 0;
     if (!seed.scenario().isSwarm()) {
@@ -167,6 +173,9 @@ public final class Swarm {
     if (seed.scenario() == Scenario.WITNESSES && chance("faults of directories", 8)) {
       faults.retainAll(Set.of(Fault.REPETITION, Fault.REORDERING, Fault.RETIREMENTS));
       faults.add(chance("copied directories", 2) ? Fault.SECOND_PROCESSES : Fault.ROLLBACKS);
+    }
+    if (has(Feature.FULL_DISKS)) {
+      faults.add(Fault.SCARCE_SPACE);
     }
     if (experiment != null && experiment.faults() == 0) {
       faults.clear();
@@ -195,7 +204,7 @@ public final class Swarm {
     long drawnRun =
         seed.scenario().isSwarm()
             ? Math.min(60 * SECONDS, 5 * SECONDS + (1 + below("run", 3)) * leaseNanos * 3)
-            : RUN_LEASES * leaseNanos;
+            : (isMixed() ? MIXED_RUN_LEASES : RUN_LEASES) * leaseNanos;
     runNanos = experiment == null ? drawnRun : experiment.nanos();
     clockPpm =
         has(Fault.HOSTILE_CLOCKS) ? 500_000 : chance("slewed clocks", 2) ? SLEWED_PPM : CLOCK_PPM;
@@ -241,7 +250,7 @@ public final class Swarm {
     boolean alone = 2L * maxPayloadBytes > maxValueBytes;
     long instanceNanos = alone ? 4 * (meanDelayNanos + diskNanos) / window : 0;
     long slowest = (long) ((double) runNanos * instanceNanos / (10 * longestNanos()));
-    long drawnInterval = Math.max(slowest, runNanos / (50 << below("load", 5)));
+    long drawnInterval = Math.max(slowest, runNanos / ((isMixed() ? 25 : 50) << below("load", 5)));
     proposeEveryNanos =
         experiment == null
             ? drawnInterval
@@ -364,6 +373,20 @@ public final class Swarm {
     return fastNodes != 0;
   }
 
+  public boolean has(Feature feature) {
+    return features.contains(feature);
+  }
+
+  /** Whether the seed has chosen the features. */
+  public boolean isMixed() {
+    return seed.scenario() == Scenario.MIXED;
+  }
+
+  /** Whether the machines of a {@code FeedsRun} emit events. */
+  public boolean hasEvents() {
+    return has(Feature.FEEDS) || has(Feature.CONSUMERS);
+  }
+
   public boolean has(Fault fault) {
     return faults.contains(fault);
   }
@@ -420,7 +443,7 @@ public final class Swarm {
             + "  checkpoints every %d instances of %d B, %d kept, and %d instances%n"
             + "  a proposal every %d µs, up to %d B, timeout %d ms%n"
             + "  a read every %d µs, a change every %d ms%n"
-            + "  faults: %s",
+            + "  faults: %s%s",
         founders,
         spares,
         followers,
@@ -469,6 +492,7 @@ public final class Swarm {
         timeoutNanos / MILLIS,
         readEveryNanos / MICROS,
         changeEveryNanos / MILLIS,
-        faults);
+        faults,
+        isMixed() ? ", features: " + features : "");
   }
 }

@@ -1,6 +1,7 @@
 package io.github.skywalker.testkit.sim.world;
 
 import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.storage.node.NodeDirectory;
 
 /**
  * Checks that a process pauses between its attempts to finalize a new cluster, and that each pause
@@ -34,6 +35,10 @@ final class UpgradeAttempts {
   void sends(Envelope message) {
     if (!message.hasUpgrade() || message.getUpgrade().getCall() == call) {
       return;
+    }
+    if (process.host().swarm().has(Feature.OLDER_FORMAT)
+        && message.getUpgrade().getFormat() == NodeDirectory.NEWEST_FORMAT) {
+      return; // The operator has asked for this attempt.
     }
     call = message.getUpgrade().getCall();
     long nanos = process.clock().nanos() - openedNanos;

@@ -1,0 +1,295 @@
+package io.github.skywalker.testkit.sim.loads;
+
+import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.CloseableMachine;
+import io.github.skywalker.api.Effects;
+import io.github.skywalker.api.Execution;
+import io.github.skywalker.api.FeedOptions;
+import io.github.skywalker.api.QueryMachine;
+import io.github.skywalker.storage.disk.Disk;
+import io.github.skywalker.testkit.sim.checks.ChosenLog;
+import io.github.skywalker.testkit.sim.checks.ReferenceExecution;
+import io.github.skywalker.testkit.sim.checks.ReleasedMachine;
+import io.github.skywalker.testkit.sim.checks.TransferMachine;
+import io.github.skywalker.testkit.sim.world.Fabric;
+import io.github.skywalker.testkit.sim.world.Feature;
+import io.github.skywalker.testkit.sim.world.MachineDisk;
+import io.github.skywalker.testkit.sim.world.SimProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One machine that is composed of the machines of other scenarios. It must be the only one of its
+ * group, because only such a machine keeps its feed through an orderly close (Rule O2).
+ *
+ * <ul>
+ *   <li>A {@link ReleasedMachine} compares each proposal with the chosen values, and throws.
+ *   <li>A {@link TransferMachine} has the feed, the messages and the timer.
+ *   <li>A {@link SegmentMachine} stores the numbers of the bookings in immutable files.
+ *   <li>A {@link MachineDisk} decides which stored state outlasts a crash.
+ * </ul>
+ */
+@NullMarked
+public final class MixedMachine implements QueryMachine, CloseableMachine, Checkpoint {
+
+  private static final String SEGMENTS = "segments";
+
+  /** The part that needs the chosen values, and the source of these. */
+  public record Observed(ReleasedMachine machine, Supplier<ReferenceExecution> reference) {}
+
+  private final SimProcess process;
+  private final Disk disk;
+  private final Fabric fabric;
+  private final int version;
+  private final TransferMachine transfers;
+
+  /** Null after a restore of the cluster, whose log is not observed. */
+  private final @Nullable Observed observed;
+
+  /** Null unless the machine stores its own state. */
+  private final @Nullable MachineDisk stored;
+
+  /** Returns a machine with a new directory; null if the run has no immutable files. */
+  private final Supplier<@Nullable SegmentMachine> newSegments;
+
+  private @Nullable SegmentMachine segments;
+
+  /** The number of bookings in {@link #segments}. */
+  private int bookingsInSegments;
+
+  /** The instance of the last execution or checkpoint in the state. */
+  private long executedUpTo;
+
+  /** The number of bookings at that instance. */
+  private int storedBookings;
+
+  /** Whether the state is still the one that an earlier machine has stored. */
+  private boolean isInherited;
+
+  public MixedMachine(
+      SimProcess process,
+      Fabric fabric,
+      int version,
+      TransferMachine transfers,
+      @Nullable Observed observed,
+      @Nullable MachineDisk stored,
+      Supplier<Path> newDirectory) {
+    this.process = process;
+    this.disk = process.host().disk();
+    this.fabric = fabric;
+    this.version = version;
+    this.transfers = transfers;
+    this.observed = observed;
+    this.stored = stored;
+    boolean hasFiles = process.host().swarm().has(Feature.IMMUTABLE_FILES);
+    this.newSegments =
+        () -> hasFiles ? new SegmentMachine(disk, newDirectory.get(), fabric.figures()) : null;
+    continueAfter(stored == null ? 0 : stored.instance());
+    this.isInherited = executedUpTo > 0;
+  }
+
+  private void continueAfter(long instance) {
+    transfers.continueAfter(instance);
+    if (observed != null) {
+      observed.machine.state.clear();
+      if (instance > 0) {
+        observed.machine.state.or(observed.reference.get().stateAfter(instance));
+      }
+    }
+    segments = newSegments.get();
+    bookingsInSegments = 0;
+    reached(instance);
+  }
+
+  private void reached(long instance) {
+    executedUpTo = instance;
+    storedBookings = transfers.bookings();
+    isInherited = false;
+  }
+
+  private void sync() {
+    if (stored != null) {
+      stored.restored(executedUpTo, storedBookings);
+    }
+  }
+
+  @Override
+  public int version() {
+    return version;
+  }
+
+  @Override
+  public boolean storesOwnState() {
+    return stored != null;
+  }
+
+  @Override
+  public long executedUpTo() {
+    return stored == null ? 0 : executedUpTo;
+  }
+
+  @Override
+  public void discardStoredState() {
+    continueAfter(0);
+    sync();
+  }
+
+  @Override
+  public void close() {
+    sync();
+  }
+
+  @Override
+  public Optional<FeedOptions> feedOptions() {
+    return transfers.feedOptions();
+  }
+
+  @Override
+  public boolean usesTime() {
+    return transfers.usesTime();
+  }
+
+  @Override
+  public Optional<Instant> wakeUpTime() {
+    return transfers.wakeUpTime();
+  }
+
+  @Override
+  public void wakeUp(Instant time, Effects effects) {
+    transfers.wakeUp(time, effects);
+  }
+
+  @Override
+  public byte[] query(byte[] question) {
+    if (observed != null) {
+      observed.machine.checkUsable("query");
+    }
+    return transfers.query(question);
+  }
+
+  @Override
+  @SuppressWarnings("NullAway") // does not see the annotation of the elements in another module
+  public @Nullable Object[] executeAll(List<Execution> executions) {
+    if (isInherited) {
+      count(Feature.STORED_STATE);
+      fabric.figures().add("feeds kept through a close", feedOptions().isPresent() ? 1 : 0);
+    }
+    Object[] outputs = executions.stream().map(this::execute).toArray();
+    reached(executions.get(0).instance());
+    if (stored != null) {
+      stored.called(executedUpTo, storedBookings);
+    }
+    return outputs;
+  }
+
+  @Override
+  public byte[] execute(Execution execution) {
+    if (execution.isDiskFull()) {
+      count(Feature.FULL_DISKS);
+    }
+    if (observed != null && execution.sender().isEmpty() && execution.reply().isEmpty()) {
+      var unused = observed.machine.execute(execution);
+      ChosenLog log = observed.reference.get().group().chosen();
+      if (!observed.reference.get().members().contains(process.nodeId())
+          && log.version() < execution.instance()) {
+        count(Feature.FOLLOWERS);
+      }
+    }
+    return transfers.execute(execution);
+  }
+
+  private void count(Feature feature) {
+    fabric.figures().count(feature.figure());
+  }
+
+  /* Checkpoints. */
+
+  @Override
+  public Optional<Checkpoint> checkpoint() {
+    return Optional.of(this);
+  }
+
+  @Override
+  public Snapshot capture() throws IOException {
+    Snapshot files = captureSegments();
+    List<Snapshot> parts =
+        observed == null
+            ? List.of(transfers.capture())
+            : List.of(transfers.capture(), observed.machine.capture());
+    return new Snapshot() {
+      @Override
+      public void writeTo(Path directory) throws IOException {
+        for (Snapshot part : parts) {
+          part.writeTo(directory);
+        }
+        if (files != null) {
+          disk.createDirectories(directory.resolve(SEGMENTS));
+          files.writeTo(directory.resolve(SEGMENTS));
+        }
+      }
+
+      @Override
+      public boolean isImmutable(String name) {
+        return name.startsWith(SEGMENTS + "/");
+      }
+
+      @Override
+      public void close() {
+        parts.forEach(Snapshot::close);
+        if (files != null) {
+          files.close();
+        }
+      }
+    };
+  }
+
+  private @Nullable Snapshot captureSegments() throws IOException {
+    if (segments == null || transfers.bookings() == 0) {
+      return null;
+    }
+    while (bookingsInSegments < transfers.bookings()) {
+      segments.add(executedUpTo, ++bookingsInSegments);
+    }
+    return segments.capture();
+  }
+
+  @Override
+  public void restore(long instance, Path directory) throws IOException {
+    transfers.restore(instance, directory);
+    if (observed != null) {
+      observed.machine.restore(instance, directory);
+    }
+    restoreSegments(instance, directory.resolve(SEGMENTS));
+    reached(instance);
+    sync();
+  }
+
+  private void restoreSegments(long instance, Path directory) throws IOException {
+    segments = newSegments.get();
+    bookingsInSegments = transfers.bookings();
+    if (segments == null || bookingsInSegments == 0) {
+      return;
+    }
+    segments.restore(instance, directory);
+    List<Long> values = segments.values();
+    if (!values.equals(LongStream.rangeClosed(1, bookingsInSegments).boxed().toList())) {
+      fabric
+          .judge()
+          .fail(
+              "equal states at equal instances",
+              "host %d restores %d bookings at %d, and the immutable files have %s",
+              process.host().id(),
+              bookingsInSegments,
+              instance,
+              values);
+    }
+    count(Feature.IMMUTABLE_FILES);
+  }
+}

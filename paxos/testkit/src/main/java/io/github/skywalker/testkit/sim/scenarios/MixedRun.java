@@ -1,0 +1,287 @@
+package io.github.skywalker.testkit.sim.scenarios;
+
+import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.GroupType;
+import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.testkit.sim.checks.Oracle;
+import io.github.skywalker.testkit.sim.checks.ReferenceExecution;
+import io.github.skywalker.testkit.sim.checks.ReleasedMachines;
+import io.github.skywalker.testkit.sim.faults.FaultInjector;
+import io.github.skywalker.testkit.sim.loads.CatalogOperator;
+import io.github.skywalker.testkit.sim.loads.MixedMachine;
+import io.github.skywalker.testkit.sim.loads.ReleaseOperator;
+import io.github.skywalker.testkit.sim.loads.RoutedClients;
+import io.github.skywalker.testkit.sim.loads.SpecialRequests;
+import io.github.skywalker.testkit.sim.world.Agenda;
+import io.github.skywalker.testkit.sim.world.Fabric;
+import io.github.skywalker.testkit.sim.world.Feature;
+import io.github.skywalker.testkit.sim.world.Figures;
+import io.github.skywalker.testkit.sim.world.Host;
+import io.github.skywalker.testkit.sim.world.HostDisk;
+import io.github.skywalker.testkit.sim.world.MachineDisk;
+import io.github.skywalker.testkit.sim.world.ManagedHosts;
+import io.github.skywalker.testkit.sim.world.Script;
+import io.github.skywalker.testkit.sim.world.SimProcess;
+import io.github.skywalker.testkit.sim.world.Swarm;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The run of a managed cluster in which the seed chooses each {@link Feature} independently. It
+ * finds the errors that need two features in one instance, checkpoint or start.
+ *
+ * <ol>
+ *   <li>The cluster is founded, and gets groups with a {@link MixedMachine}.
+ *   <li>The loads and operators of the chosen features run, while nodes are closed in order and
+ *       other faults occur.
+ *   <li>The faults end. The operator finalizes the format, skips commands and completes the
+ *       rollout. The cluster must converge, deliver everything, and become silent.
+ *   <li>A backup replaces the cluster.
+ * </ol>
+ *
+ * <p>The checks are those of {@link ManagedRun}, {@link FeedsRun} and {@link ReleasesRun} together.
+ * A bad command throws on all replicas, because a skip recalls no event and no message. {@link
+ * Pairs} counts the combinations that have happened.
+ */
+@NullMarked
+final class MixedRun {
+
+  private static final Path SEGMENTS = Path.of("/data/segments").toAbsolutePath();
+
+  /** The files of the machine of a group. */
+  private record Place(HostDisk disk, int group) {}
+
+  private final Script script;
+  private final Swarm swarm;
+  private final Fabric fabric;
+  private final Agenda agenda;
+  private final Oracle oracle;
+  private final FaultInjector faults;
+  private final ManagedHosts managed;
+  private final ReleasedMachines releases;
+  private final RoutedClients clients;
+  private final CatalogOperator operator;
+  private final ReleaseOperator releaseOperator;
+  private final SpecialRequests requests;
+  private final FeedsRun feeds;
+  private final OlderFormat format;
+  private final Convergence convergence;
+  private final Pairs pairs;
+  private final Map<Place, MachineDisk> stored = new HashMap<>();
+  private final SplittableRandom storedStates;
+
+  /** The number of directories that machines have used for immutable files. */
+  private int directories;
+
+  private boolean isRestored;
+
+  MixedRun(Script script, Agenda agenda, Oracle oracle, FaultInjector faults) {
+    this.script = script;
+    this.swarm = script.swarm;
+    this.fabric = script.fabric;
+    this.agenda = agenda;
+    this.oracle = oracle;
+    this.faults = faults;
+    this.managed = new ManagedHosts(script);
+    this.releases = new ReleasedMachines(script, oracle);
+    this.clients = new RoutedClients(script, agenda, null, releases);
+    this.operator = new CatalogOperator(script, agenda, oracle, faults.crashes(), managed);
+    this.releaseOperator = new ReleaseOperator(script, agenda, faults.crashes(), releases);
+    this.requests = new SpecialRequests(script, agenda, clients, operator, releases);
+    this.feeds = new FeedsRun(script, agenda, oracle, faults, managed, operator, clients);
+    this.format = new OlderFormat(script, operator);
+    this.convergence = new Convergence(script, oracle, managed, operator, clients);
+    this.pairs = new Pairs(fabric.figures());
+    this.storedStates = agenda.draws().of("stored states");
+  }
+
+  /** Completes the options of a process, whose groups get some limits. */
+  NodeOptions options(
+      SimProcess process, NodeOptions.Builder node, UnaryOperator<GroupOptions.Builder> limits) {
+    Host host = process.host();
+    releases.starts(process);
+    GroupType type =
+        new GroupType() {
+          @Override
+          public void configure(GroupOptions.Builder group) {
+            limits
+                .apply(group)
+                .autoRaiseVersions(releases.risesByItself())
+                .machine(machine(process, group.id()));
+          }
+
+          @Override
+          public void removed(int group) {
+            stored.remove(new Place(host.storage(), group));
+          }
+        };
+    return node.witness(managed.isWitness(host)).managed(managed.options(host, type)).build();
+  }
+
+  private MixedMachine machine(SimProcess process, int group) {
+    Host host = process.host();
+    MachineDisk disk = null;
+    if (swarm.has(Feature.STORED_STATE)) {
+      disk =
+          stored.computeIfAbsent(
+              new Place(host.storage(), group), none -> new MachineDisk(storedStates.split()));
+      disk.reopen();
+    }
+    MixedMachine.Observed observed =
+        isRestored
+            ? null
+            : new MixedMachine.Observed(
+                releases.create(process, group, false), () -> releases.reference(group));
+    return new MixedMachine(
+        process,
+        fabric,
+        releases.version(process),
+        feeds.machine(host, group),
+        observed,
+        disk,
+        () -> SEGMENTS.resolve(Integer.toString(++directories)));
+  }
+
+  void play() {
+    if (!found()) {
+      return;
+    }
+    boolean hasBackup = swarm.has(Feature.BACKUPS);
+    boolean backsUpFirst = hasBackup && format.isInUse() && script.random.nextBoolean();
+    try (SimulatedBackup early = backsUpFirst ? feeds.backUp() : null) {
+      playFaults();
+      if (recover() && hasBackup) {
+        try (SimulatedBackup late = early == null ? feeds.backUp() : null) {
+          feeds.restore(
+              feeds.anyName(),
+              early != null ? early : Objects.requireNonNull(late),
+              () -> isRestored = true);
+        }
+      }
+    }
+    oracle.groups().forEach(convergence::checkWitnesses);
+    if (!script.hasFailed()) {
+      pairs.count();
+    }
+  }
+
+  /** Creates the cluster and its groups. A witness cannot join in the older format. */
+  private boolean found() {
+    boolean isOlder = swarm.has(Feature.OLDER_FORMAT);
+    if (isOlder) {
+      managed.fullHosts().forEach(format::createDirectory);
+    }
+    (isOlder ? managed.fullHosts() : script.hosts).forEach(Host::start);
+    managed.watch();
+    operator.nameGroups();
+    if (!convergence.await(0)) {
+      return false;
+    }
+    watchFormat();
+    return true;
+  }
+
+  /** Notes the figures from time to time, until the first node has finalized the upgrade. */
+  private void watchFormat() {
+    if (format.isInUse()) {
+      Figures figures = fabric.figures();
+      String executed = Feature.OLDER_FORMAT.figure();
+      figures.add(executed, figures.of("routed proposal: OK") - figures.of(executed));
+      pairs.noteOlderFormat();
+    }
+    if (format.needsFinalization()) {
+      fabric.scheduler().after(swarm.leaseNanos / 4, this::watchFormat);
+    }
+  }
+
+  private void playFaults() {
+    script.hosts.forEach(Host::start);
+    if (format.needsFinalization()) {
+      agenda.recur(
+          "finalize",
+          swarm.runNanos / 3,
+          random -> format.tryToFinalize(script.hosts.get(random.nextInt(script.hosts.size()))));
+    }
+    operator.beginForFeatures();
+    releaseOperator.begin();
+    feeds.begin();
+    clients.begin(operator);
+    requests.begin(format::isOver);
+    faults.begin();
+    script.pass(swarm.runNanos);
+    agenda.stop();
+    pairs.noteFaults();
+  }
+
+  /** Returns false if the run has failed, or a group has lost its majority with the disks. */
+  private boolean recover() {
+    for (Host host : script.hosts) {
+      releases.install(host, releaseOperator.newest());
+      if (host.isUp() && releases.version(host.process()) != releaseOperator.newest()) {
+        host.kill();
+      }
+    }
+    if (!convergence.endFaults() || !finalizeFormat()) {
+      return false;
+    }
+    repair();
+    if (!convergence.await(0)) {
+      return false;
+    }
+    for (ReferenceExecution group : releases.groups()) {
+      script.await(() -> releaseOperator.missingVersion(group));
+    }
+    feeds.settle();
+    convergence.awaitSilence();
+    for (ReferenceExecution group : releases.groups()) {
+      script.await(() -> releases.missingState(group));
+    }
+    fabric.figures().count("managed clusters converged");
+    return !script.hasFailed();
+  }
+
+  /** A finalization needs all nodes, so the cluster must first replace those that are lost. */
+  private boolean finalizeFormat() {
+    if (format.needsFinalization()) {
+      if (!convergence.await(0)) {
+        return false;
+      }
+      format.finish();
+    }
+    return !script.hasFailed();
+  }
+
+  /** Repairs the replicas that have stopped, until no proposal waits that could stop them again. */
+  private void repair() {
+    long[] nextRepair = {0};
+    script.await(
+        () -> {
+          if (fabric.scheduler().now() >= nextRepair[0]) {
+            nextRepair[0] = fabric.scheduler().now() + swarm.leaseNanos / 4;
+            releaseOperator.repair(script.random);
+          }
+          if (convergence.hasLostMajority()) {
+            return null;
+          }
+          if (!script.hosts.stream().allMatch(Host::isOpen)) {
+            return "running nodes";
+          }
+          if (requests.isWaiting() || !releaseOperator.waitingCalls().isEmpty()) {
+            return "the results of requests with an id, and of " + releaseOperator.waitingCalls();
+          }
+          String unanswered = clients.unanswered();
+          return unanswered != null
+              ? unanswered
+              : releases.groups().stream()
+                  .map(releases::missingState)
+                  .filter(Objects::nonNull)
+                  .findFirst()
+                  .orElse(null);
+        });
+  }
+}

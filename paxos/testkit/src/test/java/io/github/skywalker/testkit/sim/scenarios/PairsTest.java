@@ -1,0 +1,69 @@
+package io.github.skywalker.testkit.sim.scenarios;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.skywalker.testkit.sim.world.Feature;
+import io.github.skywalker.testkit.sim.world.Figures;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class PairsTest {
+
+  private final Figures figures = new Figures();
+  private final Pairs pairs = new Pairs(figures);
+
+  private void happen(Feature... features) {
+    List.of(features).forEach(feature -> figures.count(feature.figure()));
+  }
+
+  private List<String> reached() {
+    pairs.count();
+    return figures.counts().keySet().stream().filter(Pairs::isPair).toList();
+  }
+
+  @Test
+  void aPairIsMissingUntilBothPartsHaveHappened() {
+    happen(Feature.FEEDS, Feature.TIME);
+    figures.count("kills");
+    pairs.noteFaults();
+
+    assertEquals(
+        List.of("pair: feeds + kills", "pair: feeds + time", "pair: time + kills"), reached());
+    assertFalse(Pairs.unexpected(figures).contains("feeds + time is missing"));
+    assertTrue(Pairs.unexpected(figures).contains("feeds + sessions is missing"));
+  }
+
+  @Test
+  void theEmptiedDisksOfARestoreAreNoFault() {
+    pairs.noteFaults();
+    happen(Feature.BACKUPS);
+    figures.count("emptied disks");
+
+    assertEquals(List.of(), reached());
+  }
+
+  @Test
+  void theOlderFormatMeetsOnlyTheFeaturesBeforeTheUpgrade() {
+    happen(Feature.OLDER_FORMAT, Feature.FEEDS);
+    pairs.noteOlderFormat();
+    happen(Feature.TIME);
+
+    assertEquals(List.of("pair: feeds + older format", "pair: feeds + time"), reached());
+  }
+
+  @Test
+  void anImpossiblePairHasAReasonAndMustNotHappen() {
+    assertTrue(
+        Pairs.table(figures).contains("messages + older format: messages wait for format 4"));
+    assertFalse(Pairs.unexpected(figures).contains("messages + older format is missing"));
+
+    happen(Feature.OLDER_FORMAT, Feature.MESSAGES);
+    pairs.noteOlderFormat();
+    pairs.count();
+
+    assertTrue(
+        Pairs.unexpected(figures).contains("messages + older format is listed as impossible"));
+  }
+}
