@@ -149,7 +149,7 @@ public final class Swarm {
     int drawnMachines = chance("machines", 4) ? 2 : 1;
     machines = experiment == null ? drawnMachines : experiment.subjects().size();
     durableMachines = isMixed() ? has(Feature.STORED_STATE) : chance("durable machines", 3);
-    timedMachine = durableMachines && chance("timed machine", 3);
+    timedMachine = durableMachines && !isMixed() && chance("timed machine", 3);
     groupsWithoutMaster = chance("masters", 4) ? below("without master", groups + 1) : 0;
     if (!seed.scenario().isSwarm()) {
       faults.addAll(bias.faults(draws));
