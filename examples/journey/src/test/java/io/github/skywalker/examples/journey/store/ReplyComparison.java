@@ -118,6 +118,10 @@ final class ReplyComparison {
         || fullName.endsWith(" help")) {
       return true;
     }
+    if (fullName.equals("object refcount")) {
+      // In a transaction, Redis also counts the argument of the queued command that set the value.
+      return expected.toString().equals("2") && actual.toString().equals("1");
+    }
     if (name.equals("xinfo") || name.equals("xpending")) {
       return agreeExceptForTimes(expected, actual, "");
     }
