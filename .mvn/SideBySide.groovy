@@ -33,6 +33,9 @@ class ModuleTests {
 
   private final MavenSession session
   private final MavenProject project
+  /** The tags of each test class, without those of its methods. */
+  private final List<List<String>> tags = []
+
   private final Map<MojoExecution, Xpp3Dom> configurations = [:]
   private long millis
   private LifecycleExecutionException failure
@@ -40,18 +43,20 @@ class ModuleTests {
   ModuleTests(ExecutionEvent event) {
     session = event.session
     project = event.project
-    List<File> classes = []
     new File(project.build.testSourceDirectory).eachFileRecurse { File file ->
       if (file.name.endsWith('Test.java')) {
-        classes << file
+        tags << file.getText('UTF-8').findAll(/(?m)^@Tag\("(.+)"\)/) { String line, String tag -> tag }
       }
     }
-    realTime = classes.count { File file -> file.getText('UTF-8').contains('@Tag("' + REAL_TIME + '")') }
+    realTime = tags.count { it.contains(REAL_TIME) }
   }
 
-  /** Makes an execution that is about to begin skip its tests. */
+  /** Makes an execution that is about to begin skip its tests. It runs later, unless it excludes all classes. */
   void postpone(MojoExecution surefire) {
-    configurations[surefire] = surefire.configuration
+    List<String> excluded = (surefire.configuration.getChild('excludedGroups').value ?: '').split(/\|/)*.trim()
+    if (tags.isEmpty() || tags.any { it.disjoint(excluded) }) {
+      configurations[surefire] = surefire.configuration
+    }
     surefire.configuration = changed(surefire.configuration, [skip: 'true'])
   }
 
