@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 
 /**
  * The options of a single proposal. Immutable: each {@code with…} method returns a copy.
@@ -27,18 +28,34 @@ import java.util.OptionalLong;
  *     executed. Default: 0. Set it for a command that earlier versions of the machine do not know.
  *     While the group has a lower version, the proposal is refused with {@link Status#UNAVAILABLE},
  *     and the detail names the nodes that lack the version.
+ * @param condition whether the proposal is still wanted. Default: empty, which means always. It is
+ *     called before each attempt to send the proposal. After it has returned false, the proposal is
+ *     cancelled as at its timeout; an earlier attempt can still be executed. Set it for a request
+ *     whose sender may give up, so that the request is not executed after a pause or a partition.
+ *     Thread: any. It must not block.
  */
 public record ProposeOptions(
     OptionalInt machineId,
     Optional<Duration> timeout,
     OptionalLong masterVersion,
     Optional<RequestId> requestId,
-    int requiredVersion) {
+    int requiredVersion,
+    Optional<BooleanSupplier> condition) {
 
   /** Options with all defaults. */
   public static final ProposeOptions DEFAULT =
       new ProposeOptions(
           OptionalInt.empty(), Optional.empty(), OptionalLong.empty(), Optional.empty());
+
+  /** Creates options without a condition. */
+  public ProposeOptions(
+      OptionalInt machineId,
+      Optional<Duration> timeout,
+      OptionalLong masterVersion,
+      Optional<RequestId> requestId,
+      int requiredVersion) {
+    this(machineId, timeout, masterVersion, requestId, requiredVersion, Optional.empty());
+  }
 
   /** Creates options that require no version of the machine. */
   public ProposeOptions(
@@ -70,28 +87,35 @@ public record ProposeOptions(
   /** Returns a copy with this machine id. */
   public ProposeOptions withMachine(int id) {
     return new ProposeOptions(
-        OptionalInt.of(id), timeout, masterVersion, requestId, requiredVersion);
+        OptionalInt.of(id), timeout, masterVersion, requestId, requiredVersion, condition);
   }
 
   /** Returns a copy with this timeout. */
   public ProposeOptions withTimeout(Duration time) {
     return new ProposeOptions(
-        machineId, Optional.of(time), masterVersion, requestId, requiredVersion);
+        machineId, Optional.of(time), masterVersion, requestId, requiredVersion, condition);
   }
 
   /** Returns a copy that requires this master version. */
   public ProposeOptions withMasterVersion(long version) {
     return new ProposeOptions(
-        machineId, timeout, OptionalLong.of(version), requestId, requiredVersion);
+        machineId, timeout, OptionalLong.of(version), requestId, requiredVersion, condition);
   }
 
   /** Returns a copy with this request id. */
   public ProposeOptions withRequestId(RequestId id) {
-    return new ProposeOptions(machineId, timeout, masterVersion, Optional.of(id), requiredVersion);
+    return new ProposeOptions(
+        machineId, timeout, masterVersion, Optional.of(id), requiredVersion, condition);
   }
 
   /** Returns a copy that requires at least this version of the machine. */
   public ProposeOptions withRequiredVersion(int version) {
-    return new ProposeOptions(machineId, timeout, masterVersion, requestId, version);
+    return new ProposeOptions(machineId, timeout, masterVersion, requestId, version, condition);
+  }
+
+  /** Returns a copy with this condition. */
+  public ProposeOptions withCondition(BooleanSupplier isWanted) {
+    return new ProposeOptions(
+        machineId, timeout, masterVersion, requestId, requiredVersion, Optional.of(isWanted));
   }
 }

@@ -140,6 +140,14 @@ final class Attempts<T> {
     shared.destinations.send(Objects.requireNonNull(node), request.build());
   }
 
+  void send(GroupRequest.Builder request, @Nullable ProposalCondition condition) {
+    if (condition == null) {
+      send(request);
+    } else {
+      shared.destinations.send(Objects.requireNonNull(node), request.build(), condition);
+    }
+  }
+
   /** Notes a reply with a result. Returns whether it names a better node than the present one. */
   boolean succeeded(T from, GroupReply reply, long now) {
     long waited = Math.min(now - waitingSince, 2 * patienceNanos());

@@ -24,6 +24,11 @@ public interface Destinations<T> {
   /** Sends a request, which may be lost. Must not call the router before it returns. */
   void send(T node, GroupRequest request);
 
+  /** Sends a single proposal. A replica in this process must repeat it only while it is wanted. */
+  default void send(T node, GroupRequest request, ProposalCondition condition) {
+    send(node, request);
+  }
+
   /**
    * Encodes or copies the requests that wait since {@link #send}, so that the callers may change
    * the arrays of their values. Must not call the router.

@@ -57,6 +57,12 @@ final class Proposal implements Runnable {
     deadline = now + timeoutNanos;
   }
 
+  /** Whether the value is still to be sent, although its condition is false. */
+  boolean isUnwanted() {
+    ProposalCondition condition = value == null ? null : ProposalCondition.of(how);
+    return condition != null && !condition.getAsBoolean();
+  }
+
   /** Sets the result, unless the proposal has one. */
   void end(ProposeResult outcome) {
     if (result == null) {
@@ -85,6 +91,7 @@ final class Proposal implements Runnable {
 
   private boolean isPlain() {
     return value != null
+        && how.condition().isEmpty()
         && how.requestId().isEmpty()
         && how.requiredVersion() == 0
         && how.masterVersion().isEmpty();

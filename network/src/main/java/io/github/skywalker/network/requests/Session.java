@@ -30,6 +30,10 @@ final class Session<T> {
    */
   static final long MAX_IDLE_NANOS = TimeUnit.MINUTES.toNanos(4);
 
+  private static final ProposeResult UNWANTED =
+      ProposeResult.of(
+          Status.CANCELLED, "not executed while its condition was true, and never will be");
+
   private final GroupKey key;
   private final Attempts<T> attempts;
   private final SplittableRandom random;
@@ -155,7 +159,7 @@ final class Session<T> {
       }
     } else if (phase != Phase.OPENING && attempts.begin(now)) {
       if (phase == Phase.OPEN) {
-        sendProposals();
+        sendProposals(now);
       } else {
         enter(Phase.OPENING, phase == Phase.CLOSED ? random.nextLong() : id);
         attempts.send(key.request(GroupRequest.Kind.OPEN).setAttempt(attempts.id()).setSession(id));
@@ -163,20 +167,22 @@ final class Session<T> {
     }
   }
 
-  private void sendProposals() {
+  private void sendProposals(long now) {
     sentTo = attempts.node();
-    for (List<Proposal> run = nextRun(); !run.isEmpty(); run = nextRun()) {
+    for (List<Proposal> run = nextRun(now); !run.isEmpty(); run = nextRun(now)) {
+      Proposal first = run.get(0);
       attempts.send(
           Proposal.request(run)
               .setAttempt(attempts.id())
               .setGroup(group)
               .setSession(id)
-              .setAnsweredUpTo(answeredUpTo));
+              .setAnsweredUpTo(answeredUpTo),
+          first.value == null ? null : ProposalCondition.of(first.how));
     }
   }
 
   /** Moves the proposals for the next request to {@link #sent}, and returns them. */
-  private List<Proposal> nextRun() {
+  private List<Proposal> nextRun(long now) {
     List<Proposal> run = new ArrayList<>();
     long bytes = 0;
     while (hasRoom() && run.size() < Batches.MAX_ITEMS) {
@@ -186,6 +192,9 @@ final class Session<T> {
           || !(run.isEmpty()
               || (bytes + next.bytes <= Runs.MAX_BYTES && next.canFollow(run.get(0))))) {
         break;
+      }
+      if (next.isUnwanted()) {
+        next.cancel(UNWANTED, now);
       }
       if (next.sequence == 0) {
         next.sequence = nextSequence++;

@@ -9,6 +9,7 @@ import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.paxos.peers.Participation;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** An input of {@link Replica#step}. */
@@ -58,6 +59,7 @@ public sealed interface Event {
    * @param request the id of the client's request; null if it has none (Rule E8)
    * @param deadlineNanos when a tombstone takes its place: Rule E4
    * @param patienceNanos how long after that the user hears that the outcome is unknown
+   * @param condition a tombstone also takes its place when this is false; null for none
    */
   record Proposal(
       Caller caller,
@@ -66,9 +68,10 @@ public sealed interface Event {
       byte[] payload,
       @Nullable RequestId request,
       long deadlineNanos,
-      long patienceNanos) {
+      long patienceNanos,
+      @Nullable BooleanSupplier condition) {
 
-    /** Creates a proposal without a request id. */
+    /** Creates a proposal without a request id and a condition. */
     public Proposal(
         Caller caller,
         int machine,
@@ -76,7 +79,7 @@ public sealed interface Event {
         byte[] payload,
         long deadlineNanos,
         long patienceNanos) {
-      this(caller, machine, fence, payload, null, deadlineNanos, patienceNanos);
+      this(caller, machine, fence, payload, null, deadlineNanos, patienceNanos, null);
     }
   }
 

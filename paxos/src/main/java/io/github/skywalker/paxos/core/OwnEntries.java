@@ -7,6 +7,7 @@ import io.github.skywalker.machine.OriginTable;
 import io.github.skywalker.paxos.peers.Grants;
 import io.github.skywalker.util.NotInlined;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +20,10 @@ final class OwnEntries {
   private enum Stage {
     /** The proposal is sent. */
     WANTED,
-    /** Its deadline has passed, and a tombstone is sent in its place. Rule E4. */
+    /**
+     * Its deadline has passed or its condition is false, and a tombstone is sent in its place. Rule
+     * E4.
+     */
     TOMBSTONE,
     /** The user has heard that the outcome is unknown. The tombstone is still sent. */
     REPORTED,
@@ -33,6 +37,7 @@ final class OwnEntries {
   private static final class Pending {
     final long patienceNanos;
     final int bytes;
+    final @Nullable BooleanSupplier condition;
     long deadline;
     Stage stage = Stage.WANTED;
 
@@ -51,6 +56,7 @@ final class OwnEntries {
     Pending(Event.Proposal proposal, long deadline, Entry entry) {
       this.caller = proposal.caller();
       this.patienceNanos = proposal.patienceNanos();
+      this.condition = proposal.condition();
       this.deadline = deadline;
       this.entry = entry;
       this.proposed = entry;
@@ -191,6 +197,10 @@ final class OwnEntries {
     long bytes = 0;
     Pending next = waiting;
     while (next != null && (bytes == 0 || bytes + next.bytes <= maxBytes)) {
+      if (next.condition != null && next.stage == Stage.WANTED && !next.condition.getAsBoolean()) {
+        next.entry = Entry.tombstone(self, boot, next.entry.sequence());
+        next.stage = Stage.TOMBSTONE; // An unknown outcome is reported at the same deadline.
+      }
       bytes += next.bytes;
       batch.add(next.entry);
       next = next.next;

@@ -17,6 +17,7 @@ import io.github.skywalker.machine.Skip;
 import io.github.skywalker.machine.Timestamp;
 import io.github.skywalker.machine.VersionRaise;
 import io.github.skywalker.network.requests.HeldOutputs;
+import io.github.skywalker.network.requests.ProposalCondition;
 import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.runtime.Interrupts;
 import io.github.skywalker.paxos.runtime.LibraryCallback;
@@ -325,7 +326,8 @@ public final class Proposals {
             value,
             how.requestId().orElse(null),
             now + timeout,
-            timeout));
+            timeout,
+            ProposalCondition.of(how)));
     queued(now);
   }
 

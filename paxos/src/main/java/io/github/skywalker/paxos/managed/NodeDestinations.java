@@ -7,6 +7,7 @@ import io.github.skywalker.network.requests.Batcher;
 import io.github.skywalker.network.requests.Batches;
 import io.github.skywalker.network.requests.Destinations;
 import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.network.requests.ProposalCondition;
 import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.Reply;
 import io.github.skywalker.network.requests.Runs;
@@ -17,6 +18,7 @@ import io.github.skywalker.proto.GroupRequest;
 import io.github.skywalker.proto.GroupRequests;
 import io.github.skywalker.util.RunLoop;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -37,10 +39,20 @@ final class NodeDestinations implements Destinations<Integer> {
   private final RequestServer server;
   private final Batcher<Reply> ownReplies;
   private final Map<Integer, Batcher<GroupRequest>> requests = new HashMap<>();
+
+  /** The conditions of the proposals that wait for this node's own replicas. */
+  private final IdentityHashMap<GroupRequest, ProposalCondition> conditions =
+      new IdentityHashMap<>();
+
   private int turn;
 
   private final RequestServer.LocalRequester local =
       new RequestServer.LocalRequester() {
+        @Override
+        public @Nullable ProposalCondition conditionOf(GroupRequest request) {
+          return conditions.get(request);
+        }
+
         @Override
         public boolean isClient() {
           return false;
@@ -112,10 +124,19 @@ final class NodeDestinations implements Destinations<Integer> {
     }
   }
 
+  @Override
+  public void send(Integer node, GroupRequest request, ProposalCondition condition) {
+    if (node == self) {
+      conditions.put(request, condition);
+    }
+    send(node, request);
+  }
+
   private void queue(int node, GroupRequest request) {
     GroupReply refusal =
         Replies.tooLarge(request, maxValueBytes, "half of NodeOptions.maxFrameBytes");
     if (refusal != null) {
+      conditions.remove(request);
       local.reply(refusal);
     } else {
       requests.computeIfAbsent(node, to -> new Batcher<>(loop, all -> send(to, all))).add(request);
@@ -125,6 +146,9 @@ final class NodeDestinations implements Destinations<Integer> {
   private void send(int node, List<GroupRequest> all) {
     if (node == self) {
       server.received(local, all);
+      if (!conditions.isEmpty()) {
+        all.forEach(conditions::remove);
+      }
     } else {
       Batches.split(all, part -> network.sendEncoded(node, encode(part), false));
     }

@@ -17,6 +17,7 @@ import io.github.skywalker.machine.SessionResult;
 import io.github.skywalker.machine.SessionStep;
 import io.github.skywalker.network.requests.GroupKey;
 import io.github.skywalker.network.requests.OutgoingReply;
+import io.github.skywalker.network.requests.ProposalCondition;
 import io.github.skywalker.network.requests.Replies;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.network.requests.Runs;
@@ -50,6 +51,11 @@ final class RequestServer {
    * A sender in this process, which also gets outputs that are not bytes, or are {@link HeldBytes}.
    */
   interface LocalRequester extends Requester {
+    /** Returns the condition of a proposal that is being received; null if it has none. */
+    default @Nullable ProposalCondition conditionOf(GroupRequest request) {
+      return null;
+    }
+
     void reply(GroupReply reply, List<? extends @Nullable Object> outputs);
   }
 
@@ -368,12 +374,18 @@ final class RequestServer {
             request.getSequence(),
             opens ? from.owner() : request.getAnsweredUpTo(),
             proposes ? request.getValue() : null,
-            proposes ? optionsOf(request) : ProposeOptions.DEFAULT,
+            proposes ? optionsOf(from, request) : ProposeOptions.DEFAULT,
             result -> {
               answerProposal(from, request, row, group, result, refused);
               attempts.answered(request, 1);
             });
     attempts.begun(request);
+  }
+
+  private static ProposeOptions optionsOf(Requester from, GroupRequest request) {
+    ProposalCondition condition =
+        from instanceof LocalRequester local ? local.conditionOf(request) : null;
+    return condition == null ? optionsOf(request) : optionsOf(request).withCondition(condition);
   }
 
   private static ProposeOptions optionsOf(GroupRequest request) {

@@ -137,8 +137,10 @@ class AbandonedCommandsTest {
     RawClient delayed = connect(away);
     RawClient piping = connect(away);
     RawClient near = connect(away);
+    RawClient proposing = connect(away);
 
     servers.setCutOff(away, true);
+    proposing.send("SET lock first\r\n"); // The server proposes this before it notices the cut.
     piping.send("GET order\r\nSET order pending\r\n");
     continueElsewhere();
     String refusal = near.call("DEL lock");

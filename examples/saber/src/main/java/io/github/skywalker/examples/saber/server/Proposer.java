@@ -1,6 +1,7 @@
 package io.github.skywalker.examples.saber.server;
 
 import io.github.skywalker.api.Node;
+import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -31,6 +32,12 @@ final class Proposer {
 
   private final Node node;
 
+  /**
+   * Drops a command when the lease ends, because its client then loses the connection. Heartbeats
+   * are executed after earlier commands, so no new lease revives one.
+   */
+  private final ProposeOptions withinLease;
+
   private final AtomicLong unansweredBytes = new AtomicLong();
 
   // Guarded by this.
@@ -38,7 +45,8 @@ final class Proposer {
   private long openBytes;
   private boolean isDraining;
 
-  Proposer(Node node) {
+  Proposer(Node node, Heartbeat heartbeat) {
+    this.withinLease = ProposeOptions.DEFAULT.withCondition(heartbeat::hasLease);
     this.node = node;
   }
 
@@ -69,7 +77,8 @@ final class Proposer {
     }
     for (Waiting next = next(); next != null; next = next()) {
       Waiting proposed = next;
-      node.propose(Shared.GROUP, proposed.command(), result -> ended(proposed, result));
+      node.propose(
+          Shared.GROUP, proposed.command(), withinLease, result -> ended(proposed, result));
     }
   }
 

@@ -87,7 +87,14 @@ public final class Server implements AutoCloseable {
       closer.register(heartbeat::close);
       Shared shared =
           new Shared(
-              settings, node, machine, clients, new Proposer(node), heartbeat, roster, events);
+              settings,
+              node,
+              machine,
+              clients,
+              new Proposer(node, heartbeat),
+              heartbeat,
+              roster,
+              events);
       ClientPorts ports = ClientPorts.open(shared, tls);
       closer.register(ports::close);
       CommandPort.open(settings, new HttpCommands(shared))

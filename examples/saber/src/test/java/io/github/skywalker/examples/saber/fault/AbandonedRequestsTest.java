@@ -15,13 +15,17 @@ import org.apache.zookeeper.proto.ConnectRequest;
 import org.apache.zookeeper.proto.ConnectResponse;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A client leaves a request at server 1, which is paused or cut off, and continues at server 2. */
+/**
+ * A client leaves a request at the master, which is paused or cut off, and continues at another
+ * server.
+ */
 @Tag("extended")
 @Tag("real-time")
 class AbandonedRequestsTest {
@@ -29,6 +33,8 @@ class AbandonedRequestsTest {
   private static final Duration ABSENCE = Duration.ofSeconds(5);
 
   private static ProcessCluster cluster;
+  private int away;
+  private int other;
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
@@ -40,8 +46,15 @@ class AbandonedRequestsTest {
     cluster.close();
   }
 
-  private static RawClient create(String path) throws IOException {
-    RawClient client = RawClient.open(cluster.address(1));
+  @BeforeEach
+  void findMaster() throws Exception {
+    cluster.awaitServing();
+    away = cluster.master();
+    other = cluster.after(away);
+  }
+
+  private RawClient create(String path) throws IOException {
+    RawClient client = RawClient.open(cluster.address(away));
     client.succeed(Call.create(path, new byte[0]));
     return client;
   }
@@ -52,9 +65,9 @@ class AbandonedRequestsTest {
     client.close();
   }
 
-  /** Ends the fault, and reads after everything that server 1 proposes at its return. */
-  private static void assertPaidAfter(Fault fault, RawClient client, String path) throws Exception {
-    cluster.end(fault, 1);
+  /** Ends the fault, and reads after everything that the server proposes at its return. */
+  private void assertPaidAfter(Fault fault, RawClient client, String path) throws Exception {
+    cluster.end(fault, away);
     create(path + "-after").close();
     client.succeed(Call.SYNC);
     assertEquals("paid", new String(client.call(Call.get(path)).data().getData(), UTF_8));
@@ -65,23 +78,23 @@ class AbandonedRequestsTest {
   void aWriteHasNoEffectAfterItsSessionHasMoved(Fault fault) throws Exception {
     String path = "/moved-" + fault;
     RawClient first = create(path);
-    cluster.begin(fault, 1);
+    cluster.begin(fault, away);
     abandon(first, path);
-    try (RawClient second = RawClient.resume(cluster.address(2), first.session(), 0)) {
+    try (RawClient second = RawClient.resume(cluster.address(other), first.session(), 0)) {
       second.succeed(Call.set(path, "paid".getBytes(UTF_8)));
       assertPaidAfter(fault, second, path);
     }
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"PAUSE"})
+  @EnumSource(names = {"PAUSE", "DISCONNECT"})
   void aWriteOfAnotherSessionHasNoEffectAfterTheLease(Fault fault) throws Exception {
     String path = "/left-" + fault;
     RawClient first = create(path);
-    cluster.begin(fault, 1);
+    cluster.begin(fault, away);
     long end = System.nanoTime() + ABSENCE.toNanos();
     abandon(first, path);
-    try (RawClient second = RawClient.open(cluster.address(2))) {
+    try (RawClient second = RawClient.open(cluster.address(other))) {
       second.succeed(Call.set(path, "paid".getBytes(UTF_8)));
       Await.until("the end of the lease", () -> System.nanoTime() - end > 0);
       assertPaidAfter(fault, second, path);
@@ -90,12 +103,12 @@ class AbandonedRequestsTest {
 
   @Test
   void aConnectRequestInTheAcceptQueueDoesNotTakeTheSessionBack() throws Exception {
-    try (RawClient client = RawClient.open(cluster.address(2))) {
+    try (RawClient client = RawClient.open(cluster.address(other))) {
       client.succeed(Call.create("/queued", "paid".getBytes(UTF_8)));
       ConnectResponse session = client.session();
-      cluster.begin(Fault.PAUSE, 1);
+      cluster.begin(Fault.PAUSE, away);
       for (int i = 0; i < 20; i++) {
-        try (RawClient earlier = new RawClient(cluster.address(1))) {
+        try (RawClient earlier = new RawClient(cluster.address(away))) {
           earlier.connect(
               new ConnectRequest(
                   0, 0, session.getTimeOut(), session.getSessionId(), session.getPasswd(), false));

@@ -138,7 +138,11 @@ final class ProposalBatcher implements CommandSink {
       undecidedBytes += batch.value().length;
       groups
           .node()
-          .propose(group, batch.value(), result -> loop.execute(() -> decided(batch, result)));
+          .propose(
+              group,
+              batch.value(),
+              stay.options(group),
+              result -> loop.execute(() -> decided(batch, result)));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.github.skywalker.examples.journey.server.groups;
 
+import io.github.skywalker.api.ProposeOptions;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -78,6 +79,11 @@ public final class Stay {
   /** Returns the ids of the groups that take no further commands of this stay. */
   public Set<Integer> lostGroups() {
     return Set.copyOf(lostGroups);
+  }
+
+  /** Returns the options with which the library drops a proposal as soon as it would be refused. */
+  public ProposeOptions options(int id) {
+    return ProposeOptions.DEFAULT.withCondition(() -> !lostGroups.contains(id) && !isOver());
   }
 
   /** Returns the error for a command that must not be proposed to a group; otherwise null. */

@@ -156,7 +156,11 @@ final class RoutedBatcher {
       List<List<Receiver>> parts = batch.stream().map(Waiting::receivers).toList();
       cluster
           .node()
-          .propose(id, value, result -> loop.execute(() -> decided(parts, bytes, result)));
+          .propose(
+              id,
+              value,
+              stay.options(id),
+              result -> loop.execute(() -> decided(parts, bytes, result)));
     }
   }
 
