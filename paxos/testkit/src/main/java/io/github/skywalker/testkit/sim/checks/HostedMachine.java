@@ -17,8 +17,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -196,6 +198,14 @@ public final class HostedMachine implements QueryMachine {
       }
     }
     return outputs;
+  }
+
+  /** Passes the outputs on after the whole call, because they are compared first. */
+  @Override
+  @SuppressWarnings("NullAway") // does not see the annotation of the elements in another module
+  public void executeEach(List<Execution> executions, Consumer<@Nullable Object> outputs)
+      throws Exception {
+    Arrays.stream(executeAll(executions)).forEachOrdered(outputs);
   }
 
   private List<@Nullable Object> make(MachineCall call, Effects ofNode) throws Exception {
