@@ -82,6 +82,7 @@ final class MachineCalls {
   }
 
   /** Executes the entries of a value for one machine, and returns their outputs. */
+  @SuppressWarnings("NullAway") // does not see the annotation of the outputs in another module
   @Nullable Object[] execute(
       StateMachine machine, long instance, List<Execution> executions, Holder holder)
       throws MachineFailedException {

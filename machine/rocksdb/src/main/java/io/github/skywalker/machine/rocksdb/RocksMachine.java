@@ -168,6 +168,7 @@ public abstract class RocksMachine<C, Q, R> implements QueryMachine, CloseableMa
   }
 
   @Override
+  @SuppressWarnings("NullAway") // does not see the annotation of the outputs in another module
   public final void executeEach(List<Execution> executions, Consumer<@Nullable Object> outputs)
       throws Exception {
     if (executions.isEmpty()) {
