@@ -16,7 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -38,7 +38,7 @@ class SentinelPortTest {
   private final Closer closer = Closer.create();
 
   /** The running servers by their client ports. */
-  private final SortedMap<Integer, Server> servers = new TreeMap<>();
+  private final NavigableMap<Integer, Server> servers = new TreeMap<>();
 
   @AfterEach
   void stop() throws IOException {
