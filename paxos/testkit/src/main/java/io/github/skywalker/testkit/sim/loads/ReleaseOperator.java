@@ -19,7 +19,9 @@ import io.github.skywalker.testkit.sim.world.Script;
 import io.github.skywalker.testkit.sim.world.SimProcess;
 import io.github.skywalker.testkit.sim.world.Swarm;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -37,6 +39,9 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class ReleaseOperator {
 
+  /** After the faults, a process is replaced when it has refused this many skips. */
+  private static final int MAX_LATE_REFUSALS = 8;
+
   /** A call that waits for its result. */
   private record Call(SimProcess process, int group, String name) {}
 
@@ -46,6 +51,7 @@ public final class ReleaseOperator {
   private final Crashes crashes;
   private final ReleasedMachines releases;
   private final List<Call> calls = new ArrayList<>();
+  private final Map<SimProcess, Integer> lateRefusals = new HashMap<>();
   private int newest;
 
   public ReleaseOperator(Script script, Agenda agenda, Crashes crashes, ReleasedMachines releases) {
@@ -274,10 +280,22 @@ public final class ReleaseOperator {
           group.update();
           if (result.status() == Status.OK && command.skippedAt == 0) {
             group.fail("correct results", "the skip of %s is not in the log", command);
-          } else if (result.status() != Status.OK && random.nextInt(8) == 0 && host.isOpen()) {
+          } else if (result.status() != Status.OK
+              && (random.nextInt(8) == 0 || isRefusedTooOften(host))
+              && host.isOpen()) {
             deploy(random, host, newest); // The new process may have a corrected machine.
           }
         });
+  }
+
+  /**
+   * Counts a refused skip after the faults. If replicas fail at different commands, only a
+   * corrected machine helps, so its deployment must not be left to chance.
+   */
+  private boolean isRefusedTooOften(Host host) {
+    return agenda.hasStopped()
+        && host.isOpen()
+        && lateRefusals.merge(host.process(), 1, Integer::sum) >= MAX_LATE_REFUSALS;
   }
 
   /** Calls a node, unless the same call still waits. Any call may fail while faults last. */
