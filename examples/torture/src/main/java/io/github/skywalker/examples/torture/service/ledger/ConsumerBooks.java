@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a named consumer has received from one tenant and committed there, over all its
+ * The events that a named consumer has received from one tenant and committed there, over all its
  * subscriptions. Thread: any.
  */
 final class ConsumerBooks {

@@ -11,7 +11,7 @@ public final class Releases {
   private static final String OLD = "1.0";
   private static final String NEW = "2.1";
 
-  /** What the clients know about the version of the tenants. It only advances. */
+  /** The version of the tenants, as far as the clients know it. It only advances. */
   enum Stage {
     /** A node has the old release, so no tenant may have risen. */
     OLD,
