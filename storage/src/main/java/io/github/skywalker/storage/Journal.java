@@ -50,6 +50,9 @@ public final class Journal implements LogStore {
   /** The maximum number of batches that can be noted as lost at the end of the log. */
   private static final long MAX_LOST_BATCHES = 1L << 40;
 
+  /** Other programs can fill the disk long before a segment ends. */
+  private static final int BATCHES_BETWEEN_MEASUREMENTS = 16;
+
   private static final Logger log = LoggerFactory.getLogger(Journal.class);
 
   private final Disk disk;
@@ -333,6 +336,9 @@ public final class Journal implements LogStore {
   @NotInlined
   private void secureSpace(SegmentFile file, int size, List<LogRecord> records) throws IOException {
     boolean frees = frees(records);
+    if (nextBatch % BATCHES_BETWEEN_MEASUREMENTS == 0) {
+      nearLimit = files.isNearLimit();
+    }
     try {
       if (!frees && !records.isEmpty()) {
         files.claimForMachines(size, nearLimit || !isMeasured);

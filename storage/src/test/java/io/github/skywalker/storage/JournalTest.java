@@ -1,5 +1,6 @@
 package io.github.skywalker.storage;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static io.github.skywalker.storage.JournalFixture.clean;
 import static io.github.skywalker.storage.JournalFixture.drop;
 import static io.github.skywalker.storage.JournalFixture.state;
@@ -697,6 +698,24 @@ class JournalTest {
       write(journal, clean(0, instance));
     }
     assertEquals(200, fixture.crashAndOpen().cleanedUpTo(0));
+  }
+
+  @Test
+  void aDiskThatOtherProgramsFillIsNoticedBeforeTheNextSegment() throws IOException {
+    fixture.segmentBytes = 1 << 16;
+    fixture.reserveBytes = 1 << 20;
+    Journal journal = fixture.open();
+    write(journal, value(0, 1, "x"));
+    assertFalse(journal.isDiskNearlyFull());
+    int segments = fixture.segments().size();
+
+    fixture.disk.setReportedSpace(fixture.reserveBytes - 1);
+    for (int instance = 2; instance <= 17; instance++) {
+      write(journal, value(0, instance, "x"));
+    }
+
+    assertEquals(segments, fixture.segments().size());
+    assertTrue(journal.isDiskNearlyFull());
   }
 
   /** Other programs have filled the disk, so a file that is deleted cannot be created again. */
