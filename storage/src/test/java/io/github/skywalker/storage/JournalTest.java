@@ -1,6 +1,5 @@
 package io.github.skywalker.storage;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static io.github.skywalker.storage.JournalFixture.clean;
 import static io.github.skywalker.storage.JournalFixture.drop;
 import static io.github.skywalker.storage.JournalFixture.state;
@@ -9,6 +8,7 @@ import static io.github.skywalker.storage.JournalFixture.value;
 import static io.github.skywalker.storage.JournalFixture.write;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
