@@ -337,7 +337,7 @@ public final class Journal implements LogStore {
   private void secureSpace(SegmentFile file, int size, List<LogRecord> records) throws IOException {
     boolean frees = frees(records);
     if (nextBatch % BATCHES_BETWEEN_MEASUREMENTS == 0) {
-      nearLimit = files.isNearLimit();
+      nearLimit = files.isNearLimit() || lacksSpace;
     }
     try {
       if (!frees && !records.isEmpty()) {

@@ -718,6 +718,25 @@ class JournalTest {
     assertTrue(journal.isDiskNearlyFull());
   }
 
+  @Test
+  void aMeasurementDoesNotAdmitABatchThatTheMachinesStillLackSpaceFor() throws IOException {
+    fixture.segmentBytes = 1 << 16;
+    Journal journal = fixture.open();
+    for (int instance = 1; instance <= 16; instance++) {
+      List<LogRecord> batch = List.of(value(0, instance, "x"));
+      journal.keepFree(1L << 30);
+      fixture.disk.setReportedSpace(0);
+      journal.measureHeadroom();
+      assertThrows(NoSpaceException.class, () -> journal.append(batch));
+
+      fixture.disk.setReportedSpace(1L << 29);
+      assertThrows(NoSpaceException.class, () -> journal.append(batch));
+
+      journal.keepFree(0);
+      journal.append(batch);
+    }
+  }
+
   /** Other programs have filled the disk, so a file that is deleted cannot be created again. */
   @Test
   void aLogThatIsCleanedInTimeNeedsNoSpaceOnAFullDisk() throws IOException {
