@@ -1,12 +1,14 @@
 package io.github.skywalker.machine;
 
-import com.google.protobuf.ByteString;
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.machine.BuiltInState.Verdict;
+import io.github.skywalker.machine.StateMachines.ExecutionFailedException;
 import io.github.skywalker.machine.feed.FeedState;
+import io.github.skywalker.machine.feed.ReceivedTable;
 import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.proto.MessageResult;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -17,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  * The entries of one value, while the machines execute them. Messages and replies that are due
  * become entries of a machine, and the other steps of the feed are skipped. Thread: apply loop.
  */
-final class FeedPass {
+final class FeedPass implements AutoCloseable {
+  private static final byte[] NO_OUTPUT = new byte[0];
+
   /** The commands for the machines. */
   final Commands due;
 
@@ -25,12 +29,16 @@ final class FeedPass {
   private final FeedStep.@Nullable Deliver[] messages;
   private final @Nullable MessageReply[] replies;
 
+  /** The results of the executed messages, until they are in the table. */
+  private final ReceivedTable.@Nullable Result[] results;
+
   /** Executes the steps on the tables. */
   FeedPass(FeedState state, Commands commands) {
     List<Entry> entries = new ArrayList<>(commands.entries());
     this.state = state;
     this.messages = new FeedStep.@Nullable Deliver[entries.size()];
     this.replies = new @Nullable MessageReply[entries.size()];
+    this.results = new ReceivedTable.@Nullable Result[entries.size()];
     BitSet skipped = new BitSet();
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);
@@ -78,32 +86,60 @@ final class FeedPass {
     return Optional.ofNullable(replies[i]);
   }
 
-  /** Whether {@link #finish} stores this output of a command. */
-  boolean stores(int i, @Nullable Object output) {
-    return messages[i] != null
-        && output instanceof byte[] bytes
-        && bytes.length <= Effects.MAX_OUTPUT_BYTES;
+  /**
+   * Takes the output of a message or a reply, which no caller waits for. Returns false for any
+   * other command.
+   */
+  boolean takes(int i, @Nullable Object output) {
+    FeedStep.Deliver message = messages[i];
+    if (message != null) {
+      results[i] = hold(message, Verdict.EXECUTE, output);
+    }
+    return message != null || replies[i] != null;
   }
 
   /** Stores the results of the messages. */
-  void finish(@Nullable Object[] outputs) {
+  void finish(@Nullable Object[] outputs) throws ExecutionFailedException {
     for (int i = 0; i < messages.length; i++) {
       FeedStep.Deliver message = messages[i];
       if (message != null) {
-        state.received().executed(message, resultOf(due.verdicts().get(i), outputs[i]));
+        ReceivedTable.Result result = results[i];
+        if (result == null) {
+          result = hold(message, due.verdicts().get(i), outputs[i]);
+          results[i] = result;
+        }
+        try {
+          state.received().executed(message, result);
+        } catch (IOException lost) {
+          throw new ExecutionFailedException(
+              "the output of a message cannot be kept: " + lost.getMessage(), lost);
+        }
+        results[i] = null;
       }
     }
   }
 
-  private static MessageResult resultOf(Verdict verdict, @Nullable Object output) {
-    MessageResult.Builder result = MessageResult.newBuilder();
+  private ReceivedTable.Result hold(
+      FeedStep.Deliver message, Verdict verdict, @Nullable Object output) {
+    MessageResult.Outcome outcome = MessageResult.Outcome.EXECUTED;
+    byte[] kept = NO_OUTPUT;
     if (verdict != Verdict.EXECUTE || FirstResult.SKIPPED.equals(output)) {
-      result.setOutcome(MessageResult.Outcome.NOT_EXECUTED);
+      outcome = MessageResult.Outcome.NOT_EXECUTED;
     } else if (output instanceof byte[] bytes && bytes.length <= Effects.MAX_OUTPUT_BYTES) {
-      result.setOutput(ByteString.copyFrom(bytes));
+      kept = bytes.clone();
     } else if (output != null) {
-      result.setOutcome(MessageResult.Outcome.OUTPUT_LOST);
+      outcome = MessageResult.Outcome.OUTPUT_LOST;
     }
-    return result.build();
+    return state.received().hold(message, outcome, kept);
+  }
+
+  /** Frees the results of a value that has not been finished. */
+  @Override
+  public void close() {
+    for (ReceivedTable.Result result : results) {
+      if (result != null) {
+        result.release();
+      }
+    }
   }
 }

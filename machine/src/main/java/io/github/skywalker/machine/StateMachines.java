@@ -299,14 +299,16 @@ final class StateMachines {
     if (feed.contains(instance)) {
       return executeInSessions(instance, now, FeedPass.withoutSteps(commands));
     }
-    FeedPass pass = new FeedPass(feed.state, commands);
-    messages = pass;
-    @Nullable Object[] outputs = executeInSessions(instance, now, pass.due);
-    messages = null;
-    if (!stopped.getAsBoolean()) {
-      pass.finish(outputs);
+    try (FeedPass pass = new FeedPass(feed.state, commands)) {
+      messages = pass;
+      @Nullable Object[] outputs = executeInSessions(instance, now, pass.due);
+      if (!stopped.getAsBoolean()) {
+        pass.finish(outputs);
+      }
+      return outputs;
+    } finally {
+      messages = null;
     }
-    return outputs;
   }
 
   /**
@@ -525,9 +527,8 @@ final class StateMachines {
     repeated.forEach((i, request) -> outputs[i] = requests.find(request, time));
   }
 
-  /** The result of a message belongs to the replicated state, so it must not depend on the disk. */
   private @Nullable Object hold(int command, @Nullable Object output) {
-    return messages != null && messages.stores(command, output) ? output : held.hold(output);
+    return messages != null && messages.takes(command, output) ? null : held.hold(output);
   }
 
   /** Captures the state of all machines. */

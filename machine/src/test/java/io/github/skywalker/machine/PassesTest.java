@@ -15,8 +15,10 @@ import io.github.skywalker.machine.SessionResult.Kind;
 import io.github.skywalker.machine.feed.BlockCache;
 import io.github.skywalker.machine.feed.FeedFiles;
 import io.github.skywalker.machine.feed.FeedState;
+import io.github.skywalker.machine.feed.HeldMessages;
 import io.github.skywalker.proto.ConsumerPosition;
 import io.github.skywalker.proto.EventPosition;
+import io.github.skywalker.proto.FeedImage;
 import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.proto.MessageRange;
 import io.github.skywalker.storage.checkpoint.FeedDirectory;
@@ -24,6 +26,7 @@ import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.FileDisk;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.HeldBytes;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -261,7 +264,7 @@ final class PassesTest {
       }
       assertEquals(steadyMachine.commands, restartedMachine.commands);
       assertEquals(steady.feed.status(), restarted.feed.status());
-      assertEquals(steady.feed.messages(), restarted.feed.messages());
+      assertEquals(messagesOf(steady.feed), messagesOf(restarted.feed));
     }
     assertTrue(steadyMachine.commands.contains("message 10"));
     assertTrue(steadyMachine.commands.stream().filter(c -> c.startsWith("proposal")).count() > 50);
@@ -355,5 +358,13 @@ final class PassesTest {
           return new Object[] {"a", "b"};
         };
     assertEquals(List.of("a", "b"), outputsInSession(consuming));
+  }
+
+  private static FeedImage messagesOf(FeedState feed) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (HeldMessages messages = feed.messages()) {
+      messages.writeTo(bytes);
+    }
+    return FeedImage.parseFrom(bytes.toByteArray());
   }
 }

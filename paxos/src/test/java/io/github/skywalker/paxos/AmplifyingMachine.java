@@ -2,8 +2,10 @@ package io.github.skywalker.paxos;
 
 import com.google.common.base.Splitter;
 import io.github.skywalker.api.Checkpoint;
+import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.FeedOptions;
+import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.api.QueryMachine;
 import io.github.skywalker.api.StreamCheckpoint;
 import java.io.DataInputStream;
@@ -11,16 +13,20 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Turns small requests into large results. A request is "KIND NUMBER BYTES", and its result is the
  * {@link #content} for these numbers. The kind "emit" makes an event, "output" an output or answer,
- * and "send" 20 messages to the group {@link #TARGET}. The state is the number of replies.
+ * and "send" 20 messages to the group {@link #TARGET}. "spread" sends NUMBER messages, each to one
+ * of the {@link #TARGETS}, and "ask" sends NUMBER small messages with that output to the first of
+ * them. The state is the number of correct replies.
  */
 final class AmplifyingMachine implements QueryMachine, StreamCheckpoint {
   static final String TYPE = "amplifier";
   static final String TARGET = "target";
   static final int MESSAGES = 20;
+  static final List<String> TARGETS = IntStream.range(0, 20).mapToObj(i -> TARGET + i).toList();
 
   /** The query for the number of messages that have reached the target intact, and are answered. */
   static final byte[] REPLIES = new byte[0];
@@ -54,9 +60,25 @@ final class AmplifyingMachine implements QueryMachine, StreamCheckpoint {
     return content;
   }
 
+  private static int number(byte[] request, int word) {
+    return Integer.parseInt(Splitter.on(' ').splitToList(ManagedCluster.text(request)).get(word));
+  }
+
   private static byte[] contentOf(byte[] request) {
-    List<String> words = Splitter.on(' ').splitToList(ManagedCluster.text(request));
-    return content(Integer.parseInt(words.get(1)), Integer.parseInt(words.get(2)));
+    return content(number(request, 1), number(request, 2));
+  }
+
+  private static boolean isKind(byte[] request, String kind) {
+    return Arrays.mismatch(request, TestCluster.bytes(kind)) == kind.length();
+  }
+
+  private static boolean isCorrect(MessageReply reply) {
+    if (!isKind(reply.command(), "output")) {
+      return reply.output().length == 1;
+    }
+    return number(reply.command(), 2) > Effects.MAX_OUTPUT_BYTES
+        ? reply.outcome() == MessageReply.Outcome.OUTPUT_LOST
+        : Arrays.equals(contentOf(reply.command()), reply.output());
   }
 
   @Override
@@ -68,16 +90,19 @@ final class AmplifyingMachine implements QueryMachine, StreamCheckpoint {
   public byte[] execute(Execution execution) {
     byte[] request = execution.copyValue();
     if (execution.reply().isPresent()) {
-      replies += execution.reply().get().output().length;
+      replies += isCorrect(execution.reply().get()) ? 1 : 0;
       return new byte[0];
     }
-    if (execution.sender().isPresent()) {
+    if (execution.sender().isPresent() && !isKind(request, "output")) {
       return new byte[Arrays.equals(request, content(request[0] & 0xff, request.length)) ? 1 : 0];
     }
+    if (isKind(request, "spread") || isKind(request, "ask")) {
+      return new byte[sendMany(request, execution.effects())];
+    }
     byte[] content = contentOf(request);
-    if (ManagedCluster.text(request).startsWith("emit")) {
+    if (isKind(request, "emit")) {
       execution.effects().emit(request, content);
-    } else if (ManagedCluster.text(request).startsWith("send")) {
+    } else if (isKind(request, "send")) {
       int sent = 0;
       while (sent < MESSAGES && execution.effects().send(TARGET, content)) {
         sent++;
@@ -87,6 +112,20 @@ final class AmplifyingMachine implements QueryMachine, StreamCheckpoint {
       return content;
     }
     return new byte[0];
+  }
+
+  /** Returns the number of messages that the backlog has taken. */
+  private static int sendMany(byte[] request, Effects effects) {
+    int bytes = number(request, 2);
+    int sent = 0;
+    for (int i = 0; i < number(request, 1); i++) {
+      boolean isSent =
+          isKind(request, "ask")
+              ? effects.send(TARGETS.get(0), request("output", i, bytes))
+              : effects.send(TARGETS.get(i % TARGETS.size()), content(i, bytes));
+      sent += isSent ? 1 : 0;
+    }
+    return sent;
   }
 
   @Override

@@ -28,7 +28,7 @@ final class AmplifyingProcess {
             .foundingDelay(Duration.ZERO)
             .maxClients(100)
             .clientsMaySubscribe(true)
-            .clientsMayCreate(AmplifyingMachine.TYPE, 9)
+            .clientsMayCreate(AmplifyingMachine.TYPE, 99)
             .groupType(
                 AmplifyingMachine.TYPE,
                 group ->

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos;
 
+import static io.github.skywalker.paxos.AmplifyingMachine.TARGETS;
 import static io.github.skywalker.paxos.AmplifyingMachine.TYPE;
 import static io.github.skywalker.paxos.AmplifyingMachine.content;
 import static io.github.skywalker.paxos.AmplifyingMachine.request;
@@ -19,13 +20,19 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Three processes with a heap of 256 MB and default limits get small requests whose results are
@@ -131,6 +138,58 @@ final class LargeResultsHeapTest {
     for (ChildProcess node : nodes) {
       assertEquals("0", node.ask(GROUP));
     }
+  }
+
+  /** The target of "ask" keeps 320 MB of outputs for 40 senders, or drops 400 MB for one. */
+  @ParameterizedTest
+  @CsvSource({"24, spread, 240, 64000", "40, ask, 2000, 4000", "1, ask, 2000, 200000"})
+  @Tag("long")
+  @Timeout(900)
+  void aBurstOfMessagesIsAnsweredAndReplayed(int senders, String kind, int messages, int bytes)
+      throws IOException {
+    List<String> names = IntStream.range(0, senders).mapToObj(i -> "sender" + i).toList();
+    List<String> all = Stream.concat(names.stream(), TARGETS.stream()).toList();
+    assertAll(
+        all.size(),
+        i ->
+            client
+                .createGroup(all.get(i), TYPE, 3)
+                .thenCompose(id -> client.group(all.get(i)).propose(request("output", 0, 1)))
+                .thenApply(result -> result.status() == Status.OK));
+
+    AtomicInteger sent = new AtomicInteger();
+    assertAll(
+        senders,
+        i ->
+            client
+                .group(names.get(i))
+                .propose(request(kind, messages, bytes))
+                .thenCompose(
+                    result -> {
+                      int count = ((byte[]) result.output()).length;
+                      sent.addAndGet(count);
+                      return hasReplies(names.get(i), count);
+                    }));
+    // A node refuses messages as soon as it has noticed the size of the backlogs.
+    assertTrue(sent.get() >= senders * messages / 4, sent + " messages");
+
+    nodes.get(0).close();
+    nodes.set(0, start(0));
+    for (String name : all) {
+      assertEquals("0", nodes.get(0).ask(name));
+    }
+  }
+
+  private CompletableFuture<Boolean> hasReplies(String sender, int count) {
+    return client
+        .group(sender)
+        .query(AmplifyingMachine.REPLIES, ReadConsistency.LINEARIZABLE)
+        .thenComposeAsync(
+            replies ->
+                replies.length < count
+                    ? hasReplies(sender, count)
+                    : CompletableFuture.completedFuture(replies.length == count),
+            CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS));
   }
 
   @Test

@@ -307,22 +307,18 @@ public final class EventLog {
   /* Checkpoints. */
 
   /** Captures the events, together with the other parts of the state. */
-  synchronized FeedSnapshot capture(FeedImage.Builder image) {
+  synchronized FeedSnapshot capture(FeedImage.Builder image, HeldMessages messages) {
     segments.forEach(segment -> image.addSegments(segment.image()));
     if (!newest().equals(EventPosition.getDefaultInstance())) {
       image.setTail(tailBlock());
     }
-    return new FeedSnapshot(files, image.build(), segments);
+    return new FeedSnapshot(files, image.build(), messages, segments);
   }
 
-  /**
-   * Replaces all events.
-   *
-   * @param checkpoint null to take only the tail
-   */
-  void restore(FeedImage image, @Nullable Path checkpoint) throws IOException {
+  /** Replaces all events. A log without files takes only the tail. */
+  void restore(FeedImage image, Path checkpoint) throws IOException {
     List<EventSegment> loaded = new ArrayList<>();
-    for (int i = 0; files != null && checkpoint != null && i < image.getSegmentsCount(); i++) {
+    for (int i = 0; files != null && i < image.getSegmentsCount(); i++) {
       loaded.add(
           EventSegment.load(
               files, image.getSegments(i), i + 1 < image.getSegmentsCount(), checkpoint));

@@ -1,11 +1,8 @@
 package io.github.skywalker.machine.feed;
 
-import io.github.skywalker.proto.FeedImage;
 import io.github.skywalker.storage.checkpoint.FeedDirectory;
 import io.github.skywalker.storage.checkpoint.ImmutableFileScan;
 import io.github.skywalker.storage.disk.Disk;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.function.Consumer;
 
 /**
@@ -17,10 +14,5 @@ public record FeedFiles(
     FeedDirectory directory, BlockCache cache, Consumer<ImmutableFileScan.Damage> onDamage) {
   Disk disk() {
     return directory.disk();
-  }
-
-  /** Reads the state in a checkpoint. */
-  public static FeedImage imageOf(Disk disk, Path checkpoint) throws IOException {
-    return FeedImage.parseFrom(FeedDirectory.readState(disk, checkpoint));
   }
 }

@@ -20,14 +20,23 @@ final class FeedSnapshot implements Checkpoint.Snapshot {
   private record Held(EventSegment segment, List<EventSegment.Block> blocks) {}
 
   private final @Nullable FeedFiles files;
+
+  /** The state without the messages. */
   private final FeedImage image;
+
+  private final HeldMessages messages;
   private final List<Held> held = new ArrayList<>();
   private final Set<String> linked = new HashSet<>();
 
-  /** Keeps the files of the segments until {@link #close}. Thread: apply loop. */
-  FeedSnapshot(@Nullable FeedFiles files, FeedImage image, List<EventSegment> segments) {
+  /** Keeps the messages and the files of the segments until {@link #close}. Thread: apply loop. */
+  FeedSnapshot(
+      @Nullable FeedFiles files,
+      FeedImage image,
+      HeldMessages messages,
+      List<EventSegment> segments) {
     this.files = files;
     this.image = image;
+    this.messages = messages;
     for (EventSegment segment : segments) {
       segment.hold();
       held.add(new Held(segment, List.copyOf(segment.blocks)));
@@ -36,11 +45,18 @@ final class FeedSnapshot implements Checkpoint.Snapshot {
 
   @Override
   public void writeTo(Path checkpoint) throws IOException {
-    if (image.getSerializedSize() == 0) {
+    if (image.getSerializedSize() == 0 && messages.isEmpty()) {
       return;
     }
     FeedFiles place = requireNonNull(files, "A feed in memory has no checkpoints");
-    place.directory().writeState(checkpoint, image.toByteArray());
+    place
+        .directory()
+        .writeState(
+            checkpoint,
+            state -> {
+              image.writeTo(state);
+              messages.writeTo(state);
+            });
     for (int i = 0; i < held.size(); i++) {
       EventSegment segment = held.get(i).segment;
       if (segment.save(place, held.get(i).blocks, i + 1 < held.size(), checkpoint)) {
@@ -58,5 +74,6 @@ final class FeedSnapshot implements Checkpoint.Snapshot {
   public void close() {
     held.forEach(each -> each.segment.release(files));
     held.clear();
+    messages.close();
   }
 }

@@ -9,8 +9,9 @@ import io.github.skywalker.api.GroupFeed;
 import io.github.skywalker.proto.ConsumerPosition;
 import io.github.skywalker.proto.EventPosition;
 import io.github.skywalker.proto.FeedImage;
-import io.github.skywalker.proto.MessageImage;
+import io.github.skywalker.storage.checkpoint.FeedDirectory;
 import io.github.skywalker.storage.checkpoint.KeptFeed;
+import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.SpillStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,7 +34,8 @@ public final class FeedState {
   private final @Nullable FeedFiles files;
   private final EventLog events;
   private final SentTable sent;
-  private final ReceivedTable received = new ReceivedTable();
+  private final ReceivedTable received;
+  private final SpillStore messageStore;
   private final PendingEffects effects;
   private final SortedMap<String, EventPosition> consumers = new ConcurrentSkipListMap<>();
   private volatile Runnable onEvents = () -> {};
@@ -50,11 +52,13 @@ public final class FeedState {
    * @param files null to keep all events in memory
    * @param onSent gets the size of each message that enters the backlog
    * @param results holds the events of a value until all machines have executed it
-   * @param messages holds the commands of the backlog
+   * @param messages holds the commands of the backlog, and the outputs of received messages
    */
   public FeedState(
       @Nullable FeedFiles files, LongConsumer onSent, SpillStore results, SpillStore messages) {
     this.sent = new SentTable(onSent, messages);
+    this.received = new ReceivedTable(messages);
+    this.messageStore = messages;
     this.effects = new PendingEffects(sent, results);
     this.files = files;
     this.events = new EventLog(files);
@@ -112,9 +116,12 @@ public final class FeedState {
     effects.clear();
   }
 
-  /** Frees the commands of the backlog, after the last call of the machines. Thread: any. */
+  /**
+   * Frees the commands and outputs of messages, after the last call of the machines. Thread: any.
+   */
   public void close() {
     sent.releaseCommands();
+    received.releaseOutputs();
   }
 
   /* Consumers. */
@@ -167,11 +174,14 @@ public final class FeedState {
   }
 
   /**
-   * Returns both tables. They belong to one instance only if the apply loop calls this between two
-   * values.
+   * Returns both tables, which the caller must close. They belong to one instance only if the apply
+   * loop calls this between two values.
    */
-  public MessageImage messages() {
-    return sent.image().addAllReceived(received.image()).build();
+  public HeldMessages messages() {
+    HeldMessages image = new HeldMessages();
+    sent.captureInto(image);
+    received.captureInto(image);
+    return image;
   }
 
   /** Captures the state. The snapshot takes the directory of the whole checkpoint. */
@@ -179,18 +189,18 @@ public final class FeedState {
     FeedImage.Builder image = FeedImage.newBuilder();
     consumers.forEach(
         (name, position) -> image.addConsumersBuilder().setName(name).setPosition(position));
-    MessageImage messages = messages();
-    return events.capture(messages.getSerializedSize() == 0 ? image : image.setMessages(messages));
+    return events.capture(image, messages());
   }
 
-  /**
-   * Replaces the state by that of a checkpoint.
-   *
-   * @param checkpoint its directory; null if the old events are not needed
-   */
-  public void restore(FeedImage image, @Nullable Path checkpoint) throws IOException {
-    events.restore(image, checkpoint);
-    restoreTables(image);
+  /** Replaces the state by that of a checkpoint. A state without files omits the old events. */
+  public void restore(Disk disk, Path checkpoint) throws IOException {
+    try (HeldMessages messages = new HeldMessages()) {
+      FeedImage image =
+          FeedDirectory.readState(
+              disk, checkpoint, state -> FeedStateReader.read(state, messageStore, messages));
+      events.restore(image, checkpoint);
+      restoreTables(image, messages);
+    }
   }
 
   /** Writes the state for {@link #resume} in the next process. */
@@ -218,7 +228,7 @@ public final class FeedState {
     KeptFeed.Point point = kept.verify();
     boolean isLoaded = point != null && fits.test(point);
     if (isLoaded) {
-      restore(FeedFiles.imageOf(files.disk(), kept.directory()), kept.directory());
+      restore(files.disk(), kept.directory());
     }
     kept.delete();
     return isLoaded ? point : null;
@@ -227,15 +237,15 @@ public final class FeedState {
   /** Returns to the state before the first instance. */
   public void clear() {
     events.clear();
-    restoreTables(FeedImage.getDefaultInstance());
+    restoreTables(FeedImage.getDefaultInstance(), new HeldMessages());
   }
 
-  private void restoreTables(FeedImage image) {
+  private void restoreTables(FeedImage image, HeldMessages messages) {
     effects.clear();
     consumers.clear();
     image.getConsumersList().forEach(each -> consumers.put(each.getName(), each.getPosition()));
-    sent.restore(image.getMessages());
-    received.restore(image.getMessages().getReceivedList());
+    sent.restore(messages);
+    received.restore(messages);
     onEvents.run();
     onMessages.run();
   }

@@ -20,10 +20,11 @@ public final class MessageResults {
   }
 
   /** Returns a result with the checksum of its command, if a machine has executed that. */
-  static MessageResult of(ByteString command, MessageResult result) {
-    return result.getOutcome() == MessageResult.Outcome.NOT_EXECUTED
-        ? result
-        : result.toBuilder().setChecksum(checksumOf(command)).build();
+  static MessageResult of(ByteString command, MessageResult.Outcome outcome) {
+    MessageResult.Builder result = MessageResult.newBuilder().setOutcome(outcome);
+    return outcome == MessageResult.Outcome.NOT_EXECUTED
+        ? result.build()
+        : result.setChecksum(checksumOf(command)).build();
   }
 
   /** Whether a result tells the fate of the command with this checksum. */

@@ -3,7 +3,6 @@ package io.github.skywalker.machine.feed;
 import com.google.protobuf.UnsafeByteOperations;
 import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.proto.FeedStep;
-import io.github.skywalker.proto.MessageImage;
 import io.github.skywalker.proto.MessageRange;
 import io.github.skywalker.proto.MessageResult;
 import io.github.skywalker.proto.SentMessages;
@@ -14,6 +13,7 @@ import io.github.skywalker.util.HeldBytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -262,10 +262,17 @@ public final class SentTable {
     return target == null ? null : target.read(messages, maxBytes);
   }
 
-  synchronized MessageImage.Builder image() {
-    MessageImage.Builder image = MessageImage.newBuilder().setHasDeletedTarget(hasDeletedTarget);
-    targets.values().forEach(each -> image.addSent(each.read(Integer.MAX_VALUE, Long.MAX_VALUE)));
-    return image;
+  synchronized void captureInto(HeldMessages image) {
+    image.bare.setHasDeletedTarget(hasDeletedTarget);
+    for (Target target : targets.values()) {
+      SentMessages.Builder row = target.state.clone();
+      for (Waiting message : target.waiting) {
+        row.addWaiting(WaitingMessage.newBuilder().setInstance(message.instance));
+        message.command.retain();
+        image.commands.add(message.command);
+      }
+      image.bare.addSent(row);
+    }
   }
 
   /** Frees the commands of all waiting messages. */
@@ -273,17 +280,19 @@ public final class SentTable {
     targets.values().forEach(each -> each.waiting.forEach(message -> message.command.release()));
   }
 
-  synchronized void restore(MessageImage image) {
+  synchronized void restore(HeldMessages image) {
     releaseCommands();
-    hasDeletedTarget = image.getHasDeletedTarget();
+    hasDeletedTarget = image.bare.getHasDeletedTarget();
     targets.clear();
     backlog.clear();
     bytes = 0;
-    for (SentMessages sent : image.getSentList()) {
+    image.commands.forEach(HeldBytes::retain);
+    Iterator<HeldBytes> nextCommand = image.commands.iterator();
+    for (SentMessages sent : image.bare.getSentList()) {
       Target target = new Target(sent.toBuilder().clearWaiting());
       targets.put(sent.getTarget(), target);
       for (WaitingMessage message : sent.getWaitingList()) {
-        HeldBytes command = hold(message.getCommand().toByteArray());
+        HeldBytes command = nextCommand.next();
         target.waiting.add(new Waiting(message.getInstance(), command));
       }
       target.waiting.forEach(

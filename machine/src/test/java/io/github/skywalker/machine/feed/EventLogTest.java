@@ -126,7 +126,7 @@ class EventLogTest {
     }
     FeedStatus expected = feed.status();
     feed = open(2);
-    feed.restore(FeedFiles.imageOf(disk, directory), directory);
+    feed.restore(disk, directory);
     assertEquals(captured, all(feed));
     instance = 100;
     emit(500);

@@ -1,14 +1,19 @@
 package io.github.skywalker.machine.feed;
 
+import static io.github.skywalker.proto.MessageResult.Outcome.EXECUTED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.proto.FeedImage;
+import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.proto.MessageImage;
+import io.github.skywalker.proto.MessageRange;
+import io.github.skywalker.proto.MessageResult;
 import io.github.skywalker.proto.WaitingMessage;
 import io.github.skywalker.storage.checkpoint.FeedDirectory;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
@@ -16,10 +21,14 @@ import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.FileDisk;
 import io.github.skywalker.storage.disk.SpillFiles;
 import io.github.skywalker.storage.disk.SpillStore;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
@@ -88,7 +97,7 @@ final class PendingEffectsTest {
 
     assertEquals(0, bytesIn(results));
     assertEquals(contents(expected, true), events());
-    assertEquals(contents(expected, false), commands(feed.messages()));
+    assertEquals(contents(expected, false), commands(written(feed)));
     feed.close();
     assertEquals(0, bytesIn(messages));
   }
@@ -144,13 +153,104 @@ final class PendingEffectsTest {
   void theBacklogOfACheckpointHasTheSameBound() throws IOException {
     emitAndSend(30);
     feed.end(1, 1, FeedOptions.DEFAULT);
-    MessageImage image = feed.messages();
-    feed.restore(FeedImage.newBuilder().setMessages(image).build(), null);
+    MessageImage image = written(feed);
+    restoreFrom(feed.capture());
 
     assertEquals(HEAP_BYTES, messages.heapBytes());
     assertEquals(30 * 50_000, bytesIn(messages));
-    assertEquals(image, feed.messages());
+    assertEquals(image, written(feed));
     assertEquals(2, feed.sent().first("target", 30, 120_000).getWaitingCount());
+  }
+
+  /** Empties the feed, and then writes and loads a snapshot. Returns the file with its state. */
+  private Path restoreFrom(Checkpoint.Snapshot snapshot) throws IOException {
+    Path checkpoint = Files.createDirectory(directory.resolve("checkpoint"));
+    try (snapshot) {
+      feed.clear();
+      snapshot.writeTo(checkpoint);
+    }
+    assertEquals(0, bytesIn(messages));
+    feed.restore(disk, checkpoint);
+    return checkpoint.resolve(FeedDirectory.STATE);
+  }
+
+  private static MessageImage written(FeedState state) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (HeldMessages held = state.messages()) {
+      held.writeTo(bytes);
+    }
+    return FeedImage.parseFrom(bytes.toByteArray()).getMessages();
+  }
+
+  private static MessageRange answered(int sender, int upTo) {
+    return MessageRange.newBuilder().setSender(sender).setUpTo(upTo).build();
+  }
+
+  /** Executes messages whose outputs have 0, 20, 40, ... bytes. */
+  private void receive(int sender, int count) throws IOException {
+    for (int i = 0; i < count; i++) {
+      FeedStep.Deliver step =
+          FeedStep.Deliver.newBuilder().setAnswered(answered(sender, 0)).setNumber(i + 1).build();
+      assertTrue(feed.received().admit(step));
+      byte[] output = new byte[20 * i];
+      Arrays.fill(output, (byte) i);
+      feed.received().executed(step, feed.received().hold(step, EXECUTED, output));
+    }
+  }
+
+  @Test
+  void theOutputsOfMessagesHaveTheSameBoundUntilTheirSendersHaveThem() throws IOException {
+    receive(1, 200);
+    receive(2, 200);
+    assertEquals(2 * 20 * 199 * 100, bytesIn(messages));
+    assertTrue(messages.heapBytes() <= HEAP_BYTES);
+    List<MessageResult> results = feed.received().resultsAfter(answered(2, 0), 200, 1 << 20);
+    assertEquals(20 * 199, results.get(199).getOutput().size());
+    assertEquals(
+        results.subList(100, 102), feed.received().resultsAfter(answered(2, 100), 9, 5000));
+
+    restoreFrom(feed.capture());
+    assertEquals(results, feed.received().resultsAfter(answered(2, 0), 200, 1 << 20));
+    assertTrue(messages.heapBytes() <= HEAP_BYTES);
+
+    for (int sender = 1; sender <= 2; sender++) {
+      feed.received()
+          .admit(FeedStep.Deliver.newBuilder().setAnswered(answered(sender, 200)).build());
+    }
+    assertEquals(0, bytesIn(messages));
+  }
+
+  @Test
+  void aCaptureLeavesTheMessagesInTheirFiles() throws IOException {
+    emitAndSend(30);
+    feed.end(1, 1, FeedOptions.DEFAULT);
+    Files.delete(directory.resolve("messages/1"));
+    try (Checkpoint.Snapshot snapshot = feed.capture()) {
+      assertThrows(IOException.class, () -> snapshot.writeTo(directory.resolve("checkpoint")));
+    }
+  }
+
+  @Test
+  void theStateOfACheckpointIsOneProtobufMessage() throws IOException {
+    Effects effects = feed.begin(FullTargets.NONE);
+    assertTrue(effects.send("a", new byte[0]) && effects.send("b", new byte[] {1, 2}));
+    feed.end(7, 1, FeedOptions.DEFAULT);
+    receive(1, 3);
+    MessageImage outline;
+    try (HeldMessages held = feed.messages()) {
+      outline = held.outline();
+    }
+    byte[] state = Files.readAllBytes(restoreFrom(feed.capture()));
+
+    FeedImage image = FeedImage.parseFrom(state);
+    assertEquals(2, image.getMessages().getSent(1).getWaiting(0).getCommand().byteAt(1));
+    assertEquals(40, image.getMessages().getReceived(0).getResults(2).getOutput().size());
+    byte[] ofProtobuf = image.toByteArray();
+    assertEquals(outline, FeedStateReader.outline(new ByteArrayInputStream(ofProtobuf)));
+    for (int length = 1; length < state.length; length++) {
+      InputStream cut = new ByteArrayInputStream(state, 0, length);
+      assertThrows(IOException.class, () -> FeedStateReader.outline(cut), length + " bytes");
+    }
   }
 
   @Test

@@ -6,15 +6,18 @@ import io.github.skywalker.storage.checkpoint.CheckpointManifest;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.checkpoint.StagedCheckpoint;
 import io.github.skywalker.storage.disk.DamagedException;
+import io.github.skywalker.storage.disk.PieceStream;
 import io.github.skywalker.util.Checksum;
 import io.github.skywalker.util.SuspensionClocks;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.function.Consumer;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -171,22 +174,24 @@ final class GroupCopier {
     return piece.length;
   }
 
-  /** Reads one file of a checkpoint at the source into memory. */
-  byte[] readFile(CheckpointManifest manifest, CheckpointManifest.Item item) throws IOException {
+  /** Reads one file of a checkpoint at the source. The last piece fails if the file is damaged. */
+  InputStream openFile(CheckpointManifest manifest, CheckpointManifest.Item item) {
     int file = manifest.files().indexOf(item) + 1;
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    byte[] piece;
-    do {
-      piece = read(manifest.group(), manifest.instance(), file, bytes.size(), PIECE_BYTES);
-      bytes.writeBytes(piece);
-    } while (piece.length > 0 && bytes.size() < item.size());
-    byte[] content = bytes.toByteArray();
-    if (!item.equals(
-        new CheckpointManifest.Item(item.name(), content.length, Checksum.of(content)))) {
-      throw new UnreadableException(
-          new DamagedException("the file " + item.name() + " is damaged"));
-    }
-    return content;
+    CRC32C crc = new CRC32C();
+    return new PieceStream(
+        item.size(),
+        offset -> {
+          byte[] piece = read(manifest.group(), manifest.instance(), file, offset, PIECE_BYTES);
+          crc.update(piece);
+          long size = offset + piece.length;
+          if ((piece.length == 0 || size >= item.size())
+              && !item.equals(
+                  new CheckpointManifest.Item(item.name(), size, (int) crc.getValue()))) {
+            throw new UnreadableException(
+                new DamagedException("the file " + item.name() + " is damaged"));
+          }
+          return piece;
+        });
   }
 
   /** Makes the node keep a checkpoint for some more time. */

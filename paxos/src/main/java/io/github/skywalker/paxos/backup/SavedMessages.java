@@ -1,12 +1,13 @@
 package io.github.skywalker.paxos.backup;
 
+import com.google.common.io.ByteStreams;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.github.skywalker.machine.Entry;
 import io.github.skywalker.machine.FeedEntries;
+import io.github.skywalker.machine.feed.FeedStateReader;
 import io.github.skywalker.paxos.backup.GroupCopier.Taken;
 import io.github.skywalker.paxos.checkpoint.CheckpointWithLog;
 import io.github.skywalker.paxos.copy.SavedGroup;
-import io.github.skywalker.paxos.managed.MessageCut;
-import io.github.skywalker.proto.FeedImage;
 import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.proto.MessageImage;
 import io.github.skywalker.storage.checkpoint.CheckpointManifest;
@@ -14,6 +15,7 @@ import io.github.skywalker.storage.checkpoint.CheckpointManifest.Item;
 import io.github.skywalker.storage.checkpoint.FeedDirectory;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +32,7 @@ record SavedMessages(long instance, MessageImage image, boolean hasLog) {
       new SavedMessages(0, MessageImage.getDefaultInstance(), false);
 
   private interface Content {
-    byte[] of(Item file) throws IOException;
+    InputStream of(Item file) throws IOException;
   }
 
   static SavedMessages inBackup(GroupCopier copier, BackupManifest.Group group) throws IOException {
@@ -40,7 +42,7 @@ record SavedMessages(long instance, MessageImage image, boolean hasLog) {
     GroupCheckpoints place = copier.placeOf(group.id());
     return read(
         place.manifest(group.instance()),
-        file -> Files.readAllBytes(place.directoryOf(group.instance()).resolve(file.name())));
+        file -> Files.newInputStream(place.directoryOf(group.instance()).resolve(file.name())));
   }
 
   static SavedMessages atSource(GroupCopier copier, Taken taken) throws IOException {
@@ -49,7 +51,7 @@ record SavedMessages(long instance, MessageImage image, boolean hasLog) {
     }
     CheckpointManifest manifest =
         CheckpointManifest.decode(copier.readManifest(taken.group(), taken.instance()));
-    return read(manifest, file -> copier.readFile(manifest, file));
+    return read(manifest, file -> copier.openFile(manifest, file));
   }
 
   /** Whether the checkpoint or the values of a group have a trace of messages. */
@@ -57,7 +59,7 @@ record SavedMessages(long instance, MessageImage image, boolean hasLog) {
     SavedGroup.SavedCheckpoint checkpoint = group.checkpoint();
     if (checkpoint != null) {
       Path files = checkpoint.place().directoryOf(checkpoint.manifest().instance());
-      if (!read(checkpoint.manifest(), file -> Files.readAllBytes(files.resolve(file.name())))
+      if (!read(checkpoint.manifest(), file -> Files.newInputStream(files.resolve(file.name())))
           .isEmpty()) {
         return true;
       }
@@ -83,10 +85,21 @@ record SavedMessages(long instance, MessageImage image, boolean hasLog) {
     MessageImage image = NONE.image;
     for (Item file : manifest.files()) {
       if (file.name().equals(FeedDirectory.STATE)) {
-        image = MessageCut.outline(FeedImage.parseFrom(content.of(file)).getMessages());
+        image = outline(content, file);
       }
     }
     return new SavedMessages(manifest.instance(), image, CheckpointWithLog.describes(manifest));
+  }
+
+  private static MessageImage outline(Content content, Item file) throws IOException {
+    try (InputStream state = content.of(file)) {
+      try {
+        return FeedStateReader.outline(state);
+      } catch (InvalidProtocolBufferException malformed) {
+        ByteStreams.exhaust(state); // A source reports damage with the last byte.
+        throw malformed;
+      }
+    }
   }
 
   boolean isEmpty() {

@@ -5,7 +5,6 @@ import io.github.skywalker.machine.GroupImage;
 import io.github.skywalker.machine.MachineVersions;
 import io.github.skywalker.machine.MalformedValueException;
 import io.github.skywalker.machine.Skips;
-import io.github.skywalker.machine.feed.FeedFiles;
 import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.paxos.machines.CheckpointMachines;
 import io.github.skywalker.paxos.machines.NewMachines;
@@ -100,7 +99,6 @@ final class LoadedCheckpoint implements CheckpointSource {
 
   @Override
   public void restoreFeed(FeedState feed) throws IOException {
-    Path directory = checkpoints.directoryOf(instance);
-    feed.restore(FeedFiles.imageOf(disk, directory), directory);
+    feed.restore(disk, checkpoints.directoryOf(instance));
   }
 }

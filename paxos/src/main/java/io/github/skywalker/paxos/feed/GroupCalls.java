@@ -19,7 +19,7 @@ import io.github.skywalker.proto.FeedAnswer;
 import io.github.skywalker.proto.FeedCall;
 import io.github.skywalker.proto.FeedPoll;
 import io.github.skywalker.proto.FeedStep;
-import io.github.skywalker.proto.MessageResult;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
@@ -32,7 +32,7 @@ import java.util.function.Supplier;
  */
 public final class GroupCalls {
   /** The most bytes of the results of one delivery. The sender asks again for the others. */
-  private static final int MAX_RESULT_BYTES = 256 << 10;
+  public static final int MAX_RESULT_BYTES = 256 << 10;
 
   private final Group group;
   private final FeedState feed;
@@ -71,6 +71,8 @@ public final class GroupCalls {
     } catch (IllegalArgumentException invalid) {
       return CompletableFuture.failedFuture(
           new NodeException(Status.CONFLICT, String.valueOf(invalid.getMessage())));
+    } catch (NodeException failed) {
+      return CompletableFuture.failedFuture(failed);
     }
   }
 
@@ -232,15 +234,16 @@ public final class GroupCalls {
   }
 
   private FeedAnswer resultsOf(FeedCall.Delivery delivery) {
-    FeedAnswer.Builder answer = FeedAnswer.newBuilder();
-    int bytes = 0;
-    for (MessageResult result :
-        feed.received().resultsAfter(delivery.getAnswered(), delivery.getCommandsCount())) {
-      bytes += result.getSerializedSize();
-      if (bytes <= MAX_RESULT_BYTES) {
-        answer.addResults(result);
-      }
+    try {
+      return FeedAnswer.newBuilder()
+          .addAllResults(
+              feed.received()
+                  .resultsAfter(
+                      delivery.getAnswered(), delivery.getCommandsCount(), MAX_RESULT_BYTES))
+          .build();
+    } catch (IOException unreadable) {
+      throw new NodeException(
+          Status.UNAVAILABLE, "the output of a message cannot be read: " + unreadable.getMessage());
     }
-    return answer.build();
   }
 }

@@ -1,5 +1,6 @@
 package io.github.skywalker.paxos.managed;
 
+import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.machine.Entry;
@@ -36,8 +37,15 @@ final class Courier {
   private static final int IDLE_RESULT_BYTES = 4 << 10;
 
   private static final int RESULT_OVERHEAD_BYTES = 32;
+
+  /** The memory of a step or a message, besides commands and outputs. */
+  private static final int OVERHEAD_BYTES = 256;
+
   private static final MessageResult NO_GROUP =
       MessageResult.newBuilder().setOutcome(MessageResult.Outcome.NO_GROUP).build();
+
+  /** A step that has begun, and the most bytes of the messages and results that it holds. */
+  record Step(CompletableFuture<?> end, long bytes) {}
 
   private final ClusterView view;
   private final CatalogAccess catalog;
@@ -61,18 +69,30 @@ final class Courier {
    *
    * @param hasFailed whether the last step has failed. A dead target then gets only one message.
    */
-  @Nullable CompletableFuture<?> step(boolean hasFailed) {
+  @Nullable Step step(boolean hasFailed) {
     SentMessages sent;
     try {
       sent =
           group.applier().feed().sent().first(target, hasFailed ? 1 : MAX_BATCH, MAX_BATCH_BYTES);
     } catch (UncheckedIOException unreadable) {
-      return CompletableFuture.failedFuture(unreadable);
+      return new Step(CompletableFuture.failedFuture(unreadable), OVERHEAD_BYTES);
     }
     CatalogGroup own = view.catalog().group(group.id());
     if (sent == null || own == null || !Lineage.isKnown(own)) {
       return null;
     }
+    CompletableFuture<?> end = begin(own, sent);
+    return end == null ? null : new Step(end, bytesOf(sent));
+  }
+
+  private static long bytesOf(SentMessages sent) {
+    long count = sent.getWaitingCount();
+    return sent.getSerializedSize()
+        + (count + 1) * OVERHEAD_BYTES
+        + Math.min(count * Effects.MAX_OUTPUT_BYTES, GroupCalls.MAX_RESULT_BYTES);
+  }
+
+  private @Nullable CompletableFuture<?> begin(CatalogGroup own, SentMessages sent) {
     if (!sent.hasBound()) {
       return findTarget(sent);
     }

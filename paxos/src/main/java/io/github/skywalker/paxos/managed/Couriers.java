@@ -14,7 +14,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +26,11 @@ import org.slf4j.LoggerFactory;
 final class Couriers {
   private static final long RETRY_NANOS = 200_000_000;
   private static final long WARNING_NANOS = 10_000_000_000L;
+
+  /** The steps of all couriers use this fraction of the limit for the backlog. */
+  private static final int BACKLOG_PARTS = 4;
+
+  private static final long MIN_BUDGET_BYTES = 4 << 20;
   private static final Logger log = LoggerFactory.getLogger(Couriers.class);
 
   private final RunLoop loop;
@@ -35,6 +39,7 @@ final class Couriers {
   private final CatalogAccess catalog;
   private final MessageHolds holds;
   private final FeedCalls calls;
+  private final DeliveryBudget budget;
 
   /** The replicas that have a feed. Thread: management loop. */
   private final Map<Group, Sender> senders = new LinkedHashMap<>();
@@ -51,6 +56,9 @@ final class Couriers {
     this.catalog = catalog;
     this.holds = holds;
     this.calls = calls;
+    this.budget =
+        new DeliveryBudget(
+            Math.max(MIN_BUDGET_BYTES, resources.options().maxBacklogBytes() / BACKLOG_PARTS));
   }
 
   /**
@@ -135,17 +143,26 @@ final class Couriers {
       }
 
       void step() {
-        CompletableFuture<?> step = delivers() ? courier.step(hasFailed) : null;
-        if (step == null) {
-          busy.remove(target);
-        } else {
-          var unused = step.whenComplete((result, failure) -> loop.execute(() -> ended(failure)));
-        }
+        budget.submit(target, hasFailed, this::begin);
       }
 
-      private void ended(@Nullable Throwable failure) {
+      private long begin() {
+        Courier.Step step = delivers() ? courier.step(hasFailed) : null;
+        if (step == null) {
+          busy.remove(target);
+          return 0;
+        }
+        var unused =
+            step.end()
+                .whenComplete(
+                    (result, failure) -> loop.execute(() -> ended(step.bytes(), failure)));
+        return step.bytes();
+      }
+
+      private void ended(long bytes, @Nullable Throwable failure) {
         long now = clock.nanos();
         hasFailed = failure != null;
+        budget.ended(target, bytes, hasFailed);
         if (failure == null) {
           progressAt = now;
           hasWarned = false;

@@ -5,6 +5,7 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.machine.feed.HeldMessages;
 import io.github.skywalker.network.requests.Requester;
 import io.github.skywalker.paxos.feed.GroupCalls;
 import io.github.skywalker.paxos.feed.WatchServer;
@@ -17,6 +18,8 @@ import io.github.skywalker.proto.FeedAnswer;
 import io.github.skywalker.proto.FeedCall;
 import io.github.skywalker.proto.FeedPoll;
 import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.proto.MessageImage;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -57,10 +60,8 @@ final class FeedRequests implements WatchedGroups {
     if (call.hasTables() && !from.isClient()) {
       return group
           .reads()
-          .libraryRead(ReadConsistency.LINEARIZABLE, () -> group.applier().feed().messages())
-          .thenApply(
-              all ->
-                  FeedAnswer.newBuilder().setTables(MessageCut.outline(all)).build().toByteArray());
+          .libraryRead(ReadConsistency.LINEARIZABLE, () -> tablesOf(group))
+          .thenApply(tables -> FeedAnswer.newBuilder().setTables(tables).build().toByteArray());
     }
     if (from.isClient() && (!allowsClients || call.hasDeliver())) {
       throw new IllegalArgumentException(
@@ -147,5 +148,14 @@ final class FeedRequests implements WatchedGroups {
     }
     CatalogNode node = better == view.self() ? null : state.node(better);
     return new Place(serves ? group : null, false, node == null ? null : node.getMember());
+  }
+
+  private static MessageImage tablesOf(Group group) {
+    try (HeldMessages messages = group.applier().feed().messages()) {
+      return messages.outline();
+    } catch (IOException unreadable) {
+      throw new NodeException(
+          Status.UNAVAILABLE, "a message cannot be read: " + unreadable.getMessage());
+    }
   }
 }

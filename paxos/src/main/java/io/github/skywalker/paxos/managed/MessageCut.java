@@ -1,15 +1,12 @@
 package io.github.skywalker.paxos.managed;
 
 import io.github.skywalker.api.Catalog;
-import io.github.skywalker.machine.feed.MessageResults;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogImage;
 import io.github.skywalker.proto.MessageImage;
 import io.github.skywalker.proto.MessageRange;
-import io.github.skywalker.proto.MessageResult;
 import io.github.skywalker.proto.ReceivedMessages;
 import io.github.skywalker.proto.SentMessages;
-import io.github.skywalker.proto.WaitingMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -98,24 +95,6 @@ public final class MessageCut {
           image.getReceivedList().forEach(messages -> cut.checkReceived(group, messages));
         });
     return cut.conflicts;
-  }
-
-  /** Returns an image without commands and outputs, so that those of all groups fit into memory. */
-  public static MessageImage outline(MessageImage image) {
-    MessageImage.Builder outline = image.toBuilder();
-    outline
-        .getSentBuilderList()
-        .forEach(sent -> sent.getWaitingBuilderList().forEach(MessageCut::replaceCommand));
-    outline
-        .getReceivedBuilderList()
-        .forEach(
-            received ->
-                received.getResultsBuilderList().forEach(MessageResult.Builder::clearOutput));
-    return outline.build();
-  }
-
-  private static void replaceCommand(WaitingMessage.Builder message) {
-    message.setChecksum(MessageResults.checksumOf(message.getCommand())).clearCommand();
   }
 
   private void index(int group, MessageImage image) {

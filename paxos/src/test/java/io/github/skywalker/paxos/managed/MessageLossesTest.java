@@ -13,9 +13,11 @@ import io.github.skywalker.api.LostMessages.Side;
 import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.machine.feed.FullTargets;
+import io.github.skywalker.machine.feed.HeldMessages;
 import io.github.skywalker.paxos.managed.MessageLosses.Tables;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.FeedStep;
+import io.github.skywalker.proto.MessageImage;
 import io.github.skywalker.proto.MessageRange;
 import io.github.skywalker.proto.MessageResult;
 import java.io.IOException;
@@ -41,7 +43,7 @@ final class MessageLossesTest {
   }
 
   /** The target executes messages, and forgets the results of the first ones. */
-  private void chosen(int forgotten, String... commands) {
+  private void chosen(int forgotten, String... commands) throws IOException {
     for (int i = 0; i < commands.length; i++) {
       FeedStep.Deliver step =
           FeedStep.Deliver.newBuilder()
@@ -51,7 +53,10 @@ final class MessageLossesTest {
               .setCommand(ByteString.copyFromUtf8(commands[i]))
               .build();
       assertTrue(target.received().admit(step));
-      target.received().executed(step, MessageResult.getDefaultInstance());
+      target
+          .received()
+          .executed(
+              step, target.received().hold(step, MessageResult.Outcome.EXECUTED, new byte[0]));
     }
   }
 
@@ -63,7 +68,7 @@ final class MessageLossesTest {
     sender.sent().bind(FeedStep.Bind.newBuilder().setTarget("t").setTo(TARGET).build());
   }
 
-  private List<MessageReply.Outcome> replies(int count) {
+  private List<MessageReply.Outcome> replies(int count) throws IOException {
     List<MessageReply.Outcome> outcomes = new ArrayList<>();
     for (int number = 1; number <= count; number++) {
       FeedStep.Answer.Builder step =
@@ -73,17 +78,22 @@ final class MessageLossesTest {
               .setSender(FORMER)
               .setNumber(number)
               .setInstance(number)
-              .setResult(target.received().resultsAfter(upTo(number - 1), 1).get(0));
+              .setResult(target.received().resultsAfter(upTo(number - 1), 1, 1000).get(0));
       outcomes.add(sender.sent().answer(step.build()).outcome());
     }
     return outcomes;
   }
 
-  private List<Range> report() {
+  private static MessageImage outline(FeedState feed) throws IOException {
+    try (HeldMessages messages = feed.messages()) {
+      return messages.outline();
+    }
+  }
+
+  private List<Range> report() throws IOException {
     CatalogGroup row = CatalogGroup.newBuilder().setId(TARGET).setName("t").build();
     return MessageLosses.of(
-        new Tables(RECOVERED, MessageCut.outline(sender.messages())),
-        List.of(new Tables(row, MessageCut.outline(target.messages()))));
+        new Tables(RECOVERED, outline(sender)), List.of(new Tables(row, outline(target))));
   }
 
   @Test

@@ -1,7 +1,6 @@
 package io.github.skywalker.testkit;
 
 import io.github.skywalker.machine.CheckpointSource;
-import io.github.skywalker.machine.feed.FeedFiles;
 import io.github.skywalker.machine.feed.FeedState;
 import io.github.skywalker.paxos.checkpoint.CheckpointRequests;
 import io.github.skywalker.paxos.copy.SavedGroup.SavedCheckpoint;
@@ -76,6 +75,6 @@ final class ReplayedCheckpoint implements CheckpointSource, Closeable {
 
   @Override
   public void restoreFeed(FeedState feed) throws IOException {
-    feed.restore(FeedFiles.imageOf(new ReadOnlyDisk(), directory), null);
+    feed.restore(new ReadOnlyDisk(), directory);
   }
 }

@@ -2,10 +2,14 @@ package io.github.skywalker.storage.checkpoint;
 
 import io.github.skywalker.storage.disk.Disk;
 import io.github.skywalker.storage.disk.DurableFiles;
+import io.github.skywalker.storage.disk.PieceStream;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.Objects;
+import java.util.Arrays;
 
 /**
  * The directory with the events of one replica, and the names of its files in checkpoints. Its own
@@ -16,6 +20,7 @@ import java.util.Objects;
  */
 public final class FeedDirectory {
   private static final String NAME = "feed";
+  private static final int PIECE_BYTES = 128 << 10;
 
   /** The file of a checkpoint with the state of the feed. It is missing if that is empty. */
   public static final String STATE = NAME + "/state";
@@ -63,17 +68,61 @@ public final class FeedDirectory {
     return checkpoint.resolve(eventsName(first));
   }
 
+  /** Writes the state of a feed. */
+  public interface StateWriter {
+    void write(OutputStream state) throws IOException;
+  }
+
+  /** Reads the state of a feed. */
+  public interface StateReader<T> {
+    T read(InputStream state) throws IOException;
+  }
+
   /** Creates the directory in a new checkpoint, and writes the state. */
-  public void writeState(Path checkpoint, byte[] state) throws IOException {
+  public void writeState(Path checkpoint, StateWriter writer) throws IOException {
     disk.createDirectories(checkpoint.resolve(NAME));
     try (Disk.DiskFile file = disk.open(checkpoint.resolve(STATE))) {
-      file.write(ByteBuffer.wrap(state), 0);
+      OutputStream state = new BufferedOutputStream(new FileStream(file), PIECE_BYTES);
+      writer.write(state);
+      state.flush();
     }
   }
 
-  /** Reads the state in a checkpoint; no bytes if it has none. */
-  public static byte[] readState(Disk disk, Path checkpoint) throws IOException {
-    return Objects.requireNonNullElse(
-        DurableFiles.read(disk, checkpoint.resolve(STATE)), new byte[0]);
+  /** Reads the state in a checkpoint. The reader gets no bytes if there is none. */
+  public static <T> T readState(Disk disk, Path checkpoint, StateReader<T> reader)
+      throws IOException {
+    if (!disk.exists(checkpoint.resolve(STATE))) {
+      return reader.read(InputStream.nullInputStream());
+    }
+    try (Disk.DiskFile file = disk.open(checkpoint.resolve(STATE))) {
+      long size = file.size();
+      return reader.read(
+          new PieceStream(
+              size,
+              offset -> {
+                ByteBuffer piece = ByteBuffer.allocate((int) Math.min(PIECE_BYTES, size - offset));
+                return Arrays.copyOf(piece.array(), file.read(piece, offset));
+              }));
+    }
+  }
+
+  private static final class FileStream extends OutputStream {
+    private final Disk.DiskFile file;
+    private long size;
+
+    FileStream(Disk.DiskFile file) {
+      this.file = file;
+    }
+
+    @Override
+    public void write(int value) throws IOException {
+      write(new byte[] {(byte) value});
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+      file.write(ByteBuffer.wrap(bytes, offset, length).slice(), size);
+      size += length;
+    }
   }
 }
