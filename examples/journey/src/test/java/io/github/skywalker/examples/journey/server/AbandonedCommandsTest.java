@@ -58,11 +58,15 @@ class AbandonedCommandsTest {
     return client;
   }
 
-  /** Returns a worker that waits for a job. It never closes its connection. */
+  /**
+   * Returns a worker that waits for a job. A second one waits in a move, which its group executes.
+   * They never close their connections.
+   */
   private RawClient blockWorker() throws Exception {
+    connect(away).send("BLMOVE tasks taken LEFT RIGHT 0\r\n");
     RawClient worker = connect(away);
     worker.send("BRPOP jobs 0\r\n");
-    Conditions.await("the worker", () -> servers.ask(away, "INFO").contains("blocked_clients:1"));
+    Conditions.await("the workers", () -> servers.ask(away, "INFO").contains("blocked_clients:2"));
     return worker;
   }
 
@@ -73,10 +77,11 @@ class AbandonedCommandsTest {
     assertEquals("+OK", servers.ask(next, "SET order paid"));
     assertEquals("+OK", servers.ask(next, "SET lock second"));
     assertEquals(":3", servers.ask(next, "RPUSH jobs 1 2 3"));
+    assertEquals(":3", servers.ask(next, "RPUSH tasks 1 2 3"));
     Conditions.await("the end of the lease", () -> System.nanoTime() - end > 0);
   }
 
-  private void assertNothingLost() throws IOException {
+  private void assertNothingLost() throws Exception {
     servers.awaitServing(away);
     assertEquals(
         List.of("$4 paid", "$6 second", ":3"),
@@ -85,6 +90,10 @@ class AbandonedCommandsTest {
             servers.ask(others.get(0), "GET lock"),
             servers.ask(others.get(0), "LLEN jobs")),
         servers::logs);
+    Conditions.await(
+        "the return of the moved task",
+        () -> servers.ask(others.get(0), "LLEN tasks").equals(":3"));
+    assertEquals(":0", servers.ask(others.get(0), "LLEN taken"));
   }
 
   private static void assertClosed(RawClient client) {

@@ -187,7 +187,7 @@ public final class BlockedCommand {
     if (!rules.isMove() || !blocked.isFirst(this, source()) || !access.stay().isUndisturbed()) {
       return false;
     }
-    MoveRegistry.Registration prepared = registry.prepare(call);
+    MoveRegistry.Registration prepared = registry.prepare(call, access.stay());
     if (prepared != null) {
       registration = prepared;
       await(prepared.signal());

@@ -17,6 +17,10 @@ public interface MoveRegistry {
     CompletableFuture<SessionUpdate.MoveResult> send(SessionUpdate.Action action);
   }
 
-  /** Prepares a registration; returns null if no group can take the command at present. */
-  @Nullable Registration prepare(Request.Call move);
+  /**
+   * Prepares a registration; returns null if no group can take the command at present.
+   *
+   * @param stay that of the client. After it, a request returns a moved element to its source.
+   */
+  @Nullable Registration prepare(Request.Call move, Stay stay);
 }

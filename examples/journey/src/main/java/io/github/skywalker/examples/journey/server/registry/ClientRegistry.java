@@ -13,6 +13,7 @@ import io.github.skywalker.examples.journey.keyspace.WaitingMoves;
 import io.github.skywalker.examples.journey.server.groups.Groups;
 import io.github.skywalker.examples.journey.server.groups.MoveRegistry;
 import io.github.skywalker.examples.journey.server.groups.SlotPlacement;
+import io.github.skywalker.examples.journey.server.groups.Stay;
 import io.github.skywalker.examples.journey.server.pubsub.Subscriptions;
 import io.github.skywalker.examples.journey.server.wire.Request;
 import io.github.skywalker.examples.journey.store.SessionUpdate;
@@ -128,11 +129,11 @@ public final class ClientRegistry implements MoveRegistry, AutoCloseable {
   }
 
   @Override
-  public @Nullable Registration prepare(Request.Call move) {
+  public @Nullable Registration prepare(Request.Call move, Stay stay) {
     OptionalInt group = placement.groupOf(Slots.of(move.words()[1]));
     OptionalInt id = group.isEmpty() ? group : placement.id(group.getAsInt());
     return isEnabled() && groups.hasSlots() && id.isPresent()
-        ? new RegisteredMove(id.getAsInt(), lastTicket.incrementAndGet(), move)
+        ? new RegisteredMove(id.getAsInt(), lastTicket.incrementAndGet(), move, stay)
         : null;
   }
 
@@ -140,11 +141,13 @@ public final class ClientRegistry implements MoveRegistry, AutoCloseable {
     private final int id;
     private final long ticket;
     private final Request.Call call;
+    private final Stay stay;
 
-    RegisteredMove(int id, long ticket, Request.Call call) {
+    RegisteredMove(int id, long ticket, Request.Call call, Stay stay) {
       this.id = id;
       this.ticket = ticket;
       this.call = call;
+      this.stay = stay;
     }
 
     @Override
@@ -160,7 +163,10 @@ public final class ClientRegistry implements MoveRegistry, AutoCloseable {
               : new SessionUpdate.MoveRequest(action, ticket);
       CompletableFuture<SessionUpdate.MoveResult> result = new CompletableFuture<>();
       submit(
-          () -> sessions.computeIfAbsent(id, ClientRegistry.this::open).request(request, result));
+          () ->
+              sessions
+                  .computeIfAbsent(id, ClientRegistry.this::open)
+                  .request(request, () -> stay.refusal(id) == null, result));
       return result;
     }
   }

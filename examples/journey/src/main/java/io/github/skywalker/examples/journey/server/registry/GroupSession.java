@@ -3,6 +3,7 @@ package io.github.skywalker.examples.journey.server.registry;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.github.skywalker.api.Node;
+import io.github.skywalker.api.ProposeOptions;
 import io.github.skywalker.api.ProposeResult;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.examples.journey.keyspace.ServerSession;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,8 +41,15 @@ final class GroupSession {
   /** The time after an update in which the notes of the group may not show it. */
   private static final long NOTE_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /**
+   * A request for a move.
+   *
+   * @param isWanted false if the client may have left. The move is then abandoned. Thread: any.
+   */
   private record Request(
-      SessionUpdate.MoveRequest move, CompletableFuture<SessionUpdate.MoveResult> result) {
+      SessionUpdate.MoveRequest move,
+      BooleanSupplier isWanted,
+      CompletableFuture<SessionUpdate.MoveResult> result) {
     void end(SessionUpdate.MoveStatus status) {
       result.complete(new SessionUpdate.MoveResult(status));
     }
@@ -105,8 +114,11 @@ final class GroupSession {
     return Iterables.getFirst((sent.isEmpty() ? unsent : sent).values(), Long.MAX_VALUE);
   }
 
-  void request(SessionUpdate.MoveRequest move, CompletableFuture<SessionUpdate.MoveResult> result) {
-    requests.add(new Request(move, result));
+  void request(
+      SessionUpdate.MoveRequest move,
+      BooleanSupplier isWanted,
+      CompletableFuture<SessionUpdate.MoveResult> result) {
+    requests.add(new Request(move, isWanted, result));
   }
 
   /**
@@ -140,8 +152,13 @@ final class GroupSession {
     int bytes = 0;
     List<Request> batch = new ArrayList<>();
     while (!requests.isEmpty() && bytes < UPDATE_BYTES / 2) {
-      batch.add(requests.element());
-      bytes += ENTRY_BYTES + Proposal.sizeOf(requests.remove().move().words());
+      Request next = requests.remove();
+      if (next.isWanted().getAsBoolean()) {
+        batch.add(next);
+        bytes += ENTRY_BYTES + Proposal.sizeOf(next.move().words());
+      } else {
+        fail(next, false);
+      }
     }
     Map<Topic, Integer> counts = new LinkedHashMap<>();
     for (var each = unsent.entrySet().iterator(); each.hasNext() && bytes < UPDATE_BYTES; ) {
@@ -159,6 +176,8 @@ final class GroupSession {
     node.propose(
         id,
         SessionUpdate.change(node.self().nodeId(), token, change),
+        ProposeOptions.DEFAULT.withCondition(
+            () -> batch.stream().allMatch(request -> request.isWanted().getAsBoolean())),
         result -> thread.execute(() -> decided(batch, result)));
   }
 
@@ -211,6 +230,7 @@ final class GroupSession {
       request.end(SessionUpdate.MoveStatus.MISSING);
       request(
           new SessionUpdate.MoveRequest(SessionUpdate.Action.ABANDON, request.move().ticket()),
+          () -> true,
           request.result());
     }
   }
