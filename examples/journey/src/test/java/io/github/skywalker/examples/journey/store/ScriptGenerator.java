@@ -14,6 +14,9 @@ final class ScriptGenerator {
 
   private static final Pattern CHOICE = Pattern.compile("@[A-Z]");
 
+  /** An exponent with ten or more digits, which the manual lists as a difference from Redis. */
+  private static final Pattern LONG_EXPONENT = Pattern.compile("(\\de\\d{9})\\d+");
+
   private static final List<String> TABLE_STEPS =
       List.of(
           "t[@K] = @I",
@@ -116,6 +119,11 @@ final class ScriptGenerator {
   }
 
   String next() {
+    String script = any();
+    return LONG_EXPONENT.matcher(script).replaceAll("$1");
+  }
+
+  private String any() {
     return expand(
         random.nextBoolean()
             ? "local t, r = {}, {} "
