@@ -60,12 +60,24 @@ class SmallHeapTest {
   private final List<String> failures = new ArrayList<>();
   private String payload = "";
 
+  private static List<String> commandLines() throws IOException {
+    return Files.readAllLines(Path.of("src/test/resources/small-heap-commands.txt")).stream()
+        .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+        .toList();
+  }
+
+  @Test
+  void theListHasEveryCommand() throws IOException {
+    Set<String> untested = new TreeSet<>();
+    DataCommands.all().forEach(command -> untested.add(command.name()));
+    commandLines().forEach(line -> untested.remove(line.split(" ", 2)[0]));
+    assertEquals(Set.of(), untested);
+  }
+
   @Test
   @Tag("long")
   @Timeout(1800)
   void everyCommandRuns() throws Exception {
-    Set<String> untested = new TreeSet<>();
-    DataCommands.all().forEach(command -> untested.add(command.name()));
     try (ProgramRun server = start(1)) {
       try (RawClient client = connect(server)) {
         fill(client);
@@ -78,16 +90,11 @@ class SmallHeapTest {
     try (ProgramRun server = start(1);
         RawClient client = connect(server)) {
       assertEquals("$1 1", client.call("HGET h" + (HASHES - 1) + " n"));
-      for (String line :
-          Files.readAllLines(Path.of("src/test/resources/small-heap-commands.txt"))) {
-        if (!line.isEmpty() && !line.startsWith("#")) {
-          untested.remove(line.split(" ", 2)[0]);
-          run(server, client, line);
-        }
+      for (String line : commandLines()) {
+        run(server, client, line);
       }
     }
     assertEquals("", String.join("\n", failures));
-    assertEquals(Set.of(), untested);
   }
 
   /** A replay holds the last value of each group, so only the default groups are restarted. */
