@@ -19,10 +19,16 @@ import java.util.function.Predicate;
 /** The process of a node, from one start to the next exit. */
 public final class NodeProcess {
 
+  private static final int THREADS_SECONDS = 10;
+
+  /** The beginning of the last line of a thread dump. */
+  private static final String END_OF_THREADS = "JNI global refs";
+
   private final int node;
   private final Process process;
   private final PrintStream log;
   private final CountDownLatch ready = new CountDownLatch(1);
+  private final CountDownLatch threadsLogged = new CountDownLatch(1);
   private final CountDownLatch openStreams = new CountDownLatch(2);
 
   /** Guarded by {@code this}. */
@@ -61,6 +67,9 @@ public final class NodeProcess {
           }
           if (isReady.test(line)) {
             ready.countDown();
+          }
+          if (line.startsWith(END_OF_THREADS)) {
+            threadsLogged.countDown();
           }
         };
     startReader(process.inputReader(UTF_8), anyLine);
@@ -130,6 +139,14 @@ public final class NodeProcess {
     return ready.getCount() == 0 && process.isAlive();
   }
 
+  /** Makes a JVM that may hang print the stacks of its threads, and waits for them. */
+  public void logThreads() throws IOException, InterruptedException {
+    signal("QUIT");
+    if (!threadsLogged.await(THREADS_SECONDS, TimeUnit.SECONDS)) {
+      log.println("The process has not printed its threads in " + THREADS_SECONDS + " s.");
+    }
+  }
+
   /** Kills the process with SIGKILL. */
   public void kill() {
     if (process.isAlive()) {
@@ -177,7 +194,7 @@ public final class NodeProcess {
   /**
    * Sends a signal, unless the process has exited.
    *
-   * @param name STOP or CONT
+   * @param name STOP, CONT or QUIT
    */
   public void signal(String name) throws IOException {
     try {

@@ -88,6 +88,7 @@ public final class NodeRecovery {
     }
     if (process.isAlive()) {
       results.wrong(process + " neither starts nor exits in time: " + process.lastLines());
+      process.logThreads();
       kill(List.of(node));
     }
     cluster.reportUnexpectedExits();
