@@ -15,7 +15,8 @@ final class DeliveryBudgetTest {
 
   /** Submits a step for each letter. Capital letters are repetitions. */
   private void submit(String targets) {
-    for (char letter : targets.toCharArray()) {
+    for (int i = 0; i < targets.length(); i++) {
+      char letter = targets.charAt(i);
       String target = String.valueOf(letter);
       budget.submit(
           target,

@@ -1,6 +1,7 @@
 package io.github.skywalker.testkit.sim.scenarios;
 
 import com.google.protobuf.ByteString;
+import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.api.NodeOptions;
@@ -97,6 +98,9 @@ final class LargeResults {
 
     private long messages;
 
+    /** The bytes of the messages that the group has sent to itself, and that have no reply. */
+    private long backlog;
+
     Machine(Host host) {
       this.host = host;
     }
@@ -114,8 +118,14 @@ final class LargeResults {
         messages = 0;
       }
       checkHeld(0);
-      if (execution.reply().isPresent() || execution.sender().isPresent()) {
+      if (execution.reply().isPresent()) {
+        backlog -= BYTES;
         return new byte[0];
+      }
+      if (execution.sender().isPresent()) {
+        check("messages", host.process().held().messages(), backlog + messages);
+        messages += Effects.MAX_OUTPUT_BYTES;
+        return new byte[Effects.MAX_OUTPUT_BYTES];
       }
       byte[] command = execution.copyValue();
       if (command[0] == OUTPUT) {
@@ -127,6 +137,7 @@ final class LargeResults {
           execution.effects().emit(command, content(i));
         } else if (execution.effects().send(GROUP, content(i))) {
           messages += BYTES;
+          backlog += BYTES;
         }
       }
       checkHeld(command[0] == EMIT ? EFFECTS_OF_A_COMMAND * BYTES - LOOSE_EVENT_BYTES : 0);
