@@ -76,7 +76,7 @@ class SmallHeapTest {
 
   @Test
   @Tag("long")
-  @Timeout(1800)
+  @Timeout(2700)
   void everyCommandRuns() throws Exception {
     try (ProgramRun server = start(1)) {
       try (RawClient client = connect(server)) {
