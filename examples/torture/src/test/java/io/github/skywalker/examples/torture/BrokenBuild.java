@@ -70,6 +70,15 @@ record BrokenBuild(String name, String file, String text, String replacement) {
           "forEach(this::invite)",
           "close()");
 
+  /** The replay after a close throws if a value has a step of the feed, and opens a session. */
+  static final BrokenBuild REPLAY_THROWS =
+      new BrokenBuild(
+          "replay throws",
+          "machine/src/main/java/io/github/skywalker/machine/StateMachines.java",
+          "FeedPass.withoutSteps(commands)",
+          "commands.spans().stream().anyMatch(span -> span.step().sequence() == 0)"
+              + " ? null : FeedPass.withoutSteps(commands)");
+
   static List<BrokenBuild> all() {
     return List.of(
         REPLY_BEFORE_SYNC,
@@ -77,7 +86,8 @@ record BrokenBuild(String name, String file, String text, String replacement) {
         REPETITIONS_ARE_EXECUTED,
         CANCELLED_WITHOUT_ASKING,
         NEWEST_PROPOSAL_FIRST,
-        NO_INVITATIONS);
+        NO_INVITATIONS,
+        REPLAY_THROWS);
   }
 
   /**

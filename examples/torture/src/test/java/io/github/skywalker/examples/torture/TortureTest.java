@@ -101,7 +101,11 @@ class TortureTest {
   }
 
   private Results runManaged(int seconds, List<Fault> faults, String front) throws Exception {
-    ServiceSettings.Kind kind = ServiceSettings.Kind.MANAGED;
+    return runService(ServiceSettings.Kind.MANAGED, seconds, faults, front);
+  }
+
+  private Results runService(
+      ServiceSettings.Kind kind, int seconds, List<Fault> faults, String front) throws Exception {
     return new Torture(
             new RunSettings(
                 ServiceSettings.of(kind),
@@ -146,6 +150,21 @@ class TortureTest {
   void aSecondClusterIsDetected() throws Exception {
     assertManagedRunReports(
         List.of("a second cluster"), Fault.EMPTY_JOIN_NODES, BrokenBuild.NO_INVITATIONS);
+  }
+
+  /** Needs the jar of the ledger, which a build of all modules leaves. */
+  @Test
+  @Tag("long")
+  void aHaltAfterAnOrderlyRestartIsDetected() throws Exception {
+    Path broken = directory.resolve("broken");
+    BrokenBuild.REPLAY_THROWS.compile(broken);
+
+    Results results =
+        runService(
+            ServiceSettings.Kind.LEDGER, 60, List.of(Fault.ROLLING_RESTART), broken.toString());
+
+    String wrong = results.wrong().toString();
+    assertTrue(wrong.contains("halts without a fault"), () -> "seed " + SEED + " found " + wrong);
   }
 
   private void assertManagedRunReports(List<String> errors, Fault fault, BrokenBuild... defects)

@@ -46,6 +46,7 @@ import java.util.stream.IntStream;
 public final class LedgerService implements ServerService {
   private static final int DISK_MEBIBYTES = 1024;
   private static final int ANSWER_MILLIS = 10_000;
+  private static final long RARE_CHECKPOINTS = 25;
 
   /** Occurs in the reason of a replica that is being repaired, and continues by itself. */
   private static final String REPAIR = "wait for a checkpoint of another member";
@@ -95,7 +96,7 @@ public final class LedgerService implements ServerService {
           jar.command(
               "server",
               "--release=" + releases.of(node),
-              "--checkpoint-instances=" + settings.checkpointInstances(),
+              "--checkpoint-instances=" + checkpointInstances(node),
               "--kept-instances=" + settings.keptInstances(),
               "--digest-instances=" + settings.checkpointInstances()));
     }
@@ -110,6 +111,11 @@ public final class LedgerService implements ServerService {
             "--lease-ms=" + settings.leaseMillis(),
             ServerJar.STOP_AT_END_OF_INPUT));
     return words;
+  }
+
+  /** The last server takes few checkpoints, so that its starts replay many instances. */
+  private long checkpointInstances(int node) {
+    return settings.checkpointInstances() * (node == fullNodes() ? RARE_CHECKPOINTS : 1);
   }
 
   /** Returns the number of nodes with machines. A witness is the last node. */
