@@ -51,6 +51,7 @@ final class FeedPass implements AutoCloseable {
         }
       }
     }
+    state.sent().settle();
     this.due = new Commands(entries, commands.verdicts(), commands.spans()).without(skipped);
   }
 
@@ -100,22 +101,23 @@ final class FeedPass implements AutoCloseable {
 
   /** Stores the results of the messages. */
   void finish(@Nullable Object[] outputs) throws ExecutionFailedException {
-    for (int i = 0; i < messages.length; i++) {
-      FeedStep.Deliver message = messages[i];
-      if (message != null) {
-        ReceivedTable.Result result = results[i];
-        if (result == null) {
-          result = hold(message, due.verdicts().get(i), outputs[i]);
-          results[i] = result;
-        }
-        try {
+    try {
+      for (int i = 0; i < messages.length; i++) {
+        FeedStep.Deliver message = messages[i];
+        if (message != null) {
+          ReceivedTable.Result result = results[i];
+          if (result == null) {
+            result = hold(message, due.verdicts().get(i), outputs[i]);
+            results[i] = result;
+          }
           state.received().executed(message, result);
-        } catch (IOException lost) {
-          throw new ExecutionFailedException(
-              "the output of a message cannot be kept: " + lost.getMessage(), lost);
+          results[i] = null;
         }
-        results[i] = null;
       }
+      state.received().settle();
+    } catch (IOException lost) {
+      throw new ExecutionFailedException(
+          "the output of a message cannot be kept: " + lost.getMessage(), lost);
     }
   }
 

@@ -12,23 +12,88 @@ import io.github.skywalker.proto.ReceivedMessages;
 import io.github.skywalker.proto.SentMessages;
 import io.github.skywalker.proto.WaitingMessage;
 import io.github.skywalker.storage.disk.SpillStore;
-import io.github.skywalker.util.HeldBytes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
 
 /**
- * Reads the state of a feed in a checkpoint, with one command or output of a message at a time on
+ * Reads the state of a feed in a checkpoint, with few commands or outputs of messages at a time on
  * the heap. Rule Q12.
  */
 public final class FeedStateReader {
   /** A protobuf message has at most 2 GiB, and the events need a part of that. */
   static final long MAX_MESSAGES_BYTES = 1792L << 20;
 
-  /** Takes the bytes out of an element of a table, and returns the rest. */
-  private interface Stripper<T> {
-    T strip(T element) throws IOException;
+  /** Takes the elements of the tables. The end of a row follows its elements. */
+  private interface Elements {
+    void add(WaitingMessage message, SentMessages.Builder row);
+
+    void add(MessageResult result, ReceivedMessages.Builder row);
+
+    default void endSent() throws IOException {}
+
+    default void endReceived() throws IOException {}
+  }
+
+  /** Leaves the elements in their rows, without their bytes. */
+  private static final class Outline implements Elements {
+    @Override
+    public void add(WaitingMessage message, SentMessages.Builder row) {
+      row.addWaiting(
+          message.toBuilder()
+              .setChecksum(MessageResults.checksumOf(message.getCommand()))
+              .clearCommand());
+    }
+
+    @Override
+    public void add(MessageResult result, ReceivedMessages.Builder row) {
+      row.addResults(result.toBuilder().clearOutput());
+    }
+  }
+
+  /** Puts the elements of each row into a queue. */
+  private static final class Queues implements Elements, AutoCloseable {
+    private final SpillStore store;
+    private final HeldMessages into;
+    private PackedQueue present;
+
+    Queues(SpillStore store, HeldMessages into) {
+      this.store = store;
+      this.into = into;
+      this.present = new PackedQueue(store);
+    }
+
+    @Override
+    public void add(WaitingMessage message, SentMessages.Builder row) {
+      present.add(message.getInstance(), message.getCommand().toByteArray());
+    }
+
+    @Override
+    public void add(MessageResult result, ReceivedMessages.Builder row) {
+      present.add(0, result.toByteArray());
+    }
+
+    @Override
+    public void endSent() throws IOException {
+      end(into.commands);
+    }
+
+    @Override
+    public void endReceived() throws IOException {
+      end(into.results);
+    }
+
+    private void end(List<PackedQueue> rows) throws IOException {
+      present.requireKept();
+      rows.add(present);
+      present = new PackedQueue(store);
+    }
+
+    @Override
+    public void close() {
+      present.release();
+    }
   }
 
   /** Reads a nested message. */
@@ -37,58 +102,27 @@ public final class FeedStateReader {
   }
 
   private final CodedInputStream in;
-  private final Stripper<WaitingMessage> messages;
-  private final Stripper<MessageResult> results;
   private final MessageImage.Builder tables;
+  private final Elements elements;
 
-  private FeedStateReader(
-      InputStream in,
-      MessageImage.Builder tables,
-      Stripper<WaitingMessage> messages,
-      Stripper<MessageResult> results) {
+  private FeedStateReader(InputStream in, MessageImage.Builder tables, Elements elements) {
     this.in = CodedInputStream.newInstance(in);
     this.tables = tables;
-    this.messages = messages;
-    this.results = results;
+    this.elements = elements;
   }
 
   /** Returns the messages in a state, like {@link HeldMessages#outline}. */
   public static MessageImage outline(InputStream state) throws IOException {
     MessageImage.Builder tables = MessageImage.newBuilder();
-    new FeedStateReader(
-            state,
-            tables,
-            message ->
-                message.toBuilder()
-                    .setChecksum(MessageResults.checksumOf(message.getCommand()))
-                    .clearCommand()
-                    .build(),
-            result -> result.toBuilder().clearOutput().build())
-        .readState();
+    new FeedStateReader(state, tables, new Outline()).readState();
     return tables.build();
   }
 
   /** Reads the messages of a state into a store, and returns the other parts of the state. */
   static FeedImage read(InputStream state, SpillStore store, HeldMessages into) throws IOException {
-    return new FeedStateReader(
-            state,
-            into.bare,
-            message -> {
-              hold(message.getCommand(), store, into.commands);
-              return message.toBuilder().clearCommand().build();
-            },
-            result -> {
-              hold(result.getOutput(), store, into.outputs);
-              return result.toBuilder().clearOutput().build();
-            })
-        .readState();
-  }
-
-  private static void hold(ByteString bytes, SpillStore store, List<HeldBytes> owner)
-      throws IOException {
-    HeldBytes held = store.hold(bytes.toByteArray());
-    owner.add(held);
-    SpillStore.requireKept(held);
+    try (Queues queues = new Queues(store, into)) {
+      return new FeedStateReader(state, into.bare, queues).readState();
+    }
   }
 
   private FeedImage readState() throws IOException {
@@ -106,15 +140,17 @@ public final class FeedStateReader {
 
   private void readSent() throws IOException {
     SentMessages.Builder row = SentMessages.newBuilder();
-    Nested element = () -> row.addWaiting(messages.strip(WaitingMessage.parseFrom(in)));
+    Nested element = () -> elements.add(WaitingMessage.parseFrom(in), row);
     tables.addSent(row.mergeFrom(readFields(Map.of(SentMessages.WAITING_FIELD_NUMBER, element))));
+    elements.endSent();
   }
 
   private void readReceived() throws IOException {
     ReceivedMessages.Builder row = ReceivedMessages.newBuilder();
-    Nested element = () -> row.addResults(results.strip(MessageResult.parseFrom(in)));
+    Nested element = () -> elements.add(MessageResult.parseFrom(in), row);
     tables.addReceived(
         row.mergeFrom(readFields(Map.of(ReceivedMessages.RESULTS_FIELD_NUMBER, element))));
+    elements.endReceived();
   }
 
   /** Reads a message. Passes the given fields to their readers, and returns the other fields. */

@@ -3,6 +3,7 @@ package io.github.skywalker.machine.feed;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
+import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import io.github.skywalker.proto.FeedImage;
 import io.github.skywalker.proto.MessageImage;
@@ -11,12 +12,11 @@ import io.github.skywalker.proto.ReceivedMessages;
 import io.github.skywalker.proto.SentMessages;
 import io.github.skywalker.proto.WaitingMessage;
 import io.github.skywalker.util.Checksum;
-import io.github.skywalker.util.HeldBytes;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
+import java.util.function.BiFunction;
 
 /**
  * The sent and the received messages of a group at one instance. Their commands and outputs stay in
@@ -25,60 +25,45 @@ import java.util.List;
  * <p>Thread: one at a time.
  */
 public final class HeldMessages implements AutoCloseable {
-  /** The tables, without commands and outputs. */
+  /** The tables, without waiting messages and results. */
   final MessageImage.Builder bare = MessageImage.newBuilder();
 
-  /** The command of each waiting message, in the order of {@link #bare}. */
-  final List<HeldBytes> commands = new ArrayList<>();
+  /** The commands of the waiting messages with their instances, for each row of sent messages. */
+  final List<PackedQueue> commands = new ArrayList<>();
 
-  /** The output of each result, in the order of {@link #bare}. */
-  final List<HeldBytes> outputs = new ArrayList<>();
+  /** The encoded results, for each row of received messages. */
+  final List<PackedQueue> results = new ArrayList<>();
 
-  /** Where the rows of a table, their elements, and the bytes of an element are in the encoding. */
-  private record Fields(int row, int element, int bytes) {
-    static final Fields SENT =
-        new Fields(
-            MessageImage.SENT_FIELD_NUMBER,
-            SentMessages.WAITING_FIELD_NUMBER,
-            WaitingMessage.COMMAND_FIELD_NUMBER);
-    static final Fields RECEIVED =
-        new Fields(
-            MessageImage.RECEIVED_FIELD_NUMBER,
-            ReceivedMessages.RESULTS_FIELD_NUMBER,
-            MessageResult.OUTPUT_FIELD_NUMBER);
-  }
-
-  /** The messages to one target, or of one sender. */
+  /**
+   * The messages to one target, or the results for one sender, with the numbers of their fields.
+   */
   private record Row(
-      Fields fields,
+      int field,
       MessageLite state,
-      List<? extends MessageLite> elements,
-      List<HeldBytes> bytes) {
+      int elementField,
+      PackedQueue elements,
+      BiFunction<Long, byte[], byte[]> encoder) {
 
-    long size() {
-      long size = state.getSerializedSize();
-      for (int i = 0; i < elements.size(); i++) {
-        size += fieldSize(fields.element, elementSize(i));
-      }
-      return size;
+    long size() throws IOException {
+      long[] size = {state.getSerializedSize()};
+      elements.visit(
+          0,
+          (label, array) -> {
+            size[0] += fieldSize(elementField, encoder.apply(label, array).length);
+            return true;
+          });
+      return size[0];
     }
 
-    private long elementSize(int i) {
-      int length = bytes.get(i).length();
-      return elements.get(i).getSerializedSize()
-          + (length == 0 ? 0 : fieldSize(fields.bytes, length));
-    }
-
-    void writeTo(CodedOutputStream out) throws IOException {
-      beginField(out, fields.row, size());
+    void writeTo(CodedOutputStream out, long size) throws IOException {
+      beginField(out, field, size);
       state.writeTo(out);
-      for (int i = 0; i < elements.size(); i++) {
-        beginField(out, fields.element, elementSize(i));
-        elements.get(i).writeTo(out);
-        if (bytes.get(i).length() > 0) {
-          out.writeByteArray(fields.bytes, bytes.get(i).read());
-        }
-      }
+      elements.visit(
+          0,
+          (label, array) -> {
+            out.writeByteArray(elementField, encoder.apply(label, array));
+            return true;
+          });
     }
   }
 
@@ -88,19 +73,47 @@ public final class HeldMessages implements AutoCloseable {
     return bare.getSentCount() + bare.getReceivedCount() == 0 && !bare.getHasDeletedTarget();
   }
 
+  static WaitingMessage message(long instance, byte[] command) {
+    return WaitingMessage.newBuilder()
+        .setInstance(instance)
+        .setCommand(UnsafeByteOperations.unsafeWrap(command))
+        .build();
+  }
+
   /** Returns the tables with checksums in place of the commands, and without outputs. */
   public MessageImage outline() throws IOException {
     MessageImage.Builder outline = bare.clone();
-    Iterator<HeldBytes> command = commands.iterator();
-    for (SentMessages.Builder sent : outline.getSentBuilderList()) {
-      for (WaitingMessage.Builder message : sent.getWaitingBuilderList()) {
-        message.setChecksum(Checksum.of(command.next().read()));
-      }
+    for (int row = 0; row < commands.size(); row++) {
+      SentMessages.Builder sent = outline.getSentBuilder(row);
+      commands
+          .get(row)
+          .visit(
+              0,
+              (instance, command) -> {
+                sent.addWaiting(
+                    WaitingMessage.newBuilder()
+                        .setInstance(instance)
+                        .setChecksum(Checksum.of(command)));
+                return true;
+              });
+    }
+    for (int row = 0; row < results.size(); row++) {
+      ReceivedMessages.Builder received = outline.getReceivedBuilder(row);
+      results
+          .get(row)
+          .visit(
+              0,
+              (label, result) -> {
+                received.addResults(MessageResult.parseFrom(result).toBuilder().clearOutput());
+                return true;
+              });
     }
     return outline.build();
   }
 
-  /** Writes the field {@code messages} of a {@link FeedImage}, one command or output at a time. */
+  /**
+   * Writes the field {@code messages} of a {@link FeedImage}, with one pack at a time on the heap.
+   */
   public void writeTo(OutputStream stream) throws IOException {
     if (isEmpty()) {
       return;
@@ -108,8 +121,10 @@ public final class HeldMessages implements AutoCloseable {
     List<Row> rows = rows();
     ByteString rest = bare.clone().clearSent().clearReceived().build().toByteString();
     long size = rest.size();
-    for (Row row : rows) {
-      size += fieldSize(row.fields.row, row.size());
+    long[] sizes = new long[rows.size()];
+    for (int i = 0; i < sizes.length; i++) {
+      sizes[i] = rows.get(i).size();
+      size += fieldSize(rows.get(i).field, sizes[i]);
     }
     if (size > FeedStateReader.MAX_MESSAGES_BYTES) {
       throw new IOException(
@@ -120,8 +135,8 @@ public final class HeldMessages implements AutoCloseable {
     }
     CodedOutputStream out = CodedOutputStream.newInstance(stream);
     beginField(out, FeedImage.MESSAGES_FIELD_NUMBER, size);
-    for (Row row : rows) {
-      row.writeTo(out);
+    for (int i = 0; i < sizes.length; i++) {
+      rows.get(i).writeTo(out, sizes[i]);
     }
     out.writeRawBytes(rest);
     out.flush();
@@ -129,20 +144,23 @@ public final class HeldMessages implements AutoCloseable {
 
   private List<Row> rows() {
     List<Row> rows = new ArrayList<>();
-    int at = 0;
-    for (SentMessages sent : bare.getSentList()) {
-      int end = at + sent.getWaitingCount();
-      MessageLite state = sent.toBuilder().clearWaiting().build();
-      rows.add(new Row(Fields.SENT, state, sent.getWaitingList(), commands.subList(at, end)));
-      at = end;
-    }
-    at = 0;
-    for (ReceivedMessages received : bare.getReceivedList()) {
-      int end = at + received.getResultsCount();
-      MessageLite state = received.toBuilder().clearResults().build();
+    for (int row = 0; row < commands.size(); row++) {
       rows.add(
-          new Row(Fields.RECEIVED, state, received.getResultsList(), outputs.subList(at, end)));
-      at = end;
+          new Row(
+              MessageImage.SENT_FIELD_NUMBER,
+              bare.getSent(row),
+              SentMessages.WAITING_FIELD_NUMBER,
+              commands.get(row),
+              (instance, command) -> message(instance, command).toByteArray()));
+    }
+    for (int row = 0; row < results.size(); row++) {
+      rows.add(
+          new Row(
+              MessageImage.RECEIVED_FIELD_NUMBER,
+              bare.getReceived(row),
+              ReceivedMessages.RESULTS_FIELD_NUMBER,
+              results.get(row),
+              (label, result) -> result));
     }
     return rows;
   }
@@ -160,9 +178,7 @@ public final class HeldMessages implements AutoCloseable {
 
   @Override
   public void close() {
-    commands.forEach(HeldBytes::release);
-    commands.clear();
-    outputs.forEach(HeldBytes::release);
-    outputs.clear();
+    commands.forEach(PackedQueue::release);
+    results.forEach(PackedQueue::release);
   }
 }

@@ -6,20 +6,31 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Effects;
 import io.github.skywalker.api.FeedOptions;
 import io.github.skywalker.storage.disk.SpillStore;
-import io.github.skywalker.util.HeldBytes;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The events and messages of the value that is being executed. Thread: apply loop. */
 final class PendingEffects implements Effects {
+  /** The commands to all targets are packed when their loose ones use this much memory. */
+  private static final int LOOSE_BYTES = 2 << 20;
+
+  /** The messages to one target. */
+  private record Outbox(String target, PackedQueue commands) {}
+
   /** A message, and its index among all events and messages of the value. */
-  private record Message(int index, String target, HeldBytes command) {}
+  private record Message(int index, Outbox outbox, int length) {}
 
   private final SentTable sent;
   private final PendingEvents events;
   private final ArrayList<Message> messages = new ArrayList<>(0);
+  private final Map<String, Outbox> outboxes = new TreeMap<>();
+
+  /** At least the memory of the loose commands in all outboxes. */
+  private int looseBytes;
 
   /** The thread that executes a value; null between two values. */
   private @Nullable Thread executing;
@@ -68,9 +79,20 @@ final class PendingEffects implements Effects {
             && group.equals(new String(group.getBytes(UTF_8), UTF_8))
             && sent.reserve(group, command.length, full.contains(group));
     if (isSent) {
-      messages.add(new Message(savepoint(), group, sent.hold(command.clone())));
+      add(outboxes.computeIfAbsent(group, name -> new Outbox(name, sent.newQueue())), command);
     }
     return isSent;
+  }
+
+  private void add(Outbox outbox, byte[] command) {
+    messages.add(new Message(savepoint(), outbox, command.length));
+    looseBytes -= outbox.commands.looseBytes();
+    outbox.commands.add(0, command.clone());
+    looseBytes += outbox.commands.looseBytes();
+    if (looseBytes > LOOSE_BYTES) {
+      outboxes.values().forEach(each -> each.commands.settle());
+      looseBytes = 0;
+    }
   }
 
   @Override
@@ -84,8 +106,8 @@ final class PendingEffects implements Effects {
     Objects.checkFromToIndex(0, savepoint, savepoint());
     while (!messages.isEmpty() && messages.get(messages.size() - 1).index >= savepoint) {
       Message dropped = messages.remove(messages.size() - 1);
-      sent.release(dropped.target, dropped.command.length());
-      dropped.command.release();
+      sent.release(dropped.outbox.target, dropped.length);
+      dropped.outbox.commands.removeLast();
     }
     events.truncate(savepoint - messages.size());
   }
@@ -99,23 +121,26 @@ final class PendingEffects implements Effects {
   }
 
   void moveTo(EventLog log, long instance, long millis, FeedOptions options) throws IOException {
-    for (Message message : messages) {
-      SpillStore.requireKept(message.command);
+    for (Outbox outbox : outboxes.values()) {
+      outbox.commands.requireKept();
     }
     if (hasEvents()) {
       events.passTo((key, value) -> log.append(instance, millis, key, value, options), log);
     }
-    for (Message message : messages) {
-      sent.add(message.target, instance, message.command);
+    for (Outbox outbox : outboxes.values()) {
+      if (!outbox.commands.isEmpty()) {
+        sent.add(outbox.target, instance, outbox.commands);
+      }
     }
-    messages.clear();
     clear();
   }
 
   void clear() {
     executing = null;
     events.clear();
-    messages.forEach(message -> message.command.release());
+    outboxes.values().forEach(outbox -> outbox.commands.release());
+    outboxes.clear();
+    looseBytes = 0;
     messages.clear();
     messages.trimToSize();
   }

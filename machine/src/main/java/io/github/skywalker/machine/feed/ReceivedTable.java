@@ -10,13 +10,12 @@ import io.github.skywalker.proto.ReceivedMessages;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.HeldBytes;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The messages that a group has executed, and their results until the senders have them. Rules O6,
@@ -25,7 +24,7 @@ import java.util.TreeMap;
  * <p>Thread: any for reading, apply loop for changes. Guarded by this object.
  */
 public final class ReceivedTable {
-  /** The result of a message. Its output may wait on the disk. Rule Q12. */
+  /** The result of a message that is not in the table yet. Its output may wait on the disk. */
   public static final class Result {
     /** All fields except the output. */
     private final MessageResult bare;
@@ -43,7 +42,7 @@ public final class ReceivedTable {
           : bare.toBuilder().setOutput(UnsafeByteOperations.unsafeWrap(output.read())).build();
     }
 
-    /** Frees the output of a result that is in no table. */
+    /** Frees the output. */
     public void release() {
       output.release();
     }
@@ -53,19 +52,23 @@ public final class ReceivedTable {
     /** All fields except the results. */
     final ReceivedMessages.Builder state;
 
-    /** The results after {@link #answered}. Those of the present value are still missing. */
-    final ArrayDeque<Result> results = new ArrayDeque<>(0);
+    /** The encoded results after {@link #answered}. Those of the present value are missing. */
+    final PackedQueue results;
 
     long answered;
 
-    Sender(ReceivedMessages image) {
-      state = image.toBuilder().clearResults();
-      answered = image.getExecuted().getUpTo() - image.getResultsCount();
+    Sender(ReceivedMessages image, PackedQueue results) {
+      this.state = image.toBuilder();
+      this.results = results;
+      this.answered = image.getExecuted().getUpTo() - results.size();
     }
   }
 
   private final Map<Integer, Sender> senders = new TreeMap<>();
   private final SpillStore outputs;
+
+  /** The queue of the last result, until {@link #settle}. */
+  private @Nullable PackedQueue extended;
 
   ReceivedTable(SpillStore outputs) {
     this.outputs = outputs;
@@ -84,14 +87,15 @@ public final class ReceivedTable {
                     ReceivedMessages.newBuilder()
                         .setName(step.getName())
                         .setExecuted(answered.toBuilder().setUpTo(answered.getAfter()))
-                        .build()));
+                        .build(),
+                    new PackedQueue(outputs)));
     MessageRange.Builder executed = sender.state.getExecutedBuilder();
     if (answered.getUpTo() > executed.getUpTo()) {
       sender.state.addLost(answered.toBuilder().setAfter(executed.getUpTo()));
       executed.setUpTo(answered.getUpTo());
     }
     for (long i = sender.answered; i < answered.getUpTo() && !sender.results.isEmpty(); i++) {
-      sender.results.remove().release();
+      sender.results.removeFirst();
     }
     sender.answered = Math.max(sender.answered, answered.getUpTo());
     if (step.getNumber() != executed.getUpTo() + 1) {
@@ -107,18 +111,34 @@ public final class ReceivedTable {
   }
 
   /**
-   * Stores the result of an admitted message, and takes its output over. The calls have the order
-   * of the admissions.
+   * Stores the result of an admitted message, and releases it. The calls have the order of the
+   * admissions, and {@link #settle} must follow the last one of a value.
    *
-   * @throws IOException if the output has found no room. The caller then still owns it.
+   * @throws IOException if an output has found no room
    */
   public synchronized void executed(FeedStep.Deliver step, Result result) throws IOException {
     SpillStore.requireKept(result.output);
     Sender sender = requireNonNull(senders.get(step.getAnswered().getSender()));
+    byte[] encoded = result.read().toByteArray();
+    result.release();
     if (step.getNumber() > sender.answered) {
-      sender.results.add(result);
-    } else {
-      result.release();
+      if (!sender.results.equals(extended)) {
+        settle();
+        extended = sender.results;
+      }
+      sender.results.add(0, encoded);
+    }
+  }
+
+  /**
+   * Moves the last results into the store.
+   *
+   * @throws IOException if they have found no room
+   */
+  public synchronized void settle() throws IOException {
+    if (extended != null) {
+      extended.requireKept();
+      extended = null;
     }
   }
 
@@ -138,45 +158,39 @@ public final class ReceivedTable {
       return Collections.nCopies((int) Math.min(count, forgotten), MessageResults.LOST);
     }
     List<MessageResult> first = new ArrayList<>();
-    long room = maxBytes;
-    for (Result result : sender.results.stream().skip(-forgotten).limit(count).toList()) {
-      room -= result.bare.getSerializedSize() + result.output.length();
-      if (room < 0) {
-        break;
-      }
-      first.add(result.read());
-    }
+    long[] room = {maxBytes};
+    sender.results.visit(
+        -forgotten,
+        (label, encoded) -> {
+          room[0] -= encoded.length;
+          if (room[0] >= 0 && first.size() < count) {
+            first.add(MessageResult.parseFrom(encoded));
+          }
+          return room[0] >= 0 && first.size() < count;
+        });
     return first;
   }
 
   synchronized void captureInto(HeldMessages image) {
     for (Sender sender : senders.values()) {
-      ReceivedMessages.Builder row = sender.state.clone();
-      for (Result result : sender.results) {
-        row.addResults(result.bare);
-        result.output.retain();
-        image.outputs.add(result.output);
-      }
-      image.bare.addReceived(row);
+      image.bare.addReceived(sender.state);
+      image.results.add(sender.results.share());
     }
   }
 
   /** Frees the outputs of all results. */
   synchronized void releaseOutputs() {
-    senders.values().forEach(sender -> sender.results.forEach(Result::release));
+    senders.values().forEach(sender -> sender.results.release());
+    extended = null;
   }
 
   synchronized void restore(HeldMessages image) {
     releaseOutputs();
     senders.clear();
-    image.outputs.forEach(HeldBytes::retain);
-    Iterator<HeldBytes> output = image.outputs.iterator();
-    for (ReceivedMessages received : image.bare.getReceivedList()) {
-      Sender sender = new Sender(received);
-      received
-          .getResultsList()
-          .forEach(bare -> sender.results.add(new Result(bare, output.next())));
-      senders.put(received.getExecuted().getSender(), sender);
+    for (int row = 0; row < image.results.size(); row++) {
+      ReceivedMessages received = image.bare.getReceived(row);
+      senders.put(
+          received.getExecuted().getSender(), new Sender(received, image.results.get(row).share()));
     }
   }
 }

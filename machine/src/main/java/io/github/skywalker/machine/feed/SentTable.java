@@ -1,19 +1,14 @@
 package io.github.skywalker.machine.feed;
 
-import com.google.protobuf.UnsafeByteOperations;
 import io.github.skywalker.api.MessageReply;
 import io.github.skywalker.proto.FeedStep;
 import io.github.skywalker.proto.MessageRange;
 import io.github.skywalker.proto.MessageResult;
 import io.github.skywalker.proto.SentMessages;
-import io.github.skywalker.proto.WaitingMessage;
 import io.github.skywalker.storage.disk.SpillStore;
 import io.github.skywalker.util.Checksum;
-import io.github.skywalker.util.HeldBytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayDeque;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -43,44 +38,30 @@ public final class SentTable {
   /** The backlog to one of the {@link FullTargets}. Rule O9. */
   private static final long FULL_TARGET_BYTES = 1 << 10;
 
-  /** A message without a reply. Its command may wait on the disk. Rule Q12. */
-  private record Waiting(long instance, HeldBytes command) {
-    WaitingMessage read() {
-      return WaitingMessage.newBuilder()
-          .setInstance(instance)
-          .setCommand(UnsafeByteOperations.unsafeWrap(readCommand()))
-          .build();
-    }
-
-    byte[] readCommand() {
-      try {
-        return command.read();
-      } catch (IOException failed) {
-        throw new UncheckedIOException("A message cannot be read: " + failed.getMessage(), failed);
-      }
-    }
-  }
-
   private static final class Target {
     /** All fields except the waiting messages. */
     final SentMessages.Builder state;
 
-    final ArrayDeque<Waiting> waiting = new ArrayDeque<>(0);
+    /** The commands of the messages without a reply, labelled with their instances. */
+    final PackedQueue waiting;
 
-    Target(SentMessages.Builder state) {
+    Target(SentMessages.Builder state, PackedQueue waiting) {
       this.state = state;
+      this.waiting = waiting;
     }
 
-    SentMessages read(int messages, long maxBytes) {
+    SentMessages read(int messages, long maxBytes) throws IOException {
       SentMessages.Builder first = state.clone();
-      long room = maxBytes;
-      for (Waiting message : waiting) {
-        room -= message.command.length();
-        if (room < 0 || first.getWaitingCount() == messages) {
-          break;
-        }
-        first.addWaiting(message.read());
-      }
+      long[] room = {maxBytes};
+      waiting.visit(
+          0,
+          (instance, command) -> {
+            room[0] -= command.length;
+            if (room[0] >= 0 && first.getWaitingCount() < messages) {
+              first.addWaiting(HeldMessages.message(instance, command));
+            }
+            return room[0] >= 0 && first.getWaitingCount() < messages;
+          });
       return first.build();
     }
 
@@ -98,6 +79,9 @@ public final class SentTable {
   private final SpillStore commands;
   private long bytes;
 
+  /** The queue of the last answer, until {@link #settle}. */
+  private @Nullable PackedQueue answered;
+
   /** Whether a binding has ever ended. The row may be gone, and a backup must know. Rule G21. */
   private boolean hasDeletedTarget;
 
@@ -106,9 +90,9 @@ public final class SentTable {
     this.commands = commands;
   }
 
-  /** Takes the command of a message, for {@link #add}. */
-  HeldBytes hold(byte[] command) {
-    return commands.hold(command);
+  /** Returns a queue for the commands of messages, for {@link #add}. */
+  PackedQueue newQueue() {
+    return new PackedQueue(commands);
   }
 
   /**
@@ -148,11 +132,13 @@ public final class SentTable {
     backlog.forEach((target, size) -> byTarget.merge(target, size, Long::sum));
   }
 
-  synchronized void add(String target, long instance, HeldBytes command) {
+  /** Takes the messages of one value out of a queue. */
+  synchronized void add(String target, long instance, PackedQueue messages) {
     targets
-        .computeIfAbsent(target, name -> new Target(SentMessages.newBuilder().setTarget(name)))
+        .computeIfAbsent(
+            target, name -> new Target(SentMessages.newBuilder().setTarget(name), newQueue()))
         .waiting
-        .add(new Waiting(instance, command));
+        .takeAll(messages, instance);
   }
 
   /** Changes the binding of a name, if it is the expected one. */
@@ -178,6 +164,7 @@ public final class SentTable {
 
   /**
    * Removes the message that a step answers, and returns its reply; null if the step is outdated.
+   * {@link #settle} must follow the last answer of a value.
    */
   public synchronized @Nullable MessageReply answer(FeedStep.Answer step) {
     Target target = targets.get(step.getTarget());
@@ -185,12 +172,10 @@ public final class SentTable {
         || target.waiting.isEmpty()
         || !target.isBoundTo(step.hasBound(), step.getBound())
         || step.getNumber() != target.state.getAnswered() + 1
-        || step.getInstance() != target.waiting.element().instance()) {
+        || step.getInstance() != target.waiting.firstLabel()) {
       return null;
     }
-    // A copy, since deliveries and checkpoints may still use the array.
-    byte[] command = target.waiting.element().readCommand().clone();
-    target.waiting.remove().command.release();
+    byte[] command = removeFirst(target.waiting);
     release(step.getTarget(), command.length);
     if (step.hasBound()) {
       extendStream(target.state, step.getSender());
@@ -207,6 +192,33 @@ public final class SentTable {
             ? MessageReply.Outcome.TARGET_DELETED
             : MessageReply.Outcome.valueOf(result.getOutcome().name());
     return new MessageReply(step.getTarget(), command, outcome, result.getOutput().toByteArray());
+  }
+
+  private byte[] removeFirst(PackedQueue waiting) {
+    if (!waiting.equals(answered)) {
+      settle();
+      answered = waiting;
+    }
+    try {
+      // A copy, since deliveries and checkpoints may still use the array.
+      byte[] command = waiting.first().clone();
+      waiting.removeFirst();
+      return command;
+    } catch (IOException failed) {
+      throw unreadable(failed);
+    }
+  }
+
+  private static UncheckedIOException unreadable(IOException failed) {
+    return new UncheckedIOException("A message cannot be read: " + failed.getMessage(), failed);
+  }
+
+  /** Frees the commands that {@link #answer} has read ahead. */
+  public synchronized void settle() {
+    if (answered != null) {
+      answered.settle();
+      answered = null;
+    }
   }
 
   private static void extendStream(SentMessages.Builder state, int sender) {
@@ -259,25 +271,24 @@ public final class SentTable {
    */
   public synchronized @Nullable SentMessages first(String name, int messages, long maxBytes) {
     Target target = targets.get(name);
-    return target == null ? null : target.read(messages, maxBytes);
+    try {
+      return target == null ? null : target.read(messages, maxBytes);
+    } catch (IOException failed) {
+      throw unreadable(failed);
+    }
   }
 
   synchronized void captureInto(HeldMessages image) {
     image.bare.setHasDeletedTarget(hasDeletedTarget);
     for (Target target : targets.values()) {
-      SentMessages.Builder row = target.state.clone();
-      for (Waiting message : target.waiting) {
-        row.addWaiting(WaitingMessage.newBuilder().setInstance(message.instance));
-        message.command.retain();
-        image.commands.add(message.command);
-      }
-      image.bare.addSent(row);
+      image.bare.addSent(target.state);
+      image.commands.add(target.waiting.share());
     }
   }
 
   /** Frees the commands of all waiting messages. */
   synchronized void releaseCommands() {
-    targets.values().forEach(each -> each.waiting.forEach(message -> message.command.release()));
+    targets.values().forEach(target -> target.waiting.release());
   }
 
   synchronized void restore(HeldMessages image) {
@@ -286,17 +297,11 @@ public final class SentTable {
     targets.clear();
     backlog.clear();
     bytes = 0;
-    image.commands.forEach(HeldBytes::retain);
-    Iterator<HeldBytes> nextCommand = image.commands.iterator();
-    for (SentMessages sent : image.bare.getSentList()) {
-      Target target = new Target(sent.toBuilder().clearWaiting());
-      targets.put(sent.getTarget(), target);
-      for (WaitingMessage message : sent.getWaitingList()) {
-        HeldBytes command = nextCommand.next();
-        target.waiting.add(new Waiting(message.getInstance(), command));
-      }
-      target.waiting.forEach(
-          message -> count(sent.getTarget(), sizeOf(sent.getTarget(), message.command.length())));
+    for (int row = 0; row < image.commands.size(); row++) {
+      SentMessages sent = image.bare.getSent(row);
+      PackedQueue waiting = image.commands.get(row);
+      targets.put(sent.getTarget(), new Target(sent.toBuilder(), waiting.share()));
+      count(sent.getTarget(), waiting.size() * sizeOf(sent.getTarget(), 0) + waiting.addedBytes());
     }
   }
 }

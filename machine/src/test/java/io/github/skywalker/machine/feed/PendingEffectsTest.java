@@ -196,13 +196,15 @@ final class PendingEffectsTest {
       Arrays.fill(output, (byte) i);
       feed.received().executed(step, feed.received().hold(step, EXECUTED, output));
     }
+    feed.received().settle();
   }
 
   @Test
   void theOutputsOfMessagesHaveTheSameBoundUntilTheirSendersHaveThem() throws IOException {
     receive(1, 200);
     receive(2, 200);
-    assertEquals(2 * 20 * 199 * 100, bytesIn(messages));
+    long overhead = bytesIn(messages) - 2 * 20 * 199 * 100;
+    assertTrue(overhead >= 0 && overhead < 400 * 20, overhead + " bytes");
     assertTrue(messages.heapBytes() <= HEAP_BYTES);
     List<MessageResult> results = feed.received().resultsAfter(answered(2, 0), 200, 1 << 20);
     assertEquals(20 * 199, results.get(199).getOutput().size());
