@@ -48,6 +48,10 @@ final class CommandMix {
   /** The number of further draws among which a pipeline looks for wanted commands. */
   private static final int EXAMINED = 1500;
 
+  /** Shorter times can pass between the executions on Redis and on journey. */
+  private static final long IDLE_MILLIS = 1_000_000;
+
+  private static final long LIFETIME_SECONDS = 100_000;
   private static final int GROUPED_STEPS = 100;
   private static final int SEQUENCES = 6;
   private static final String SCRIPT = "redis.setresp(%d) return redis.%s(unpack(ARGV))";
@@ -241,8 +245,14 @@ final class CommandMix {
       // that is outside the range of a double, which only Redis refuses as a weight.
       case "sort", "sort_ro" ->
           !all.contains("by") || Collections.disjoint(all, List.of("alpha", "other", "s*"));
-      case "xclaim", "xautoclaim" -> !isShortTime(all, 4);
-      case "xpending" -> !all.contains("idle") || !isShortTime(all, all.indexOf("idle") + 1);
+      // A word that was removed or inserted can make a value the lifetime of a key.
+      case "setex", "expire" -> !isBelow(all, 2, LIFETIME_SECONDS);
+      case "psetex", "pexpire" -> !isBelow(all, 2, 1000 * LIFETIME_SECONDS);
+      case "set", "getex" ->
+          !isBelowAfter(all, "ex", LIFETIME_SECONDS)
+              && !isBelowAfter(all, "px", 1000 * LIFETIME_SECONDS);
+      case "xclaim", "xautoclaim" -> !isBelow(all, 4, IDLE_MILLIS);
+      case "xpending" -> !isBelowAfter(all, "idle", IDLE_MILLIS);
       case "eval" ->
           words.length < 4
               || !words[1].contains("call(unpack(ARGV))")
@@ -251,7 +261,14 @@ final class CommandMix {
     };
   }
 
-  private static boolean isShortTime(List<String> words, int index) {
-    return index < words.size() && words.get(index).matches("[1-9][0-9]{0,5}");
+  private static boolean isBelowAfter(List<String> words, String option, long limit) {
+    return words.contains(option) && isBelow(words, words.indexOf(option) + 1, limit);
+  }
+
+  /** Returns whether a word is a positive number below a limit. */
+  private static boolean isBelow(List<String> words, int index, long limit) {
+    return index < words.size()
+        && words.get(index).matches("[1-9][0-9]{0,17}")
+        && Long.parseLong(words.get(index)) < limit;
   }
 }
