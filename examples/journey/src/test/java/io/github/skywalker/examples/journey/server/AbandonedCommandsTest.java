@@ -59,14 +59,16 @@ class AbandonedCommandsTest {
   }
 
   /**
-   * Returns a worker that waits for a job. A second one waits in a move, which its group executes.
+   * Returns a worker that waits for a job. Three others wait in moves, which their group executes.
    * They never close their connections.
    */
   private RawClient blockWorker() throws Exception {
-    connect(away).send("BLMOVE tasks taken LEFT RIGHT 0\r\n");
+    for (int i = 0; i < 3; i++) {
+      connect(away).send("BLMOVE tasks taken LEFT RIGHT 0\r\n");
+    }
     RawClient worker = connect(away);
     worker.send("BRPOP jobs 0\r\n");
-    Conditions.await("the workers", () -> servers.ask(away, "INFO").contains("blocked_clients:2"));
+    Conditions.await("the workers", () -> servers.ask(away, "INFO").contains("blocked_clients:4"));
     return worker;
   }
 
@@ -91,9 +93,12 @@ class AbandonedCommandsTest {
             servers.ask(others.get(0), "LLEN jobs")),
         servers::logs);
     Conditions.await(
-        "the return of the moved task",
+        "the return of the moved tasks",
         () -> servers.ask(others.get(0), "LLEN tasks").equals(":3"));
     assertEquals(":0", servers.ask(others.get(0), "LLEN taken"));
+    for (int task = 1; task <= 3; task++) {
+      assertEquals("$1 " + task, servers.ask(others.get(0), "LINDEX tasks " + (task - 1)));
+    }
   }
 
   private static void assertClosed(RawClient client) {

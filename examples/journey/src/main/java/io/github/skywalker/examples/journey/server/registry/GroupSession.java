@@ -14,10 +14,13 @@ import io.github.skywalker.examples.journey.store.SessionUpdate;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
@@ -61,6 +64,12 @@ final class GroupSession {
   private final Executor thread;
   private final Runnable onProgress;
   private final Deque<Request> requests = new ArrayDeque<>();
+
+  /** The moves that wait in the group, by their tickets, with {@link Request#isWanted}. */
+  private final Map<Long, BooleanSupplier> waiting = new HashMap<>();
+
+  /** The tickets of the moves that the group must forget. */
+  private final NavigableSet<Long> abandoned = new TreeSet<>();
 
   /** The changed topics, each with the number of its first change, in that order. */
   private Map<Topic, Long> unsent = new LinkedHashMap<>();
@@ -146,7 +155,8 @@ final class GroupSession {
 
   /** Proposes the waiting changes, unless an update is undecided. */
   void flush() {
-    if (isProposing || hasFailed || (!isDue && unsent.isEmpty() && requests.isEmpty())) {
+    boolean hasWork = isDue || !unsent.isEmpty() || !requests.isEmpty() || !abandoned.isEmpty();
+    if (isProposing || hasFailed || !hasWork) {
       return;
     }
     int bytes = 0;
@@ -159,6 +169,16 @@ final class GroupSession {
       } else {
         fail(next, false);
       }
+    }
+    if (!abandoned.isEmpty()) {
+      abandonUnwanted();
+    }
+    // The newest move first, so that the elements return to their source in their former order.
+    for (int at = 0; !abandoned.isEmpty() && bytes < UPDATE_BYTES; bytes += ENTRY_BYTES) {
+      SessionUpdate.MoveRequest move =
+          new SessionUpdate.MoveRequest(SessionUpdate.Action.ABANDON, abandoned.last());
+      abandoned.remove(move.ticket());
+      batch.add(at++, new Request(move, () -> true, new CompletableFuture<>()));
     }
     Map<Topic, Integer> counts = new LinkedHashMap<>();
     for (var each = unsent.entrySet().iterator(); each.hasNext() && bytes < UPDATE_BYTES; ) {
@@ -179,6 +199,17 @@ final class GroupSession {
         ProposeOptions.DEFAULT.withCondition(
             () -> batch.stream().allMatch(request -> request.isWanted().getAsBoolean())),
         result -> thread.execute(() -> decided(batch, result)));
+  }
+
+  /** The clients of a stay leave together, but their requests arrive one by one. */
+  private void abandonUnwanted() {
+    waiting.forEach(
+        (ticket, isWanted) -> {
+          if (!isWanted.getAsBoolean()) {
+            abandoned.add(ticket);
+          }
+        });
+    abandoned.forEach(waiting::remove);
   }
 
   private void decided(List<Request> batch, ProposeResult result) {
@@ -213,11 +244,18 @@ final class GroupSession {
   private void answer(List<Request> batch, List<SessionUpdate.MoveResult> results) {
     List<Request> repeated = new ArrayList<>();
     for (int i = 0; i < batch.size(); i++) {
-      if (results.get(i).status() == SessionUpdate.MoveStatus.REPEAT) {
-        repeated.add(batch.get(i));
-      } else {
-        batch.get(i).result().complete(results.get(i));
+      Request request = batch.get(i);
+      SessionUpdate.MoveStatus status = results.get(i).status();
+      if (status == SessionUpdate.MoveStatus.REPEAT) {
+        repeated.add(request);
+        continue;
       }
+      if (status == SessionUpdate.MoveStatus.WAITING) {
+        waiting.put(request.move().ticket(), request.isWanted());
+      } else {
+        waiting.remove(request.move().ticket());
+      }
+      request.result().complete(results.get(i));
     }
     Lists.reverse(repeated).forEach(requests::addFirst);
   }
@@ -228,16 +266,13 @@ final class GroupSession {
       request.end(SessionUpdate.MoveStatus.RETURNED);
     } else {
       request.end(SessionUpdate.MoveStatus.MISSING);
-      request(
-          new SessionUpdate.MoveRequest(SessionUpdate.Action.ABANDON, request.move().ticket()),
-          () -> true,
-          request.result());
+      abandoned.add(request.move().ticket());
     }
   }
 
   /** Ends the requests that are not proposed yet. */
   private void failRequests() {
-    for (int left = requests.size(); left > 0; left--) {
+    while (!requests.isEmpty()) {
       fail(requests.remove(), false);
     }
   }
