@@ -45,7 +45,7 @@ final class GuardedObserverTest {
                 });
     NodeObserver guarded = new GuardedObserver(failing);
     List<String> sent = new ArrayList<>();
-    for (Method method : NodeObserver.class.getDeclaredMethods()) {
+    for (Method method : NodeObserver.class.getMethods()) {
       Object[] arguments = Arrays.stream(method.getParameterTypes()).map(ARGUMENTS::get).toArray();
       method.invoke(guarded, arguments);
       sent.add(method.getName() + Arrays.toString(arguments));

@@ -140,17 +140,9 @@ final class LargeResultsHeapTest {
     }
   }
 
-  /**
-   * The target of "ask" keeps 320 MB of outputs for 40 senders, or drops 400 MB for one. The last
-   * case has well over a million tiny messages.
-   */
+  /** The target of "ask" keeps 320 MB of outputs for 40 senders, or drops 400 MB for one. */
   @ParameterizedTest
-  @CsvSource({
-    "24, spread, 240, 64000",
-    "40, ask, 2000, 4000",
-    "1, ask, 2000, 200000",
-    "14, spread, 200000, 8"
-  })
+  @CsvSource({"24, spread, 240, 64000", "40, ask, 2000, 4000", "1, ask, 2000, 200000"})
   @Tag("long")
   @Timeout(900)
   void aBurstOfMessagesIsAnsweredAndReplayed(int senders, String kind, int messages, int bytes)

@@ -32,7 +32,7 @@ final class CountingObserverTest {
                 NodeObserver.class.getClassLoader(), new Class<?>[] {NodeObserver.class}, receiver);
     NodeObserver counting = new CountingObserver(users);
     List<String> sent = new ArrayList<>();
-    for (Method method : NodeObserver.class.getDeclaredMethods()) {
+    for (Method method : NodeObserver.class.getMethods()) {
       Class<?>[] types = method.getParameterTypes();
       Object[] arguments = new Object[types.length];
       for (int i = 0; i < types.length; i++) {
