@@ -198,4 +198,18 @@ final class RequestTableTest {
     execute(new RequestId(NOW, 1), null);
     assertEquals(1, table.copy().encode()[0]);
   }
+
+  @Test
+  void requestsOfFormerErasAreBoundedAndNeverExecutedAgain() {
+    long future = NOW + 100 * RequestTable.RETENTION_MILLIS;
+    for (int era = 0; era < 2; era++) {
+      for (int i = 0; i <= RequestTable.MAX_REQUESTS / 2; i++) {
+        table.add(new RequestId(future + era, i), future, 7, null, true);
+      }
+      table.timeWasReset(NOW);
+    }
+    RequestId forgotten = new RequestId(future + 1, RequestTable.MAX_REQUESTS / 2);
+    assertEquals(FirstResult.TOO_OLD, table.find(forgotten, NOW));
+    assertEquals(7, first(new RequestId(future, 0)).instance());
+  }
 }

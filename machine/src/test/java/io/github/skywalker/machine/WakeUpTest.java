@@ -1,6 +1,7 @@
 package io.github.skywalker.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.StateMachine;
@@ -16,6 +17,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests at which instances the machines are called for their time. Rule T3. */
 final class WakeUpTest {
@@ -169,5 +172,46 @@ final class WakeUpTest {
       applier.add(instance, value, instance < 4 ? 0 : NOW, List.of(Verdict.EXECUTE), Callers.NONE);
     }
     assertEquals(List.of("after 1 at 0", "after 4 at " + (NOW + 60_000)), asked);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"wakeUpTime", "wakeUp"})
+  void aMachineThatThrowsInACallForItsTimeHasFailed(String call) {
+    StateMachine machine =
+        new StateMachine() {
+          @Override
+          public Object execute(Execution execution) {
+            return null;
+          }
+
+          @Override
+          public boolean usesTime() {
+            return true;
+          }
+
+          @Override
+          public Optional<Instant> wakeUpTime() {
+            if (call.equals("wakeUpTime")) {
+              throw new IllegalStateException("in wakeUpTime");
+            }
+            return Optional.of(Instant.EPOCH);
+          }
+
+          @Override
+          public void wakeUp(Instant time) {
+            throw new IllegalStateException("in wakeUp");
+          }
+        };
+    StateMachines machines =
+        new StateMachines(
+            0,
+            List.of(machine),
+            new StoredResults(),
+            new FeedState(null),
+            Clock.SYSTEM,
+            () -> false);
+    Exception failed =
+        assertThrows(MachineFailedException.class, () -> run(machines, 1, Set.of(1L)));
+    assertEquals("in " + call, failed.getCause().getMessage());
   }
 }

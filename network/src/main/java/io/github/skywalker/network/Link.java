@@ -88,10 +88,6 @@ final class Link {
     return outbox.queuedBytes();
   }
 
-  Lane lane() {
-    return lane;
-  }
-
   /** The node at the other end of the connection, or null if there is none. */
   @Nullable Identity other() {
     return state == State.OPEN ? other : null;

@@ -53,10 +53,6 @@ final class Peer {
     this.bulk = new Link(this, addresses, Lane.BULK, connector, limits);
   }
 
-  int nodeId() {
-    return nodeId;
-  }
-
   /** Whether the connections of the prompt lane are open in both directions. Thread: any. */
   boolean isConnected() {
     return connected;

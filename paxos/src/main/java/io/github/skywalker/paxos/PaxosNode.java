@@ -282,11 +282,6 @@ public final class PaxosNode implements Node {
 
   /* Access for the tests of this package. */
 
-  /** Returns a group; null if it is not open. */
-  @Nullable Group group(int id) {
-    return groups.get(id);
-  }
-
   /** Returns a group; throws if it is not open. */
   Group find(int group) {
     return groups.find(group);

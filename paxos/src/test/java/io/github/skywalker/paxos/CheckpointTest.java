@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.github.skywalker.api.Checkpoint;
 import io.github.skywalker.api.Execution;
 import io.github.skywalker.api.GroupOptions;
@@ -15,6 +16,9 @@ import io.github.skywalker.api.NodeObserver;
 import io.github.skywalker.api.StateMachine;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.virtual.VirtualTime;
+import io.github.skywalker.proto.Envelope;
+import io.github.skywalker.proto.Piece;
+import io.github.skywalker.util.Checksum;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -25,11 +29,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checkpoints, the cleaning of the log, and nodes that catch up with checkpoints. */
 @VirtualTime
@@ -208,6 +216,41 @@ final class CheckpointTest {
       assertEquals(cluster.machine(1).executed, cluster.machine(3).executed);
       assertTrue(received.get() >= 1);
       assertEquals(Status.OK, cluster.propose(3, "own").status());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPieceThatWasChangedOnItsWayIsFetchedAgain(boolean hasFittingChecksum) throws Exception {
+    AtomicBoolean isChanged = new AtomicBoolean();
+    UnaryOperator<Envelope> changeOnce =
+        message -> {
+          Piece piece = message.getPiece();
+          if (piece.getFile() == 0 || piece.getData().size() < 100 || isChanged.getAndSet(true)) {
+            return message;
+          }
+          byte[] data = piece.getData().toByteArray();
+          data[50]++;
+          return message.toBuilder()
+              .setPiece(
+                  piece.toBuilder()
+                      .setData(ByteString.copyFrom(data))
+                      .setCrc(hasFittingChecksum ? Checksum.of(data) : piece.getCrc()))
+              .build();
+        };
+    try (TestCluster cluster = new TestCluster(directory, 3, 3)) {
+      cluster.groupOptions = group -> group.checkpointInstances(40).keptInstances(5);
+      cluster.world(1).alters = changeOnce;
+      cluster.world(2).alters = changeOnce;
+      cluster.startFounders();
+      propose(cluster, 1, "early", 5);
+      cluster.stop(3);
+      propose(cluster, 1, "away", 300);
+      cluster.start(3);
+      cluster.catchUp(3);
+      cluster.catchUp(1);
+      assertTrue(isChanged.get());
+      assertEquals(cluster.machine(1).executed, cluster.machine(3).executed);
     }
   }
 

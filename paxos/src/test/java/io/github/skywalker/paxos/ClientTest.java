@@ -117,6 +117,22 @@ final class ClientTest {
   }
 
   @Test
+  void aCallbackThatThrowsAndAValueAboveThePendingBytesStopNoOtherProposal() throws IOException {
+    cluster = new ManagedCluster(directory, 1);
+    startWithGroup(1);
+    try (Client client = client().maxPendingBytes(10_000).connect()) {
+      RemoteGroup group = client.group("a");
+      group.propose(
+          bytes("first"),
+          result -> {
+            throw new AssertionError("thrown by the test");
+          });
+      assertEquals(Status.TOO_LARGE, group.propose(new byte[10_001]).join().status());
+      assertEquals("2", ManagedCluster.text(group.propose(bytes("second")).join().output()));
+    }
+  }
+
+  @Test
   void wrongRequestsAreRefusedInOrderAndTheOthersAreExecuted() throws IOException {
     cluster = new ManagedCluster(directory, 1);
     cluster.managedOptions = managed -> managed.maxClientValueBytes(100);

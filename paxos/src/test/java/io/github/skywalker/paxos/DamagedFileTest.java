@@ -165,6 +165,24 @@ final class DamagedFileTest {
   }
 
   @Test
+  void aStartThatFindsTheDamageBeginsTheRepair() throws IOException {
+    checkPause = Duration.ofDays(1);
+    try (LogLines log = new LogLines(DamageRepair.class)) {
+      start(3);
+      damage(2);
+      cluster.stop(2);
+      assertEquals(Status.OK, propose(0, "after"));
+      Node node = cluster.start(2);
+      await(() -> log.count("WARN", "the damaged state is replaced") == 1);
+
+      byte[] values = node.query(group, new byte[0], ReadConsistency.LINEARIZABLE).join();
+      assertEquals("before,after", ManagedCluster.text(values));
+      assertEquals("good", Files.readString(fileOfCheckpoint(2, checkpoint(2))));
+      assertEquals(0, halts.get());
+    }
+  }
+
+  @Test
   void theOnlyMemberReportsTheDamageAndKeepsItsData() throws IOException {
     try (LogLines log = new LogLines(DamageRepair.class)) {
       start(1);

@@ -92,6 +92,24 @@ final class NodeTest {
   }
 
   @Test
+  void aStartWithOtherFoundingMembersIsRefusedAndLosesNothing() throws Exception {
+    try (TestCluster cluster = cluster(3).startFounders()) {
+      assertEquals(Status.OK, cluster.propose(1, "before").status());
+      cluster.stop(1);
+      cluster.groupOptions =
+          group -> group.foundingMembers(List.of(cluster.member(1), cluster.member(2)));
+      String refusal = assertThrows(IOException.class, () -> cluster.start(1)).getMessage();
+      assertTrue(refusal.contains("Group 0 was founded with"), refusal);
+
+      cluster.groupOptions = group -> group;
+      cluster.freshWorld(1);
+      cluster.start(1);
+      cluster.catchUp(1);
+      assertEquals(List.of("before"), cluster.machine(1).executed);
+    }
+  }
+
+  @Test
   void aGroupWithOneMemberNeedsNoOtherNode() throws Exception {
     try (TestCluster cluster = cluster(1).startFounders()) {
       assertEquals(Status.OK, cluster.propose(1, "alone").status());

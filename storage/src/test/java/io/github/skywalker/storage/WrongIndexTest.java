@@ -5,6 +5,7 @@ import static io.github.skywalker.storage.JournalFixture.text;
 import static io.github.skywalker.storage.JournalFixture.value;
 import static io.github.skywalker.storage.JournalFixture.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.skywalker.storage.index.MemoryIndex;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -135,5 +137,25 @@ class WrongIndexTest {
 
     @Override
     public void close() {}
+  }
+
+  @Test
+  void valuesThatWereCleanedOrDroppedInTheSameSegmentStayDeleted() throws IOException {
+    fixture.index = index;
+    Journal journal = fixture.open();
+    write(journal, value(0, 1, "a"), value(0, 2, "b"), value(2, 1, "c"), value(2, 2, "d"));
+    write(journal, clean(0, 1), JournalFixture.drop(2));
+    write(journal, value(2, 2, "e"));
+    for (int i = 1; i <= 200; i++) {
+      write(journal, value(1, i, "v" + i));
+      fixture.background.runAll();
+    }
+    index.fault = Fault.MISSING_VALUE;
+
+    assertEquals("\7b", text(journal.read(0, 2)));
+    assertTrue(index.wrongAnswers > 0);
+    assertEquals("\7e", text(journal.read(2, 2)));
+    assertNull(journal.read(0, 1));
+    assertNull(journal.read(2, 1));
   }
 }

@@ -25,6 +25,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -260,5 +261,40 @@ final class PendingEffectsTest {
     emitAndSend(30);
     Files.delete(directory.resolve("results/1"));
     assertThrows(IOException.class, () -> feed.end(1, 1, FeedOptions.DEFAULT));
+  }
+
+  @Test
+  void aMessageThatCannotBeReadIsNeitherDeliveredNorAnswered() throws IOException {
+    messages.hold(new byte[HEAP_BYTES]);
+    emitAndSend(1);
+    feed.end(1, 1, FeedOptions.DEFAULT);
+    Files.delete(directory.resolve("messages/1"));
+
+    FeedStep.Answer answer =
+        FeedStep.Answer.newBuilder().setTarget("target").setNumber(1).setInstance(1).build();
+    assertThrows(UncheckedIOException.class, () -> feed.sent().first("target", 1, 1 << 20));
+    assertThrows(UncheckedIOException.class, () -> feed.sent().answer(answer));
+    assertEquals(1, feed.sent().unanswered().get("target"));
+  }
+
+  @Test
+  void smallMessagesToManyTargetsAreCountedDuringTheirValue() throws IOException {
+    Effects effects = feed.begin(FullTargets.NONE);
+    for (int target = 0; target < 300; target++) {
+      assertTrue(effects.send("target" + target, new byte[10_000]));
+    }
+    assertTrue(bytesIn(messages) > 2_000_000);
+    feed.end(1, 1, FeedOptions.DEFAULT);
+    assertEquals(100, feed.status().unanswered().size());
+  }
+
+  @Test
+  void anEventAboveTheLimitIsRefused() {
+    Effects effects = feed.begin(FullTargets.NONE);
+    effects.emit(new byte[0], new byte[Effects.MAX_EVENT_BYTES]);
+    assertThrows(
+        IllegalArgumentException.class,
+        () -> effects.emit(new byte[1], new byte[Effects.MAX_EVENT_BYTES]));
+    assertEquals(1, effects.savepoint());
   }
 }

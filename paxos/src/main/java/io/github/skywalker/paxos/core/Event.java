@@ -123,11 +123,6 @@ public sealed interface Event {
    */
   record Retire(ProposeCallback caller, int successor, long deadlineNanos) implements Event {
 
-    /** Lets this node choose the successor. */
-    public Retire(ProposeCallback caller, long deadlineNanos) {
-      this(caller, 0, deadlineNanos);
-    }
-
     @Override
     public void to(Handler handler) {
       handler.retire(this);
