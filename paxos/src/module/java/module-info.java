@@ -26,7 +26,7 @@ module io.github.skywalker.paxos {
       io.github.skywalker.testkit;
   exports io.github.skywalker.paxos.machines to
       io.github.skywalker.testkit;
-  exports io.github.skywalker.paxos.managed to
+  exports io.github.skywalker.paxos.managed.catalog to
       io.github.skywalker.testkit;
   exports io.github.skywalker.paxos.simulation to
       io.github.skywalker.testkit;

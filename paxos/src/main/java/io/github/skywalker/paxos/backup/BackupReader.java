@@ -4,7 +4,7 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.paxos.copy.SavedGroup;
 import io.github.skywalker.paxos.copy.SavedGroup.SavedCheckpoint;
 import io.github.skywalker.paxos.copy.ValueConverter;
-import io.github.skywalker.paxos.managed.CatalogImages;
+import io.github.skywalker.paxos.managed.catalog.CatalogImages;
 import io.github.skywalker.proto.CatalogImage;
 import io.github.skywalker.storage.checkpoint.GroupCheckpoints;
 import io.github.skywalker.storage.disk.DamagedException;

@@ -6,7 +6,7 @@ import io.github.skywalker.api.Node;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.ReadConsistency;
 import io.github.skywalker.api.Status;
-import io.github.skywalker.paxos.managed.CatalogImages;
+import io.github.skywalker.paxos.managed.catalog.CatalogImages;
 import io.github.skywalker.paxos.runtime.CallClock;
 import io.github.skywalker.storage.disk.DurableFiles;
 import java.io.IOException;

@@ -9,7 +9,7 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.paxos.codec.MessageCodec;
-import io.github.skywalker.paxos.managed.CatalogImages;
+import io.github.skywalker.paxos.managed.catalog.CatalogImages;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogImage;
 import io.github.skywalker.proto.NodeCard;

@@ -8,7 +8,7 @@ import io.github.skywalker.api.Member;
 import io.github.skywalker.api.Membership;
 import io.github.skywalker.paxos.copy.SavedGroup;
 import io.github.skywalker.paxos.copy.SurvivingNode;
-import io.github.skywalker.paxos.managed.CatalogImages;
+import io.github.skywalker.paxos.managed.catalog.CatalogImages;
 import io.github.skywalker.proto.CatalogCopy;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogImage;

@@ -7,12 +7,19 @@ import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupView;
+import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
+import io.github.skywalker.paxos.managed.catalog.CatalogCommands;
+import io.github.skywalker.paxos.managed.catalog.CatalogState;
+import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.managed.catalog.GroupCreation;
+import io.github.skywalker.paxos.managed.catalog.ManualMove;
+import io.github.skywalker.paxos.managed.catalog.Members;
+import io.github.skywalker.paxos.managed.messages.LossSurvey;
 import io.github.skywalker.paxos.runtime.NodeResources;
 import io.github.skywalker.proto.CatalogCommand;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.CatalogMove;
 import io.github.skywalker.proto.CatalogResult;
-import io.github.skywalker.proto.CreateGroup;
 import io.github.skywalker.proto.MessageHold;
 import io.github.skywalker.proto.MoveReplica;
 import java.time.Duration;
@@ -67,28 +74,13 @@ final class CatalogCalls implements Catalog {
   public CompletableFuture<Integer> createGroup(String name, String type, int replicas) {
     check(name, type);
     return toUser(
-        access.submit(creation(view, name, type, replicas, 0)).thenApply(CatalogResult::getGroup));
-  }
-
-  /** Returns the command that creates a group. The limit is that for clients, or 0. */
-  static CatalogCommand.Builder creation(
-      ClusterView view, String name, String type, int replicas, int limit) {
-    CreateGroup.Builder create =
-        CreateGroup.newBuilder()
-            .setName(checkName(name))
-            .setType(type)
-            .setReplicas(checkReplicas(replicas))
-            .setLimit(limit);
-    view.catalog()
-        .nodes()
-        .map(node -> node.getMember().getNode())
-        .filter(node -> !view.works(node))
-        .forEach(create::addDown);
-    return CatalogCommand.newBuilder().setCreate(create);
+        access
+            .submit(GroupCreation.command(view, name, type, replicas, 0))
+            .thenApply(CatalogResult::getGroup));
   }
 
   private void check(String name, String type) {
-    checkName(name);
+    GroupCreation.checkName(name);
     if (view.isWitness(view.self())) {
       throw new IllegalArgumentException("A witness has no group types. Call a full node");
     }
@@ -101,21 +93,9 @@ final class CatalogCalls implements Catalog {
     }
   }
 
-  private static String checkName(String name) {
-    return Catalog.checkName("the name of a group", name);
-  }
-
-  private static int checkReplicas(int replicas) {
-    if (replicas < 1 || replicas > MAX_REPLICAS) {
-      throw new IllegalArgumentException(
-          "A group has 1 to " + MAX_REPLICAS + " replicas; got " + replicas);
-    }
-    return replicas;
-  }
-
   @Override
   public CompletableFuture<Integer> findGroup(String name) {
-    checkName(name);
+    GroupCreation.checkName(name);
     return toUser(access.loaded().thenCompose(loaded -> findLoaded(name)));
   }
 
@@ -137,7 +117,7 @@ final class CatalogCalls implements Catalog {
 
   @Override
   public CompletableFuture<Void> deleteGroup(String name) {
-    return toUser(endings.delete(checkName(name)));
+    return toUser(endings.delete(GroupCreation.checkName(name)));
   }
 
   @Override
@@ -146,13 +126,13 @@ final class CatalogCalls implements Catalog {
         CatalogCommand.newBuilder()
             .setSetReplicas(
                 CatalogGroup.newBuilder()
-                    .setName(checkName(name))
-                    .setReplicas(checkReplicas(replicas))));
+                    .setName(GroupCreation.checkName(name))
+                    .setReplicas(GroupCreation.checkReplicas(replicas))));
   }
 
   @Override
   public CompletableFuture<Void> preferZone(String name, Optional<String> zone) {
-    CatalogGroup.Builder asked = CatalogGroup.newBuilder().setName(checkName(name));
+    CatalogGroup.Builder asked = CatalogGroup.newBuilder().setName(GroupCreation.checkName(name));
     zone.ifPresent(given -> asked.setPreferredZone(Catalog.checkName("the name of a zone", given)));
     return toUser(
         access
@@ -222,7 +202,11 @@ final class CatalogCalls implements Catalog {
           "A move needs two different nodes; got node " + to + " twice");
     }
     MoveReplica move =
-        MoveReplica.newBuilder().setName(checkName(name)).setFrom(from).setTo(to).build();
+        MoveReplica.newBuilder()
+            .setName(GroupCreation.checkName(name))
+            .setFrom(from)
+            .setTo(to)
+            .build();
     return toUser(
         access
             .catchUp()

@@ -4,6 +4,7 @@ import io.github.skywalker.api.Catalog;
 import io.github.skywalker.api.Layout;
 import io.github.skywalker.api.NodeException;
 import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.managed.catalog.ClusterView;
 import io.github.skywalker.proto.CatalogGroup;
 import io.github.skywalker.proto.KeptReplica;
 import java.util.Comparator;

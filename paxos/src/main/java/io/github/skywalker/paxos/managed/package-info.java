@@ -6,7 +6,10 @@
  * Each node opens and removes its own replicas, and the master of each group changes its members.
  * All steps can be repeated.
  *
- * <p>{@link io.github.skywalker.paxos.managed.ManagedNode} builds the parts.
+ * <p>{@link io.github.skywalker.paxos.managed.ManagedNode} builds the parts. This package also has
+ * the joining, and the calls of operators. It uses all its subpackages, which use each other in one
+ * direction: {@code replicas} uses {@code moves}; {@code moves}, {@code requests} and {@code
+ * messages} use {@code catalog}; and that uses {@code placement}.
  */
 @NullMarked
 package io.github.skywalker.paxos.managed;

@@ -15,7 +15,7 @@ import io.github.skywalker.paxos.core.Event;
 import io.github.skywalker.paxos.group.Group;
 import io.github.skywalker.paxos.group.GroupOpener;
 import io.github.skywalker.paxos.group.NodeServices;
-import io.github.skywalker.paxos.managed.HostedGroups;
+import io.github.skywalker.paxos.managed.catalog.HostedGroups;
 import io.github.skywalker.paxos.monitoring.PeerGroups;
 import io.github.skywalker.paxos.runtime.Loops;
 import io.github.skywalker.paxos.runtime.NodeResources;

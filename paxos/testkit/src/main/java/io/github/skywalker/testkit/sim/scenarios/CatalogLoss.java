@@ -1,7 +1,7 @@
 package io.github.skywalker.testkit.sim.scenarios;
 
 import io.github.skywalker.api.Catalog;
-import io.github.skywalker.paxos.managed.CatalogImages;
+import io.github.skywalker.paxos.managed.catalog.CatalogImages;
 import io.github.skywalker.proto.CatalogCopy;
 import io.github.skywalker.proto.CatalogImage;
 import io.github.skywalker.proto.NodeCard;

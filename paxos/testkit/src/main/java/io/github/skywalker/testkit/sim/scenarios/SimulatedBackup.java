@@ -9,7 +9,7 @@ import io.github.skywalker.paxos.backup.BackupManifest;
 import io.github.skywalker.paxos.backup.BackupSource;
 import io.github.skywalker.paxos.backup.ClusterBackup;
 import io.github.skywalker.paxos.backup.ManagedRestore;
-import io.github.skywalker.paxos.managed.CatalogImages;
+import io.github.skywalker.paxos.managed.catalog.CatalogImages;
 import io.github.skywalker.storage.node.NodeDirectory;
 import io.github.skywalker.testkit.sim.world.CheckpointFiles;
 import io.github.skywalker.testkit.sim.world.Feature;

@@ -1,0 +1,466 @@
+package io.github.skywalker.paxos.managed.catalog;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.managed.placement.Placement;
+import io.github.skywalker.paxos.managed.placement.WitnessBounds;
+import io.github.skywalker.proto.CatalogCommand;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogMove;
+import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.proto.CatalogPlan;
+import io.github.skywalker.proto.CatalogResult;
+import io.github.skywalker.proto.CreateGroup;
+import io.github.skywalker.proto.GroupSize;
+import io.github.skywalker.proto.KeptReplica;
+import io.github.skywalker.proto.PlacedNode;
+import io.github.skywalker.proto.RecoverGroup;
+import io.github.skywalker.proto.Recovery;
+import io.github.skywalker.proto.ReplicaFailure;
+import io.github.skywalker.proto.SizeReport;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Executes the commands of the catalog. Deterministic. Thread: apply loop. */
+public final class CatalogCommands {
+  /** The most nodes that are not removed. */
+  public static final int MAX_NODES = 1_000;
+
+  private static final CatalogResult DONE = CatalogResult.getDefaultInstance();
+
+  private final CatalogState state;
+
+  public CatalogCommands(CatalogState state) {
+    this.state = state;
+  }
+
+  public CatalogResult execute(CatalogCommand command) {
+    return switch (command.getCommandCase()) {
+      case REGISTER -> register(command.getRegister());
+      case CREATE -> create(command.getCreate());
+      case DELETE -> delete(command.getDelete());
+      case SET_REPLICAS -> setReplicas(command.getSetReplicas());
+      case PREFER_ZONE -> preferZone(command.getPreferZone());
+      case ADOPT -> adopt(command.getAdopt());
+      case REPORT -> report(command.getReport());
+      case DRAIN -> drain(command.getDrain(), CatalogNode.State.DRAINING);
+      case UNDRAIN -> drain(command.getUndrain(), CatalogNode.State.ACTIVE);
+      case PAUSE -> pause(command.getPause());
+      case RECOVER -> recover(command.getRecover());
+      case KEEP -> keep(command.getKeep());
+      case RELEASE -> release(command.getRelease());
+      case PLAN -> plan(command.getPlan());
+      case SPACE -> space(command.getSpace());
+      case REPLICA -> replica(command.getReplica());
+      case SIZES -> sizes(command.getSizes());
+      case MOVE -> ManualMove.begin(state, command.getMove());
+      case HOLD -> HoldCommand.execute(state, command.getHold());
+      case COPIED -> copied(command.getCopied());
+      // A command of a later version must not take effect on some nodes only.
+      case COMMAND_NOT_SET ->
+          throw new IllegalStateException(
+              "this version does not know the command; upgrade the node");
+    };
+  }
+
+  static CatalogResult refusal(Status status, String detail) {
+    return CatalogResult.newBuilder().setRefusal(status.name()).setDetail(detail).build();
+  }
+
+  static CatalogResult done(CatalogGroup group) {
+    return CatalogResult.newBuilder().setGroup(group.getId()).build();
+  }
+
+  public static String noGroup(String name) {
+    return "the cluster has no group with the name \"" + name + "\"";
+  }
+
+  /* Nodes. */
+
+  private CatalogResult register(PlacedNode node) {
+    int id = node.getMember().getNode();
+    CatalogNode before = state.node(id);
+    if (before == null && state.nodes().count() >= MAX_NODES) {
+      return refusal(
+          Status.UNAVAILABLE, "the cluster has " + MAX_NODES + " nodes, which is the limit");
+    }
+    if (before == null) { // Rule J4.
+      state
+          .nodes()
+          .filter(old -> isAt(old, node))
+          .toList()
+          .forEach(
+              old ->
+                  state.put(
+                      old.toBuilder().setState(CatalogNode.State.LOST).setSuccessor(id).build()));
+    }
+    boolean drains = before != null && before.getState() == CatalogNode.State.DRAINING;
+    state.put(
+        CatalogNode.newBuilder()
+            .setMember(node.getMember())
+            .setZone(node.getZone())
+            .setWitness(node.getWitness())
+            .setState(drains ? CatalogNode.State.DRAINING : CatalogNode.State.ACTIVE)
+            .build());
+    return DONE;
+  }
+
+  private static boolean isAt(CatalogNode old, PlacedNode node) {
+    return old.getMember().getPort() == node.getMember().getPort()
+        && old.getMember().getHost().equalsIgnoreCase(node.getMember().getHost());
+  }
+
+  private CatalogResult drain(int id, CatalogNode.State next) {
+    CatalogNode node = state.node(id);
+    if (node == null || node.getState() == CatalogNode.State.REMOVED) {
+      return refusal(Status.INVALID_NODE, "the cluster has no node with the id " + id);
+    }
+    if (node.getState() != CatalogNode.State.LOST) {
+      state.put(node.toBuilder().setState(next).build());
+    }
+    return DONE;
+  }
+
+  private CatalogResult space(CatalogNode reported) {
+    CatalogNode node = state.node(reported.getMember().getNode());
+    if (node != null) {
+      state.put(node.toBuilder().setLacksSpace(reported.getLacksSpace()).build());
+    }
+    return DONE;
+  }
+
+  private CatalogResult sizes(SizeReport report) {
+    CatalogNode node = state.node(report.getNode());
+    if (node != null) {
+      state.put(node.toBuilder().setDisk(report.getDisk()).build());
+    }
+    for (GroupSize size : report.getGroupsList()) {
+      CatalogGroup group = state.group(size.getGroup());
+      if (group != null && SizeReports.isNewer(size, group.getSize())) {
+        state.put(group.toBuilder().setSize(size).build());
+      }
+    }
+    return DONE;
+  }
+
+  /* Groups. */
+
+  private CatalogResult create(CreateGroup asked) {
+    CatalogGroup existing = state.group(asked.getName());
+    if (existing != null) {
+      return existing.getType().equals(asked.getType())
+          ? done(existing)
+          : refusal(
+              Status.CONFLICT,
+              "the group \""
+                  + asked.getName()
+                  + "\" exists with the type \""
+                  + existing.getType()
+                  + "\"");
+    }
+    if (asked.getLimit() > 0 && state.groupsOfType(asked.getType()) >= asked.getLimit()) {
+      return refusal(
+          Status.CONFLICT,
+          "clients may create groups of the type \""
+              + asked.getType()
+              + "\" only while the cluster has fewer than "
+              + asked.getLimit()
+              + ". Delete one, or raise ManagedOptions.clientsMayCreate");
+    }
+    if (state.namedGroups() >= Catalog.MAX_GROUPS || state.nextGroup() == Integer.MAX_VALUE) {
+      return refusal(
+          Status.UNAVAILABLE,
+          "the cluster has " + state.namedGroups() + " groups, and cannot have more");
+    }
+    Set<Integer> down = new HashSet<>(asked.getDownList());
+    List<Placement.Site> sites =
+        state
+            .nodes()
+            .filter(node -> node.getState() == CatalogNode.State.ACTIVE)
+            .map(node -> Placement.Site.of(node, !down.contains(node.getMember().getNode()), false))
+            .toList();
+    if (sites.size() < asked.getReplicas()) {
+      return refusal(
+          Status.UNAVAILABLE,
+          "a group with "
+              + asked.getReplicas()
+              + " replicas needs as many nodes, and the cluster has "
+              + sites.size()
+              + " that take replicas. Start more nodes, or ask for fewer replicas");
+    }
+    if (WitnessBounds.largestGroup(sites) < asked.getReplicas()) {
+      return refusal(
+          Status.UNAVAILABLE,
+          "a group with "
+              + asked.getReplicas()
+              + " replicas needs "
+              + (asked.getReplicas() - WitnessBounds.most(asked.getReplicas()))
+              + " nodes that are not witnesses. Start more of them, or ask for fewer replicas");
+    }
+    CatalogGroup catalog = Objects.requireNonNull(state.group(Catalog.GROUP));
+    List<Integer> members =
+        Placement.ofNewGroup(
+            state.nextGroup(),
+            asked.getReplicas(),
+            sites,
+            node -> state.replicasOn(node) - (CatalogState.holds(catalog, node) ? 1 : 0));
+    CatalogGroup group =
+        CatalogGroup.newBuilder()
+            .setId(state.nextGroup())
+            .setName(asked.getName())
+            .setType(asked.getType())
+            .setReplicas(asked.getReplicas())
+            .addAllFounders(members)
+            .addAllMembers(members)
+            .build();
+    state.add(group);
+    return done(group);
+  }
+
+  private CatalogResult adopt(CatalogGroup group) {
+    CatalogGroup named = state.group(group.getName());
+    if (named != null
+        && named.getId() == group.getId()
+        && named.getType().equals(group.getType())) {
+      return done(named);
+    }
+    if (named != null || state.isManaged(group.getId())) {
+      return refusal(
+          Status.CONFLICT,
+          named != null
+              ? "the name \""
+                  + group.getName()
+                  + "\" belongs to group "
+                  + named.getId()
+                  + " of the type \""
+                  + named.getType()
+                  + "\""
+              : "group " + group.getId() + " was converted before, with another name");
+    }
+    List<Integer> unknown =
+        group.getMembersList().stream().filter(member -> state.node(member) == null).toList();
+    if (!unknown.isEmpty()) {
+      return refusal(
+          Status.UNAVAILABLE,
+          "the members "
+              + unknown
+              + " of group "
+              + group.getId()
+              + " have not joined the cluster. Start them with NodeOptions.managed, or remove them"
+              + " from the group");
+    }
+    state.add(group);
+    return done(group);
+  }
+
+  private CatalogResult delete(String name) {
+    CatalogGroup group = state.group(name);
+    if (group == null) {
+      return refusal(Status.INVALID_NODE, noGroup(name));
+    }
+    state.remove(group);
+    return done(group);
+  }
+
+  /**
+   * Replaces a group by one with a new id, so that the former members cannot take part in it. Rule
+   * G6.
+   */
+  private CatalogResult recover(RecoverGroup asked) {
+    CatalogGroup lost = state.group(asked.getGroup());
+    if (lost == null || lost.getId() == Catalog.GROUP) {
+      return refusal(
+          Status.INVALID_NODE, "the cluster has no group with the id " + asked.getGroup());
+    }
+    if (asked.hasSource() && !lost.getFormerList().contains(asked.getSource())) {
+      return refusal(
+          Status.CONFLICT,
+          "the former replicas of the group \""
+              + lost.getName()
+              + "\" were deleted meanwhile. Look at its state again");
+    }
+    if (state.nextGroup() == Integer.MAX_VALUE) {
+      return refusal(Status.UNAVAILABLE, "the cluster has used all ids for groups");
+    }
+    CatalogGroup group =
+        CatalogGroup.newBuilder()
+            .setId(state.nextGroup())
+            .setName(lost.getName())
+            .setType(lost.getType())
+            .setReplicas(lost.getReplicas())
+            .setPreferredZone(lost.getPreferredZone())
+            .addFounders(asked.getNode())
+            .addMembers(asked.getNode())
+            .setRecoveredFrom(asked.hasSource() ? asked.getSource() : lost.getId())
+            .addAllFormer(lost.getFormerList())
+            .addFormer(lost.getId())
+            .addAllKept(lost.getKeptList())
+            .addAllCopied(copiedAfter(lost, asked))
+            .addAllRecoveries(lost.getRecoveriesList())
+            .build();
+    if (asked.hasUpTo()) {
+      group = Lineage.begun(group);
+    }
+    if (lost.hasSize()) { // The copy may be older, so any checkpoint of it replaces this size.
+      group =
+          group.toBuilder()
+              .setSize(lost.getSize().toBuilder().setGroup(group.getId()).clearCheckpoint())
+              .build();
+    }
+    state.add(group); // First, so that no node sees only the deletion.
+    state.remove(lost);
+    return done(group);
+  }
+
+  /** The new group has nothing of the groups that are later than its source. Rule G11. */
+  private static List<KeptReplica> copiedAfter(CatalogGroup lost, RecoverGroup asked) {
+    if (!asked.hasUpTo()) {
+      return List.of();
+    }
+    int source = asked.hasSource() ? asked.getSource() : lost.getId();
+    Map<Integer, KeptReplica> copied = new TreeMap<>();
+    lost.getCopiedList().forEach(replica -> copied.put(replica.getGroup(), replica));
+    Stream.concat(lost.getFormerList().stream(), Stream.of(lost.getId()))
+        .filter(group -> group > source)
+        .forEach(group -> copied.put(group, KeptReplica.newBuilder().setGroup(group).build()));
+    copied.put(
+        source,
+        KeptReplica.newBuilder()
+            .setGroup(source)
+            .setNode(asked.getNode())
+            .setUpTo(asked.getUpTo())
+            .build());
+    return List.copyOf(copied.values());
+  }
+
+  private CatalogResult copied(Recovery reported) {
+    CatalogGroup group = state.group(reported.getGroup());
+    if (group == null) { // Its founder must not open it, since a later recovery may copy it.
+      return refusal(
+          Status.INVALID_NODE, "the cluster has no group with the id " + reported.getGroup());
+    }
+    if (!Lineage.isKnown(group)) {
+      state.put(Lineage.copied(group, reported.getUpTo()));
+    }
+    return DONE;
+  }
+
+  private CatalogResult keep(KeptReplica replica) {
+    CatalogGroup group = state.recoveryOf(replica.getGroup());
+    if (group != null && !group.getKeptList().contains(replica)) {
+      state.put(group.toBuilder().addKept(replica).build());
+    }
+    return DONE;
+  }
+
+  private CatalogResult release(int id) {
+    CatalogGroup group = state.group(id);
+    if (group != null) {
+      state.put(group.toBuilder().clearFormer().clearKept().build());
+    }
+    return DONE;
+  }
+
+  private CatalogResult setReplicas(CatalogGroup asked) {
+    CatalogGroup group = state.group(asked.getName());
+    if (group == null) {
+      return refusal(Status.INVALID_NODE, noGroup(asked.getName()));
+    }
+    state.put(group.toBuilder().setReplicas(asked.getReplicas()).build());
+    return done(group);
+  }
+
+  private CatalogResult preferZone(CatalogGroup asked) {
+    CatalogGroup group = state.group(asked.getName());
+    if (group == null) {
+      return refusal(Status.INVALID_NODE, noGroup(asked.getName()));
+    }
+    String zone = asked.getPreferredZone();
+    List<String> zones = state.nodes().map(CatalogNode::getZone).distinct().sorted().toList();
+    if (!zone.isEmpty() && !zones.contains(zone)) {
+      return refusal(
+          Status.INVALID_NODE,
+          "the cluster has no node in the zone \"" + zone + "\"; its zones are " + zones);
+    }
+    if (!zone.isEmpty()
+        && state.nodes().noneMatch(node -> node.getZone().equals(zone) && !node.getWitness())) {
+      return refusal(
+          Status.INVALID_NODE, "the zone \"" + zone + "\" has only witnesses, which never lead");
+    }
+    state.put(group.toBuilder().setPreferredZone(zone).build());
+    return done(group);
+  }
+
+  /* Moves. */
+
+  /** A newer membership ends the move, whether it is the intended one or not. Rule G1. */
+  private CatalogResult report(CatalogGroup reported) {
+    CatalogGroup group = state.group(reported.getId());
+    if (group != null && reported.getVersion() > group.getVersion()) {
+      state.put(
+          group.toBuilder()
+              .clearMove()
+              .clearMembers()
+              .addAllMembers(reported.getMembersList())
+              .setVersion(reported.getVersion())
+              .build());
+    }
+    return DONE;
+  }
+
+  private CatalogResult replica(ReplicaFailure reported) {
+    CatalogGroup group = state.group(reported.getGroup());
+    if (group != null) {
+      Set<Integer> failed = new TreeSet<>(group.getFailedList());
+      var unused =
+          reported.getHasFailed()
+              ? failed.add(reported.getNode())
+              : failed.remove(reported.getNode());
+      state.put(group.toBuilder().clearFailed().addAllFailed(failed).build());
+    }
+    return DONE;
+  }
+
+  private CatalogResult pause(boolean paused) {
+    state.setPaused(paused);
+    return DONE;
+  }
+
+  private CatalogResult plan(CatalogPlan plan) {
+    plan.getReplicasList().forEach(this::replica);
+    for (CatalogMove move : plan.getCancelledList()) {
+      CatalogGroup group = state.group(move.getGroup());
+      if (group != null && group.getMove().equals(move)) {
+        state.put(group.toBuilder().clearMove().build());
+      }
+    }
+    for (CatalogMove move : plan.getUnpinnedList()) {
+      CatalogGroup group = state.group(move.getGroup());
+      if (group != null && group.getPin().equals(move)) {
+        state.put(group.toBuilder().clearPin().build());
+      }
+    }
+    for (CatalogMove move : plan.getStartedList()) {
+      CatalogGroup group = state.group(move.getGroup());
+      if (group != null
+          && !group.hasMove()
+          && group.getVersion() == move.getVersion()
+          && !state.isPaused()) {
+        state.put(group.toBuilder().setMove(move).build());
+      }
+    }
+    for (int id : plan.getRemovedNodesList()) {
+      CatalogNode node = state.node(id);
+      if (node != null && state.replicasOn(id) == 0) {
+        state.put(node.toBuilder().setState(CatalogNode.State.REMOVED).build());
+      }
+    }
+    return DONE;
+  }
+}

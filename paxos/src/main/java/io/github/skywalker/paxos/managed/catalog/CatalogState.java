@@ -1,0 +1,302 @@
+package io.github.skywalker.paxos.managed.catalog;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.paxos.managed.placement.WitnessBounds;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogImage;
+import io.github.skywalker.proto.CatalogMove;
+import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.proto.KeptReplica;
+import io.github.skywalker.proto.MessageHold;
+import io.github.skywalker.proto.PlacedNode;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The nodes and groups in the catalog, with indexes.
+ *
+ * <p>Thread: apply loop for changes, any for reading. Each row is immutable, but a reader may see
+ * rows of different instances.
+ */
+public final class CatalogState {
+  private final int self;
+  private final NavigableMap<Integer, CatalogNode> nodes = new ConcurrentSkipListMap<>();
+  private final NavigableMap<Integer, CatalogGroup> groups = new ConcurrentSkipListMap<>();
+  private final Map<String, Integer> ids = new ConcurrentHashMap<>();
+  private final Set<Integer> adopted = new ConcurrentSkipListSet<>();
+
+  /** The groups in which this node is a member, or the target of a move. */
+  private final Set<Integer> own = new ConcurrentSkipListSet<>();
+
+  /** For each node, the number of groups in which it is a member, or the target of a move. */
+  private final Map<Integer, Integer> replicas = new ConcurrentHashMap<>();
+
+  /** For each deleted group whose replicas must be kept, the group that recovers it. */
+  private final Map<Integer, Integer> recoveredBy = new ConcurrentHashMap<>();
+
+  /** For each group that was ever recovered, the replica that the present group has copied. */
+  private final Map<Integer, KeptReplica> copied = new ConcurrentHashMap<>();
+
+  /** The groups that name failed replicas. */
+  private final Set<Integer> failing = new ConcurrentSkipListSet<>();
+
+  private final Map<String, Integer> groupsByType = new ConcurrentHashMap<>();
+  private final Map<Long, MessageHold> messageHolds = new ConcurrentSkipListMap<>();
+
+  private volatile int nextGroup;
+  private volatile boolean isPaused;
+
+  public CatalogState(int self, CatalogImage image) {
+    this.self = self;
+    image.getNodesList().forEach(this::put);
+    image.getGroupsList().forEach(this::put);
+    adopted.addAll(image.getAdoptedList());
+    nextGroup = image.getNextGroup();
+    isPaused = image.getPaused();
+    image.getHoldsList().forEach(hold -> messageHolds.put(hold.getHolder(), hold));
+  }
+
+  /** Returns the state before the first command. */
+  static CatalogImage founded(List<PlacedNode> founders) {
+    CatalogImage.Builder image = CatalogImage.newBuilder().setNextGroup(Catalog.GROUP + 1);
+    CatalogGroup.Builder catalog = CatalogGroup.newBuilder().setId(Catalog.GROUP);
+    for (PlacedNode founder : founders) {
+      image.addNodes(
+          CatalogNode.newBuilder()
+              .setMember(founder.getMember())
+              .setZone(founder.getZone())
+              .setWitness(founder.getWitness()));
+      catalog.addFounders(founder.getMember().getNode()).addMembers(founder.getMember().getNode());
+    }
+    return image.addGroups(catalog).build();
+  }
+
+  public CatalogImage image() {
+    return CatalogImage.newBuilder()
+        .addAllNodes(nodes.values())
+        .addAllGroups(groups.values())
+        .addAllAdopted(adopted)
+        .setNextGroup(nextGroup)
+        .setPaused(isPaused)
+        .addAllHolds(messageHolds.values())
+        .build();
+  }
+
+  /* Nodes. */
+
+  /** Returns a node, also a removed one; null if it is unknown. */
+  public @Nullable CatalogNode node(int id) {
+    return nodes.get(id);
+  }
+
+  /** Returns the nodes that are not removed. */
+  public Stream<CatalogNode> nodes() {
+    return nodes.values().stream().filter(node -> node.getState() != CatalogNode.State.REMOVED);
+  }
+
+  public Collection<CatalogNode> allNodes() {
+    return nodes.values();
+  }
+
+  boolean isWitness(int id) {
+    CatalogNode node = nodes.get(id);
+    return node != null && node.getWitness();
+  }
+
+  /** Returns the members of a group that are not witnesses. */
+  public List<Integer> fullMembers(CatalogGroup group) {
+    return group.getMembersList().stream().filter(node -> !isWitness(node)).toList();
+  }
+
+  /**
+   * Whether a move keeps the {@link WitnessBounds}.
+   *
+   * @param works whether a member votes
+   */
+  public boolean allows(CatalogGroup group, CatalogMove move, Predicate<Integer> works) {
+    List<Integer> after = new ArrayList<>(group.getMembersList());
+    after.removeAll(List.of(move.getFrom(), move.getSecond()));
+    if (move.getTo() != 0) {
+      Stream.of(move.getTo(), move.getSecond()).filter(node -> node != 0).forEach(after::add);
+    }
+    return WitnessBounds.allow(group.getMembersList(), after, this::isWitness, works);
+  }
+
+  public int replicasOn(int node) {
+    return replicas.getOrDefault(node, 0);
+  }
+
+  public void put(CatalogNode node) {
+    nodes.put(node.getMember().getNode(), node);
+  }
+
+  /* Groups. */
+
+  public @Nullable CatalogGroup group(int id) {
+    return groups.get(id);
+  }
+
+  public @Nullable CatalogGroup group(String name) {
+    Integer id = ids.get(name);
+    return id == null ? null : groups.get(id);
+  }
+
+  /** Returns all groups, with the catalog itself. */
+  public Collection<CatalogGroup> groups() {
+    return groups.values();
+  }
+
+  public Collection<CatalogGroup> groupsFrom(int id) {
+    return groups.tailMap(id).values();
+  }
+
+  /** Returns a group, or the one with its name that has recovered it; null if there is neither. */
+  public @Nullable CatalogGroup successor(int id, String name) {
+    CatalogGroup same = group(id);
+    CatalogGroup named = group(name);
+    return named != null
+            && named.getCopiedCount() > 0
+            && named.getCopiedList().stream().anyMatch(former -> former.getGroup() == id)
+        ? named
+        : same;
+  }
+
+  /** Returns a number that grows with each group that is added. */
+  public long additions() {
+    return (long) nextGroup + adopted.size();
+  }
+
+  public int namedGroups() {
+    return ids.size();
+  }
+
+  int groupsOfType(String type) {
+    return groupsByType.getOrDefault(type, 0);
+  }
+
+  public Set<Integer> own() {
+    return own;
+  }
+
+  /** Whether an id belongs to a managed group, or can belong to one later. */
+  public boolean isManaged(int id) {
+    return id >= Catalog.GROUP || adopted.contains(id);
+  }
+
+  /** Whether a group has existed and was deleted. No later state contradicts that. */
+  public boolean isDeleted(int id) {
+    boolean hasExisted = id >= Catalog.GROUP ? id < nextGroup : adopted.contains(id);
+    return hasExisted && !groups.containsKey(id);
+  }
+
+  /** Returns the group for which the replicas of a deleted one are kept; null if there is none. */
+  public @Nullable CatalogGroup recoveryOf(int deleted) {
+    // The next recovery may replace the group between the two look-ups.
+    for (Integer id = recoveredBy.get(deleted); id != null; id = recoveredBy.get(deleted)) {
+      CatalogGroup group = groups.get(id);
+      if (group != null) {
+        return group;
+      }
+    }
+    return null;
+  }
+
+  /** Returns the replica of a deleted group that its recovery has copied; null if there is none. */
+  public @Nullable KeptReplica copiedFrom(int deleted) {
+    return copied.get(deleted);
+  }
+
+  /** Returns the groups that name failed replicas. */
+  public Stream<CatalogGroup> failing() {
+    return failing.stream().map(groups::get).filter(Objects::nonNull);
+  }
+
+  int nextGroup() {
+    return nextGroup;
+  }
+
+  /** Adds a new group. Its row must be visible before its id counts as used. */
+  void add(CatalogGroup group) {
+    put(group);
+    if (group.getId() >= Catalog.GROUP) {
+      nextGroup = group.getId() + 1;
+    } else {
+      adopted.add(group.getId());
+    }
+  }
+
+  public void put(CatalogGroup group) {
+    CatalogGroup before = groups.put(group.getId(), group);
+    if (before == null) {
+      groupsByType.merge(group.getType(), 1, Integer::sum);
+    }
+    group.getFormerList().forEach(former -> recoveredBy.put(former, group.getId()));
+    if (before != null && group.getFormerCount() == 0) {
+      before.getFormerList().forEach(recoveredBy::remove);
+    }
+    group.getCopiedList().forEach(replica -> copied.put(replica.getGroup(), replica));
+    if (group.getFailedCount() > 0) {
+      failing.add(group.getId());
+    } else {
+      failing.remove(group.getId());
+    }
+    // A new size must not let readers see a count that is too low for a moment.
+    if (before == null
+        || !before.getMembersList().equals(group.getMembersList())
+        || !before.getMove().equals(group.getMove())) {
+      count(before, -1);
+      count(group, 1);
+    }
+    if (group.getId() != Catalog.GROUP) {
+      ids.put(group.getName(), group.getId());
+    }
+    var unused = holds(group, self) ? own.add(group.getId()) : own.remove(group.getId());
+  }
+
+  void remove(CatalogGroup group) {
+    if (ids.remove(group.getName(), group.getId())) { // Otherwise a recovery has taken the name.
+      group.getCopiedList().forEach(replica -> copied.remove(replica.getGroup()));
+    }
+    failing.remove(group.getId());
+    group.getFormerList().forEach(former -> recoveredBy.remove(former, group.getId()));
+    count(groups.remove(group.getId()), -1);
+    groupsByType.computeIfPresent(group.getType(), (type, count) -> count == 1 ? null : count - 1);
+    own.remove(group.getId());
+  }
+
+  /** Whether a node should have a replica of a group. */
+  public static boolean holds(CatalogGroup group, int node) {
+    return group.getMembersList().contains(node) || group.getMove().getTo() == node;
+  }
+
+  private void count(@Nullable CatalogGroup group, int change) {
+    if (group != null) {
+      group.getMembersList().forEach(node -> replicas.merge(node, change, Integer::sum));
+      replicas.merge(group.getMove().getTo(), change, Integer::sum);
+    }
+  }
+
+  public boolean isPaused() {
+    return isPaused;
+  }
+
+  public void setPaused(boolean paused) {
+    isPaused = paused;
+  }
+
+  /** Returns the holds of messages by their holders. Only commands change the map. */
+  public Map<Long, MessageHold> messageHolds() {
+    return messageHolds;
+  }
+}

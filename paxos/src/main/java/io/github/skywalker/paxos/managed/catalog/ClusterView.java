@@ -1,0 +1,240 @@
+package io.github.skywalker.paxos.managed.catalog;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.Layout;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.paxos.checkpoint.FetchProgress;
+import io.github.skywalker.paxos.checkpoint.GroupCheckpointing;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.monitoring.PeerGroups;
+import io.github.skywalker.paxos.peers.Grants;
+import io.github.skywalker.paxos.peers.Hosting;
+import io.github.skywalker.paxos.peers.Participation;
+import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogMove;
+import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.storage.node.NodeDirectory;
+import io.github.skywalker.util.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The state of the nodes and replicas of the catalog, as heartbeats have told it. Thread: any. */
+public final class ClusterView {
+  private final int self;
+  private final Supplier<CatalogState> catalog;
+  private final HostedGroups groups;
+  private final PeerGroups peers;
+  private final Grants grants;
+  private final Clock clock;
+  private final NodeDirectory directory;
+
+  public ClusterView(
+      NodeResources resources,
+      Supplier<CatalogState> catalog,
+      HostedGroups groups,
+      PeerGroups peers,
+      Grants grants) {
+    this.self = resources.nodeId();
+    this.catalog = catalog;
+    this.groups = groups;
+    this.peers = peers;
+    this.grants = grants;
+    this.clock = resources.clock();
+    this.directory = resources.storage().directory();
+  }
+
+  public int self() {
+    return self;
+  }
+
+  public CatalogState catalog() {
+    return catalog.get();
+  }
+
+  /** Returns a group; null if it is not open on this node. */
+  public @Nullable Group local(int group) {
+    return groups.getUnlessClosed(group);
+  }
+
+  /** Whether a node is this one, or is connected and was heard from within the lease. */
+  public boolean isUp(int node) {
+    return node == self || (peers.isConnected(node) && grants.hears(node, clock.nanos()));
+  }
+
+  /**
+   * Whether a node is up and writes its log. Each node has the catalog, and stops voting in it if
+   * its disk is full, hangs or has failed.
+   */
+  public boolean works(int node) {
+    return replica(node, Catalog.GROUP).isVoting();
+  }
+
+  public boolean isWitness(int node) {
+    return node == self ? directory.isWitness() : catalog().isWitness(node);
+  }
+
+  /** Whether a move leaves enough full replicas that vote now. Rule W7. */
+  public boolean allows(CatalogGroup group, CatalogMove move) {
+    return catalog().allows(group, move, node -> replica(node, group.getId()).isVoting());
+  }
+
+  /** Whether all nodes know the commands and fields of the catalog that format 4 has added. */
+  public boolean hasFormat4() {
+    return directory.finalizedFormat() >= 4;
+  }
+
+  /** Returns the last instance of the catalog that this node has executed. */
+  public long catalogUpTo() {
+    Group own = local(Catalog.GROUP);
+    return own == null ? 0 : own.applier().appliedUpTo();
+  }
+
+  public Stream<CatalogNode> runningNodes() {
+    return catalog().nodes().filter(node -> isUp(node.getMember().getNode()));
+  }
+
+  /** Returns the state of a group on a node, which need not be a member. */
+  public Layout.Replica replica(int node, int group) {
+    Group own = node == self ? local(group) : null;
+    if (own != null) {
+      return new Layout.Replica(
+          node, own.view().participation() == Participation.VOTES, own.view().chosenUpTo());
+    }
+    PeerGroups.Hosted hosted = peers.find(node, group);
+    return hosted == null
+        ? new Layout.Replica(node, false, 0)
+        : new Layout.Replica(
+            node, hosted.participation() == Participation.VOTES && isUp(node), hosted.chosenUpTo());
+  }
+
+  /** Whether a node votes in a group, and has machines that have not stopped. */
+  public boolean executes(int node, int group) {
+    if (node == self) {
+      return serves(group);
+    }
+    PeerGroups.Hosted hosted = peers.find(node, group);
+    return hosted != null
+        && !isWitness(node)
+        && !hosted.machinesStopped()
+        && replica(node, group).isVoting();
+  }
+
+  /** Returns how far the target of a group's move has come, as far as it has reported. */
+  public MovePosition positionOfTarget(CatalogGroup row) {
+    int target = row.getMove().getTo();
+    long chosen = 0;
+    for (int member : row.getMembersList()) {
+      chosen = Math.max(chosen, replica(member, row.getId()).chosenUpTo());
+    }
+    long learned = replica(target, row.getId()).chosenUpTo();
+    return new MovePosition(fetchedMebibytes(target, row.getId()), learned, chosen);
+  }
+
+  private long fetchedMebibytes(int node, int group) {
+    Group own = node == self ? local(group) : null;
+    GroupCheckpointing checkpointing = own == null ? null : own.checkpointing();
+    return checkpointing == null
+        ? peers.fetchedMebibytes(node, group)
+        : FetchProgress.mebibytesOf(checkpointing.fetching().progress());
+  }
+
+  /** Whether a node has opened a replica of a group, as far as it has reported. */
+  public boolean hasOpened(int node, int group) {
+    return node == self ? local(group) != null : peers.find(node, group) != null;
+  }
+
+  /** Whether a node has reported that its replica of a group has halted. */
+  public boolean hasHalted(int node, int group) {
+    Group own = node == self ? local(group) : null;
+    PeerGroups.Hosted hosted = peers.find(node, group);
+    return own != null
+        ? own.view().participation() == Participation.ENDED
+        : hosted != null && hosted.participation() == Participation.ENDED;
+  }
+
+  /** Whether a majority of the members of a group votes. */
+  public boolean hasMajority(CatalogGroup group) {
+    return 2
+            * group.getMembersList().stream()
+                .filter(node -> replica(node, group.getId()).isVoting())
+                .count()
+        > group.getMembersCount();
+  }
+
+  /** Whether a majority of the members of a replica is up. */
+  public boolean reachesMajority(Group group) {
+    int lead = 0;
+    for (Member member : group.view().membership().members()) {
+      lead += isUp(member.nodeId()) ? 1 : -1;
+    }
+    return lead > 0;
+  }
+
+  /** Returns the node that leads a group; 0 if none is known. */
+  public int leader(CatalogGroup group) {
+    Group own = local(group.getId());
+    if (own != null && own.view().leads()) {
+      return self;
+    }
+    // A new node does not know the present members of the catalog yet.
+    List<Integer> candidates =
+        new ArrayList<>(group.getId() == Catalog.GROUP ? peers.nodes() : group.getMembersList());
+    candidates.add(group.getMove().getTo());
+    int leader = 0;
+    long newest = -1;
+    for (int node : candidates) {
+      PeerGroups.Hosted hosted = peers.find(node, group.getId());
+      if (hosted != null
+          && hosted.hosting() == Hosting.LEADING
+          && hosted.chosenUpTo() > newest
+          && isUp(node)) {
+        leader = node;
+        newest = hosted.chosenUpTo();
+      }
+    }
+    return leader;
+  }
+
+  /** Whether this node takes the requests to a group itself. Rule W8. */
+  public boolean serves(int group) {
+    Group own = local(group);
+    return own != null
+        && !isWitness(self)
+        && own.readOnly().view().participation() == Participation.VOTES
+        && own.view().membership().contains(self)
+        && !isAboutToLeave(own);
+  }
+
+  /**
+   * Whether another master may remove this node at any time. This node would learn of that only
+   * with a later heartbeat, and its proposals would wait until then.
+   */
+  private boolean isAboutToLeave(Group own) {
+    CatalogGroup row = catalog().group(own.id());
+    int master = own.view().masterBallot().node();
+    return row != null && row.getMove().getFrom() == self && master != self && isUp(master);
+  }
+
+  /**
+   * Returns the best other node for the requests to a group: its leader, or else a full member.
+   *
+   * @param avoided a node that is not returned
+   * @param turn selects one of several members
+   * @return 0 if there is none
+   */
+  public int otherServer(CatalogGroup group, int avoided, int turn) {
+    int leader = leader(group);
+    if (leader != 0 && leader != avoided && leader != self) {
+      return leader;
+    }
+    List<Integer> members =
+        catalog().fullMembers(group).stream()
+            .filter(node -> node != avoided && node != self && isUp(node))
+            .toList();
+    return members.isEmpty() ? 0 : members.get(Math.floorMod(turn, members.size()));
+  }
+}

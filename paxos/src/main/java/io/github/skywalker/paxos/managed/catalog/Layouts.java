@@ -1,0 +1,164 @@
+package io.github.skywalker.paxos.managed.catalog;
+
+import io.github.skywalker.api.Layout;
+import io.github.skywalker.paxos.managed.placement.DiskLoad;
+import io.github.skywalker.paxos.managed.placement.Placement;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogMove;
+import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.proto.DiskUse;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Describes the cluster for users. Thread: any. */
+public final class Layouts {
+  /** The most groups that get a note on missing room. */
+  private static final int MAX_NOTES = 5;
+
+  private Layouts() {}
+
+  public static Layout of(
+      String clusterId, ClusterView view, List<String> notes, List<Layout.RoundTrip> roundTrips) {
+    CatalogState state = view.catalog();
+    Map<Integer, Long> bytes = new HashMap<>();
+    for (CatalogGroup group : state.groups()) {
+      group
+          .getMembersList()
+          .forEach(node -> bytes.merge(node, group.getSize().getBytes(), Long::sum));
+    }
+    List<Layout.Host> nodes =
+        state
+            .nodes()
+            .map(node -> host(view, node, bytes.getOrDefault(node.getMember().getNode(), 0L)))
+            .sorted(
+                Comparator.comparing(Layout.Host::zone)
+                    .thenComparing(host -> host.member().host())
+                    .thenComparing(host -> host.member().port()))
+            .toList();
+    List<Placement.Site> active =
+        state
+            .nodes()
+            .map(node -> Placement.Site.of(node, true, false))
+            .filter(Placement.Site::isActive)
+            .toList();
+    return new Layout(
+        clusterId,
+        nodes,
+        state.groups().stream().map(group -> group(view, group, active)).toList(),
+        state.isPaused(),
+        notes,
+        roundTrips);
+  }
+
+  private static Layout.Host host(ClusterView view, CatalogNode node, long groupBytes) {
+    int id = node.getMember().getNode();
+    Layout.State state =
+        switch (node.getState()) {
+          case ACTIVE -> Layout.State.ACTIVE;
+          case DRAINING -> Layout.State.DRAINING;
+          case LOST, REMOVED, UNRECOGNIZED -> Layout.State.LOST;
+        };
+    return new Layout.Host(
+        Members.read(node.getMember()),
+        node.getZone(),
+        state,
+        view.isUp(id),
+        view.catalog().replicasOn(id),
+        volume(node.getDisk(), node.getWitness() ? 0 : groupBytes),
+        node.getWitness());
+  }
+
+  private static Optional<Layout.Volume> volume(DiskUse disk, long groupBytes) {
+    return disk.getCapacityBytes() == 0
+        ? Optional.empty()
+        : Optional.of(
+            new Layout.Volume(
+                disk.getCapacityBytes(),
+                disk.getFreeBytes(),
+                groupBytes,
+                new DiskLoad(disk).isFillingUp()));
+  }
+
+  private static Layout.Group group(
+      ClusterView view, CatalogGroup group, List<Placement.Site> active) {
+    List<Layout.Replica> replicas =
+        group.getMembersList().stream().map(node -> view.replica(node, group.getId())).toList();
+    long chosen = replicas.stream().mapToLong(Layout.Replica::chosenUpTo).max().orElse(0);
+    CatalogMove move = group.getMove();
+    long learned =
+        move.getTo() == 0 ? chosen : view.replica(move.getTo(), group.getId()).chosenUpTo();
+    return new Layout.Group(
+        group.getId(),
+        group.getName(),
+        group.getType(),
+        Placement.wantedReplicas(group, active),
+        replicas,
+        view.leader(group),
+        group.hasMove()
+            ? Optional.of(
+                new Layout.Move(move.getFrom(), move.getTo(), learned, Math.max(learned, chosen)))
+            : Optional.empty(),
+        group.getSize().getBytes(),
+        group.hasPin(),
+        Optional.of(group.getPreferredZone()).filter(zone -> !zone.isEmpty()));
+  }
+
+  /** Names the full nodes, and those that lack room for a group which needs another member. */
+  public static Stream<String> notesOnSpace(ClusterView view) {
+    CatalogState state = view.catalog();
+    List<Integer> usable =
+        view.runningNodes()
+            .filter(node -> node.getState() == CatalogNode.State.ACTIVE)
+            .map(node -> node.getMember().getNode())
+            .toList();
+    Set<Integer> staying = Set.copyOf(usable);
+    Map<Integer, DiskLoad> disks = DiskLoad.of(state.allNodes(), state.groups());
+    Stream<String> waiting =
+        state.groups().stream()
+            .filter(group -> group.hasSize() && !group.hasMove())
+            .filter(
+                group ->
+                    group.getMembersList().stream().filter(staying::contains).count()
+                        < group.getReplicas())
+            .sorted(Comparator.comparingLong(group -> -group.getSize().getBytes()))
+            .limit(MAX_NOTES)
+            .flatMap(group -> nodesWithoutRoom(state, group, usable, disks));
+    return Stream.concat(fullNodes(state), waiting);
+  }
+
+  private static Stream<String> nodesWithoutRoom(
+      CatalogState state, CatalogGroup group, List<Integer> nodes, Map<Integer, DiskLoad> disks) {
+    List<Integer> small = new ArrayList<>();
+    for (int node : nodes) {
+      DiskLoad disk = disks.get(node);
+      CatalogNode row = state.node(node);
+      boolean isFull = row != null && row.getLacksSpace();
+      boolean isSmall = disk != null && disk.hasCapacity() && !disk.fits(group.getSize());
+      if ((isFull || isSmall) && !CatalogState.holds(group, node)) {
+        small.add(node);
+      }
+    }
+    return small.isEmpty()
+        ? Stream.empty()
+        : Stream.of(
+            "the nodes " + small + " have no room for the group \"" + group.getName() + '"');
+  }
+
+  private static Stream<String> fullNodes(CatalogState state) {
+    List<Integer> full =
+        state
+            .nodes()
+            .filter(CatalogNode::getLacksSpace)
+            .map(node -> node.getMember().getNode())
+            .toList();
+    return full.isEmpty()
+        ? Stream.empty()
+        : Stream.of("the nodes " + full + " get no further replicas, because their disks are full");
+  }
+}

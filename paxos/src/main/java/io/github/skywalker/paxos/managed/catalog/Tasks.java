@@ -1,0 +1,165 @@
+package io.github.skywalker.paxos.managed.catalog;
+
+import com.google.common.base.Throwables;
+import io.github.skywalker.util.Clock;
+import io.github.skywalker.util.RunLoop;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The asynchronous steps in progress, at most one for each key. After a failure, the key stays busy
+ * for a pause, so that the step is repeated slowly.
+ *
+ * <p>Thread: management loop, unless a method says otherwise.
+ */
+public final class Tasks {
+  // The keys of steps that concern no single group. Other keys are the ids of groups.
+  public static final int PLAN = -1;
+  public static final int REGISTER = -2;
+  public static final int LIST = -3;
+  static final int SIZES = -4;
+  public static final int HOLDS = -5;
+
+  /** Is longer than the time in which a command to the catalog fails. */
+  private static final Duration SLOW = Duration.ofSeconds(30);
+
+  private static final Duration POLL = Duration.ofMillis(50);
+
+  private static final Logger log = LoggerFactory.getLogger(Tasks.class);
+
+  private final RunLoop loop;
+  private final Clock clock;
+  private final long pauseNanos;
+  private final Runnable ended;
+  private final Set<Integer> busy = new HashSet<>();
+
+  private record Step(String description, long began) {}
+
+  /** The steps in progress. Thread: any. */
+  private final Map<Integer, Step> running = new ConcurrentSkipListMap<>();
+
+  private final SortedMap<Integer, String> failures = new ConcurrentSkipListMap<>();
+  private boolean isStopped;
+
+  /**
+   * Creates an empty set.
+   *
+   * @param ended called when a step has succeeded
+   */
+  public Tasks(RunLoop loop, Clock clock, Duration pause, Runnable ended) {
+    this.loop = loop;
+    this.clock = clock;
+    this.pauseNanos = pause.toNanos();
+    this.ended = ended;
+  }
+
+  public boolean isBusy(int key) {
+    return busy.contains(key);
+  }
+
+  /** Begins a step, unless the key is busy. */
+  public void run(int key, String description, Supplier<? extends CompletableFuture<?>> step) {
+    if (isStopped || !busy.add(key)) {
+      return;
+    }
+    running.put(key, new Step(description, clock.nanos()));
+    var unused =
+        step.get()
+            .whenCompleteAsync(
+                (result, failure) -> {
+                  running.remove(key);
+                  if (failure == null) {
+                    failures.remove(key);
+                    busy.remove(key);
+                    ended.run();
+                  } else if (!isStopped) {
+                    failed(
+                        key,
+                        description
+                            + " has failed: "
+                            + Throwables.getRootCause(failure).getMessage(),
+                        failure);
+                  }
+                },
+                loop);
+  }
+
+  /**
+   * Asks a question as a step. The answer no is not a failure, but the key stays busy for a pause.
+   *
+   * @param yes called if the answer is yes
+   */
+  public void poll(
+      int key, String description, Supplier<CompletableFuture<Boolean>> question, Runnable yes) {
+    run(
+        key,
+        description,
+        () ->
+            question
+                .get()
+                .thenComposeAsync(
+                    answer -> {
+                      CompletableFuture<Void> over = new CompletableFuture<>();
+                      if (answer) {
+                        yes.run();
+                        over.complete(null);
+                      } else {
+                        loop.at(clock.nanos() + POLL.toNanos(), () -> over.complete(null));
+                      }
+                      return over;
+                    },
+                    loop));
+  }
+
+  private void failed(int key, String why, Throwable failure) {
+    if (failures.put(key, why) == null) {
+      log.warn("{}{}. It is tried again.", key < 0 ? "" : "Group " + key + ": ", why);
+    }
+    log.debug("The step {} has failed.", key, failure);
+    loop.at(clock.nanos() + pauseNanos, () -> busy.remove(key));
+  }
+
+  /** Forgets the failure of a step that is no longer needed. */
+  public void settled(int key) {
+    if (!busy.contains(key)) {
+      failures.remove(key);
+    }
+  }
+
+  /** Returns the reason of each step whose last attempt has failed, by key. Thread: any. */
+  public SortedMap<Integer, String> failures() {
+    return failures;
+  }
+
+  /** Describes each step that has not ended for a long time, by key. Thread: any. */
+  public SortedMap<Integer, String> slow() {
+    SortedMap<Integer, String> slow = new TreeMap<>();
+    long now = clock.nanos();
+    running.forEach(
+        (key, step) -> {
+          if (now - step.began > SLOW.toNanos()) {
+            slow.put(
+                key,
+                step.description
+                    + " has not ended within "
+                    + SLOW.toSeconds()
+                    + " s. If that lasts, look for a GroupType or a snapshot that does not return"
+                    + " on this node");
+          }
+        });
+    return slow;
+  }
+
+  public void stop() {
+    isStopped = true;
+  }
+}

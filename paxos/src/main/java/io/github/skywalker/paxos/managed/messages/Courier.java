@@ -1,0 +1,226 @@
+package io.github.skywalker.paxos.managed.messages;
+
+import io.github.skywalker.api.Effects;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.machine.Entry;
+import io.github.skywalker.network.feed.FeedCalls;
+import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.paxos.feed.GroupCalls;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
+import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.managed.catalog.Lineage;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.FeedAnswer;
+import io.github.skywalker.proto.FeedCall;
+import io.github.skywalker.proto.FeedStep;
+import io.github.skywalker.proto.MessageRange;
+import io.github.skywalker.proto.MessageResult;
+import io.github.skywalker.proto.SentMessages;
+import io.github.skywalker.proto.WaitingMessage;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delivers the messages of one group to one name, a batch at a time. Each step follows from the
+ * replica and the catalog, and is harmless if it is repeated or late. Rules O5 to O8.
+ *
+ * <p>Thread: the loop of the heartbeats.
+ */
+final class Courier {
+  private static final int MAX_BATCH = 2_048;
+  private static final int MAX_BATCH_BYTES = 512 << 10;
+
+  /** A target may keep results of this size until the next message. */
+  private static final int IDLE_RESULT_BYTES = 4 << 10;
+
+  private static final int RESULT_OVERHEAD_BYTES = 32;
+
+  /** The memory of a step or a message, besides commands and outputs. */
+  private static final int OVERHEAD_BYTES = 256;
+
+  private static final MessageResult NO_GROUP =
+      MessageResult.newBuilder().setOutcome(MessageResult.Outcome.NO_GROUP).build();
+
+  /** A step that has begun, and the most bytes of the messages and results that it holds. */
+  record Step(CompletableFuture<?> end, long bytes) {}
+
+  private final ClusterView view;
+  private final CatalogAccess catalog;
+  private final FeedCalls calls;
+  private final Group group;
+  private final String target;
+
+  /** The size of the results that the target keeps. */
+  private int keptBytes;
+
+  Courier(ClusterView view, CatalogAccess catalog, FeedCalls calls, Group group, String target) {
+    this.view = view;
+    this.catalog = catalog;
+    this.calls = calls;
+    this.group = group;
+    this.target = target;
+  }
+
+  /**
+   * Begins the next step; returns null if there is nothing to do.
+   *
+   * @param hasFailed whether the last step has failed. A dead target then gets only one message.
+   */
+  @Nullable Step step(boolean hasFailed) {
+    SentMessages sent;
+    try {
+      sent =
+          group.applier().feed().sent().first(target, hasFailed ? 1 : MAX_BATCH, MAX_BATCH_BYTES);
+    } catch (UncheckedIOException unreadable) {
+      return new Step(CompletableFuture.failedFuture(unreadable), OVERHEAD_BYTES);
+    }
+    CatalogGroup own = view.catalog().group(group.id());
+    if (sent == null || own == null || !Lineage.isKnown(own)) {
+      return null;
+    }
+    CompletableFuture<?> end = begin(own, sent);
+    return end == null ? null : new Step(end, bytesOf(sent));
+  }
+
+  private static long bytesOf(SentMessages sent) {
+    long count = sent.getWaitingCount();
+    return sent.getSerializedSize()
+        + (count + 1) * OVERHEAD_BYTES
+        + Math.min(count * Effects.MAX_OUTPUT_BYTES, GroupCalls.MAX_RESULT_BYTES);
+  }
+
+  private @Nullable CompletableFuture<?> begin(CatalogGroup own, SentMessages sent) {
+    if (!sent.hasBound()) {
+      return findTarget(sent);
+    }
+    // Read first, since a recovery adds its group first.
+    boolean isDeleted = view.catalog().isDeleted(sent.getBound());
+    CatalogGroup present = view.catalog().successor(sent.getBound(), target);
+    if (present != null && present.getId() != sent.getBound()) {
+      return followRecovery(own, sent, present.getId());
+    }
+    if (isDeleted) {
+      return bind(FeedStep.Bind.newBuilder().setFrom(sent.getBound()));
+    }
+    if (sent.getWaitingCount() > 0) {
+      return deliver(own, sent);
+    }
+    if (keptBytes > IDLE_RESULT_BYTES) {
+      keptBytes = 0;
+      return confirm(own, sent, sent.getBound());
+    }
+    return null;
+  }
+
+  private CompletableFuture<?> findTarget(SentMessages sent) {
+    long abandoned = Math.min(sent.getAbandoned() - sent.getAnswered(), sent.getWaitingCount());
+    if (abandoned > 0) {
+      return answer(sent, 0, Collections.nCopies((int) abandoned, NO_GROUP));
+    }
+    CatalogGroup known = view.catalog().group(target);
+    if (known != null) {
+      return bind(FeedStep.Bind.newBuilder().setTo(known.getId()));
+    }
+    return catalog
+        .catchUp()
+        .thenCompose(
+            current ->
+                view.catalog().group(target) != null
+                    ? CompletableFuture.completedFuture(null)
+                    : answer(sent, 0, Collections.nCopies(sent.getWaitingCount(), NO_GROUP)));
+  }
+
+  /**
+   * The new group first learns which messages the former one has answered, to record its losses.
+   */
+  private CompletableFuture<?> followRecovery(CatalogGroup own, SentMessages sent, int successor) {
+    return confirm(own, sent, successor)
+        .thenCompose(
+            told -> bind(FeedStep.Bind.newBuilder().setFrom(sent.getBound()).setTo(successor)));
+  }
+
+  /** Tells a group the messages whose replies the sender has executed. */
+  private CompletableFuture<?> confirm(CatalogGroup own, SentMessages sent, int to) {
+    return CompletableFuture.allOf(
+        sent.getStreamsList().stream()
+            .map(
+                stream ->
+                    call(
+                        to,
+                        FeedCall.Delivery.newBuilder().setName(own.getName()).setAnswered(stream)))
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  private CompletableFuture<?> deliver(CatalogGroup own, SentMessages sent) {
+    int sender = senderOf(own, sent.getWaiting(0));
+    MessageRange answered =
+        sent.getStreamsList().stream()
+            .filter(stream -> stream.getSender() == sender)
+            .findFirst()
+            .orElseGet(
+                () ->
+                    MessageRange.newBuilder()
+                        .setSender(sender)
+                        .setAfter(sent.getAnswered())
+                        .setUpTo(sent.getAnswered())
+                        .build());
+    FeedCall.Delivery.Builder batch =
+        FeedCall.Delivery.newBuilder().setName(own.getName()).setAnswered(answered);
+    for (WaitingMessage message : sent.getWaitingList()) {
+      if (sender != own.getId() && senderOf(own, message) != sender) {
+        break;
+      }
+      batch.addCommands(message.getCommand());
+    }
+    return call(sent.getBound(), batch)
+        .thenCompose(
+            results -> {
+              keptBytes =
+                  results.getSerializedSize() + RESULT_OVERHEAD_BYTES * results.getResultsCount();
+              return answer(sent, sender, results.getResultsList());
+            });
+  }
+
+  /** Returns the id that a group had when it sent a message. Rule O8. */
+  private static int senderOf(CatalogGroup own, WaitingMessage message) {
+    return Lineage.senderAt(own, message.getInstance());
+  }
+
+  private CompletableFuture<FeedAnswer> call(int to, FeedCall.Delivery.Builder delivery) {
+    return calls.call(GroupKey.of(to), FeedCall.newBuilder().setDeliver(delivery));
+  }
+
+  private CompletableFuture<Void> bind(FeedStep.Bind.Builder change) {
+    return GroupCalls.propose(
+        group,
+        Entry.TOMBSTONE,
+        List.of(FeedStep.newBuilder().setBind(change.setTarget(target)).build()));
+  }
+
+  /** Proposes the results of the first waiting messages. */
+  private CompletableFuture<Void> answer(
+      SentMessages sent, int sender, List<MessageResult> results) {
+    if (results.isEmpty()) {
+      return CompletableFuture.failedFuture(
+          new NodeException(Status.CANCELLED, "the target has executed no message"));
+    }
+    FeedStep.Answer.Builder next = FeedStep.Answer.newBuilder().setTarget(target).setSender(sender);
+    if (sent.hasBound()) {
+      next.setBound(sent.getBound());
+    }
+    List<FeedStep> steps = new ArrayList<>();
+    for (int i = 0; i < results.size(); i++) {
+      next.setNumber(sent.getAnswered() + i + 1)
+          .setInstance(sent.getWaiting(i).getInstance())
+          .setResult(results.get(i));
+      steps.add(FeedStep.newBuilder().setAnswer(next).build());
+    }
+    return GroupCalls.propose(group, group.applier().machineFeed().machineId(), steps);
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * Delivers the messages between groups, pauses them for backups, and finds those that a recovery
+ * has lost.
+ */
+@NullMarked
+package io.github.skywalker.paxos.managed.messages;
+
+import org.jspecify.annotations.NullMarked;

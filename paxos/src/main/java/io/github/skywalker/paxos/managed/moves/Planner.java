@@ -1,0 +1,219 @@
+package io.github.skywalker.paxos.managed.moves;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
+import io.github.skywalker.paxos.managed.catalog.CatalogMachine;
+import io.github.skywalker.paxos.managed.catalog.CatalogState;
+import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.managed.catalog.Tasks;
+import io.github.skywalker.paxos.managed.placement.Placement;
+import io.github.skywalker.proto.CatalogCommand;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogMove;
+import io.github.skywalker.proto.CatalogPlan;
+import io.github.skywalker.proto.ReplicaFailure;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts and cancels moves, while this node leads the catalog. Thread: management loop. */
+public final class Planner {
+  /** The most moves in one command. */
+  private static final int MAX_MOVES = 1_000;
+
+  private static final Logger log = LoggerFactory.getLogger(Planner.class);
+
+  private final ClusterView view;
+  private final CatalogMachine machine;
+  private final Outages outages;
+  private final TypeVersions versions;
+  private final Tasks tasks;
+  private final CatalogAccess catalog;
+  private final FailedReplicas failed;
+  private final MoveTimeouts timeouts;
+  private final Pins pins;
+  private final int maxMovesPerNode;
+  private final long pauseNanos;
+
+  /** The longer pause if only sizes have changed, which they do all the time in a busy cluster. */
+  private final long reportPauseNanos;
+
+  /** The input of the last plan that had nothing to do. */
+  private List<Placement.Site> settledSites = List.of();
+
+  private long settledChanges = -1;
+  private long settledReports;
+  private long plannedAt;
+
+  /** Whether the last plan has depended on replicas that do not vote, or on versions. */
+  private boolean isIncomplete;
+
+  public Planner(
+      NodeOptions options,
+      ClusterView view,
+      CatalogMachine machine,
+      Outages outages,
+      TypeVersions versions,
+      Tasks tasks,
+      CatalogAccess catalog) {
+    this.view = view;
+    this.machine = machine;
+    this.outages = outages;
+    this.versions = versions;
+    this.tasks = tasks;
+    this.catalog = catalog;
+    this.failed = new FailedReplicas(options, view);
+    this.timeouts = new MoveTimeouts(options.managed().orElseThrow().moveTimeout());
+    this.pins = new Pins(options.managed().orElseThrow().pinTime());
+    this.maxMovesPerNode = options.managed().orElseThrow().maxMovesPerNode();
+    this.reportPauseNanos = 2 * options.lease().toNanos();
+    this.pauseNanos = options.heartbeatPeriod().toNanos() / 2;
+  }
+
+  public void check(List<Placement.Site> sites, long now) {
+    Group own = view.local(Catalog.GROUP);
+    if (own == null || !own.readOnly().leads()) {
+      failed.clear();
+      timeouts.clear();
+      pins.clear();
+      settledSites = List.of();
+      return;
+    }
+    timeouts.noteProgress(view.catalog(), view::positionOfTarget, now);
+    long changes = machine.changes();
+    boolean hasNewSizes = machine.reports() != settledReports || !sites.equals(settledSites);
+    boolean isSettled =
+        !failed.check(now)
+            && !isIncomplete
+            && changes == settledChanges
+            && withoutFigures(sites).equals(withoutFigures(settledSites))
+            && (!hasNewSizes || now - plannedAt < reportPauseNanos)
+            && !pins.isDue(now)
+            && !timeouts.isDue(now);
+    if (isSettled
+        || tasks.isBusy(Tasks.PLAN)
+        || (settledChanges >= 0 && now - plannedAt < pauseNanos)) {
+      return;
+    }
+    plannedAt = now;
+    settledChanges = changes;
+    settledReports = machine.reports();
+    CatalogPlan plan = plan(sites, now);
+    if (plan.getSerializedSize() == 0 && machine.isSealed()) {
+      settledSites = sites;
+      return;
+    }
+    settledSites = List.of();
+    for (ReplicaFailure replica : plan.getReplicasList()) {
+      if (replica.getHasFailed()) {
+        log.warn(
+            "Group {} has not worked on node {} for ManagedOptions.replaceAfter, and avoids that"
+                + " node from now on.",
+            replica.getGroup(),
+            replica.getNode());
+      }
+    }
+    if (plan.getStartedCount() + plan.getCancelledCount() + plan.getRemovedNodesCount() > 0) {
+      log.info(
+          "The catalog starts {} moves, cancels {}, and removes the nodes {}.",
+          plan.getStartedCount(),
+          plan.getCancelledCount(),
+          plan.getRemovedNodesList());
+    }
+    tasks.run(
+        Tasks.PLAN,
+        "Planning moves",
+        () -> catalog.submit(CatalogCommand.newBuilder().setPlan(plan)));
+  }
+
+  private static List<Placement.Site> withoutFigures(List<Placement.Site> sites) {
+    return sites.stream().map(Placement.Site::withoutFigures).toList();
+  }
+
+  private CatalogPlan plan(List<Placement.Site> sites, long now) {
+    CatalogState state = view.catalog();
+    CatalogPlan.Builder plan = CatalogPlan.newBuilder();
+    Set<Integer> targets =
+        sites.stream()
+            .filter(Placement.Site::takesReplicas)
+            .map(Placement.Site::id)
+            .collect(Collectors.toSet());
+    List<CatalogGroup> groups = List.copyOf(state.groups());
+    isIncomplete = false;
+    timeouts.update(state, now);
+    versions.update();
+    pins.update(groups, now).stream().limit(MAX_MOVES).forEach(plan::addUnpinned);
+    failed.takeChanges().stream().limit(MAX_MOVES).forEach(plan::addReplicas);
+    for (CatalogGroup group : groups) {
+      isIncomplete |=
+          group.hasMove() && versions.areUsed(); // The target has yet to report its versions.
+      if (group.hasMove()
+          && plan.getCancelledCount() < MAX_MOVES
+          && (state.isPaused()
+              || timeouts.isOverdue(group.getMove())
+              || hasLostTarget(group, targets)
+              || versions.isTooOld(group.getMove().getTo(), group)
+              || !view.allows(group, group.getMove())
+              || !view.hasMajority(group))) {
+        plan.addCancelled(group.getMove());
+      }
+    }
+    if (!state.isPaused()) {
+      Placement.plan(
+              sites,
+              groups,
+              this::canChange,
+              this::votes,
+              timeouts.alsoAvoiding(this::isTooOld),
+              maxMovesPerNode)
+          .stream()
+          .limit(MAX_MOVES)
+          .map(move -> view.hasFormat4() ? move : move.toBuilder().clearSecond().build())
+          .forEach(plan::addStarted);
+    }
+    for (Placement.Site site : sites) {
+      boolean isGone =
+          site.isLeaving()
+              && !site.isUp()
+              && (site.successor() != 0 || outages.isDownForLong(site.id(), now));
+      if (isGone && state.replicasOn(site.id()) == 0) {
+        plan.addRemovedNodes(site.id());
+      }
+      isIncomplete |= site.isLeaving() && !site.isUp(); // Its time may end without another change.
+    }
+    return plan.build();
+  }
+
+  private static boolean hasLostTarget(CatalogGroup group, Set<Integer> targets) {
+    CatalogMove move = group.getMove();
+    return move.getTo() != 0
+        && IntStream.of(move.getTo(), move.getSecond())
+            .anyMatch(
+                node ->
+                    node != 0 && (!targets.contains(node) || group.getFailedList().contains(node)));
+  }
+
+  private boolean votes(int node, int group) {
+    boolean votes = view.replica(node, group).isVoting();
+    isIncomplete |= !votes && view.isUp(node); // No change of the catalog tells when it does.
+    return votes;
+  }
+
+  private boolean isTooOld(int group, int node) {
+    CatalogGroup row = versions.areUsed() ? view.catalog().group(group) : null;
+    boolean isTooOld = row != null && versions.isTooOld(node, row);
+    isIncomplete |= isTooOld; // No change of the catalog tells when the node has a new release.
+    return isTooOld;
+  }
+
+  private boolean canChange(CatalogGroup group) {
+    boolean hasMajority = view.hasMajority(group);
+    isIncomplete |= !hasMajority;
+    return hasMajority;
+  }
+}

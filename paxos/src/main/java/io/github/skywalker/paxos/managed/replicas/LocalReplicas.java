@@ -1,0 +1,349 @@
+package io.github.skywalker.paxos.managed.replicas;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.GroupOptions;
+import io.github.skywalker.api.GroupType;
+import io.github.skywalker.api.Member;
+import io.github.skywalker.api.Membership;
+import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.group.GroupView;
+import io.github.skywalker.paxos.group.WitnessGroup;
+import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
+import io.github.skywalker.paxos.managed.catalog.CatalogState;
+import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.managed.catalog.HostedGroups;
+import io.github.skywalker.paxos.managed.catalog.Members;
+import io.github.skywalker.paxos.managed.catalog.Tasks;
+import io.github.skywalker.paxos.managed.moves.Mover;
+import io.github.skywalker.paxos.managed.moves.TypeVersions;
+import io.github.skywalker.paxos.runtime.MachineLife;
+import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.proto.CatalogCommand;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.proto.ReplicaFailure;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * Opens and removes the replicas of this node, as the catalog says. Each step is safe even if the
+ * node's copy of the catalog is old. Rule G3.
+ *
+ * <p>Thread: management loop.
+ */
+public final class LocalReplicas {
+
+  private final NodeResources resources;
+  private final NodeOptions options;
+  private final SortedMap<String, GroupType> types;
+
+  private final ClusterView view;
+  private final HostedGroups groups;
+  private final Tasks tasks;
+  private final Mover mover;
+  private final FormerReplicas former;
+  private final ReplicaRemoval removal;
+  private final TypeVersions versions;
+  private final OpenFailures failures;
+  private final CatalogAccess catalog;
+  private final Consumer<GroupOptions.Builder> listen;
+
+  /**
+   * The groups in the log at the start that were not checked yet. If one has left the node, the
+   * earlier process may have ended before its type had deleted the files.
+   */
+  private final SortedSet<Integer> unchecked;
+
+  /** Thread: any. */
+  private final Set<Integer> opening = ConcurrentHashMap.newKeySet();
+
+  /** The groups whose last opening in this process has failed. Thread: any. */
+  private final Set<Integer> unopenable = ConcurrentHashMap.newKeySet();
+
+  /**
+   * Creates the replicas of a node.
+   *
+   * @param listen adds the listeners of the managed layer to the options of a group
+   */
+  public LocalReplicas(
+      NodeResources resources,
+      ClusterView view,
+      HostedGroups groups,
+      Tasks tasks,
+      CatalogAccess catalog,
+      ReplicaRemoval removal,
+      TypeVersions versions,
+      OpenFailures failures,
+      Consumer<GroupOptions.Builder> listen) {
+    this.resources = resources;
+    this.options = resources.options();
+    this.types = options.managed().orElseThrow().groupTypes();
+
+    this.view = view;
+    this.groups = groups;
+    this.tasks = tasks;
+    this.catalog = catalog;
+    this.removal = removal;
+    this.versions = versions;
+    this.failures = failures;
+    this.mover = new Mover(options, view, tasks, catalog);
+    this.former = new FormerReplicas(resources.nodeId(), options.witness(), groups, tasks, catalog);
+    this.listen = listen;
+    this.unchecked = new TreeSet<>(resources.storage().log().groups());
+  }
+
+  /** Makes the next step in each group. Returns whether no group is being opened. */
+  public boolean check(long now) {
+    try {
+      unchecked.addAll(removal.findReleased(now));
+      tasks.settled(Tasks.LIST);
+    } catch (IOException failed) {
+      tasks.run(
+          Tasks.LIST,
+          "Listing the replicas that are set aside",
+          () -> CompletableFuture.failedFuture(failed));
+      return false; // The types must not delete the files of these replicas.
+    }
+    CatalogState state = view.catalog();
+    SortedSet<Integer> ids = groups.present();
+    ids.addAll(state.own());
+    ids.addAll(tasks.failures().tailMap(0).keySet());
+    ids.addAll(unchecked);
+    state
+        .failing()
+        .filter(row -> row.getFailedList().contains(view.self()))
+        .forEach(row -> ids.add(row.getId()));
+    boolean areOpen = true;
+    for (int id : ids) {
+      if (!tasks.isBusy(id)) {
+        check(state, id, now);
+      }
+      areOpen &=
+          view.local(id) != null || !state.own().contains(id) || tasks.failures().containsKey(id);
+    }
+    mover.retain(state.own());
+    failures.forgetSettled();
+    return areOpen;
+  }
+
+  private void check(CatalogState state, int id, long now) {
+    CatalogGroup row = state.group(id);
+    Group group = view.local(id);
+    boolean isFirstCheck = unchecked.remove(id);
+    boolean isDeleted = state.isDeleted(id) && groups.contains(id);
+    // Read after the deletion, since a recovery adds its group first.
+    CatalogGroup recovery = isDeleted ? state.recoveryOf(id) : null;
+    if (recovery != null) {
+      former.keep(id, recovery);
+    } else if (isDeleted) {
+      former.forget(id);
+      tasks.run(
+          id,
+          "Removing the replica of the former group",
+          () -> removal.delete(id, state.copiedFrom(id)));
+    } else if (row != null && group != null && group.versions().isTooOld() && isReplaced(row)) {
+      tasks.run(id, "Removing the replica that is too old", () -> removeTooOld(id));
+    } else if (row != null && hasFailed(id) && isReplaced(row)) {
+      tasks.run(id, "Setting the failed replica aside", () -> setAside(id));
+    } else if (row != null
+        && group == null
+        && (CatalogState.holds(row, view.self()) || groups.contains(id))) {
+      tasks.run(
+          id, "Opening the replica", () -> open(row, builder -> typeOf(row).configure(builder)));
+    } else if (row != null && group != null && !hasFailed(id) && isSurplus(row, group.view())) {
+      tasks.run(id, "Removing the replica", () -> removal.removeFollower(id));
+    } else if (row != null
+        && group != null
+        && id != Catalog.GROUP
+        && group.machineStop().needsNewMachines()) {
+      tasks.run(id, "Replacing the machines", () -> renew(row, group));
+    } else if (row != null && group != null) {
+      former.releaseIfSafe(row, group.view());
+      mover.check(row, group, now);
+    } else if (isFirstCheck && state.isManaged(id) && !groups.contains(id)) {
+      tasks.run(id, "Cleaning up", () -> removal.cleanUp(id));
+    } else if (row != null
+        && row.getFailedList().contains(view.self())
+        && !removal.keeps(id)
+        && !unopenable.contains(id)) {
+      tasks.run(id, "Offering this node to the group again", () -> reportFailure(id, false));
+    }
+    tasks.settled(id);
+  }
+
+  /** Whether this node has a replica of a group that has halted, or that it could not open. */
+  private boolean hasFailed(int id) {
+    return id != Catalog.GROUP
+        && (view.hasHalted(view.self(), id) || (unopenable.contains(id) && groups.contains(id)));
+  }
+
+  /** Whether the members have chosen a value after the change that has removed this node. */
+  private boolean isReplaced(CatalogGroup row) {
+    return !CatalogState.holds(row, view.self())
+        && row.getMembersList().stream()
+            .map(node -> view.replica(node, row.getId()))
+            .anyMatch(replica -> replica.isVoting() && replica.chosenUpTo() > row.getVersion());
+  }
+
+  /** A failed replica does not learn its membership, so only the newest catalog can tell it. */
+  private CompletableFuture<Void> setAside(int id) {
+    return (view.hasFormat4() ? reportFailure(id, true) : catalog.catchUp())
+        .thenCompose(
+            current -> {
+              CatalogGroup row = view.catalog().group(id);
+              if (row == null || !isReplaced(row)) {
+                return CompletableFuture.completedFuture(null);
+              }
+              failures.replaced(row);
+              return removal
+                  .setAside(id, "it has failed on this node, and was replaced")
+                  .thenRun(() -> unopenable.remove(id));
+            });
+  }
+
+  /**
+   * Like {@link #setAside}, but the files show no fault, and would keep the group from returning.
+   * Rule U6.
+   */
+  private CompletableFuture<Void> removeTooOld(int id) {
+    return catalog
+        .catchUp()
+        .thenCompose(
+            current -> {
+              CatalogGroup row = view.catalog().group(id);
+              return row != null && isReplaced(row)
+                  ? removal.delete(id, null)
+                  : CompletableFuture.completedFuture(null);
+            });
+  }
+
+  private CompletableFuture<Void> reportFailure(int id, boolean hasFailed) {
+    return catalog.run(
+        CatalogCommand.newBuilder()
+            .setReplica(
+                ReplicaFailure.newBuilder()
+                    .setGroup(id)
+                    .setNode(view.self())
+                    .setHasFailed(hasFailed)));
+  }
+
+  /** Whether a replica is being opened. Thread: any. */
+  public boolean isOpening(int id) {
+    return opening.contains(id);
+  }
+
+  private boolean isCopiedHere(CatalogGroup row) {
+    return row.hasRecoveredFrom() && row.getFoundersList().contains(view.self());
+  }
+
+  private boolean isSurplus(CatalogGroup row, GroupView replica) {
+    int self = view.self();
+    return row.getId() != Catalog.GROUP
+        && !CatalogState.holds(row, self)
+        && !replica.membership().contains(self)
+        && !replica.needs(self);
+  }
+
+  private GroupType typeOf(CatalogGroup row) throws IOException {
+    GroupType type =
+        options.witness()
+            ? group -> WitnessGroup.configure(group, resources)
+            : types.get(row.getType());
+    if (type == null) {
+      throw new IOException(
+          "this node lacks the type \""
+              + row.getType()
+              + "\". Add it to ManagedOptions.groupTypes");
+    }
+    return type;
+  }
+
+  /** Opens a replica. Each one gets the founding membership, also if it joins later. */
+  public CompletableFuture<Void> open(CatalogGroup row, GroupType type) {
+    List<Member> founders = row.getFoundersList().stream().map(this::member).toList();
+    int id = row.getId();
+    opening.add(id);
+    CompletableFuture<Void> opened =
+        isCopiedHere(row)
+            ? groups
+                .copy(row.getRecoveredFrom(), row.getId(), Membership.founding(founders))
+                .thenCompose(copied -> former.reportCopy(row))
+                .thenCompose(reported -> open(row, type, founders))
+            : open(row, type, founders);
+    return opened.whenComplete(
+        (nothing, failure) -> {
+          var unused = failure == null ? unopenable.remove(id) : unopenable.add(id);
+          failures.opened(row, failure);
+          versions.opened(row);
+          opening.remove(id);
+        });
+  }
+
+  private CompletableFuture<Void> open(CatalogGroup row, GroupType type, List<Member> founders) {
+    return groups.openManaged(
+        row.getId(),
+        () -> {
+          if (removal.keeps(row.getId())) {
+            throw new IOException(
+                "an earlier replica is set aside on this node. Delete its directory");
+          }
+          return configure(row, type, founders);
+        },
+        () -> removal.tellTypes(row.getId()),
+        row.hasRecoveredFrom());
+  }
+
+  /** Gives a replica new machines, after a command was skipped. Rule K4. */
+  private CompletableFuture<Void> renew(CatalogGroup row, Group group) {
+    List<Member> founders = row.getFoundersList().stream().map(this::member).toList();
+    return group
+        .renewal()
+        .start(
+            () -> {
+              removal.tellTypes(row.getId());
+              return configure(row, typeOf(row), founders);
+            });
+  }
+
+  /** Thread: the loop that opens the group. */
+  private GroupOptions configure(CatalogGroup row, GroupType type, List<Member> founders)
+      throws Exception {
+    int id = row.getId();
+    GroupOptions.Builder builder = GroupOptions.builder(id);
+    try {
+      type.configure(builder);
+      listen.accept(builder);
+      GroupOptions group =
+          builder
+              .foundingMembers(founders)
+              .useMaster(true)
+              .forwardToMaster(true)
+              .fastFailover(true)
+              .build();
+      options.checkFits(group);
+      failures.configured(row, true);
+      return group;
+    } catch (Exception | Error failed) {
+      failures.configured(row, false);
+      MachineLife.discard(id, builder.machines());
+      throw failed;
+    }
+  }
+
+  private Member member(int id) {
+    CatalogNode node = view.catalog().node(id);
+    if (id == view.self()) {
+      return options.self();
+    }
+    // A founder of a converted group may have left before the catalog was founded.
+    return node == null ? new Member(id, "removed.invalid", 1) : Members.read(node.getMember());
+  }
+}

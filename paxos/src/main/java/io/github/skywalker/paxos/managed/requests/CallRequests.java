@@ -1,0 +1,141 @@
+package io.github.skywalker.paxos.managed.requests;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.base.Enums;
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.network.requests.Replies;
+import io.github.skywalker.network.requests.Requester;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.GroupReply;
+import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.storage.disk.SpillStore;
+import io.github.skywalker.util.HeldBytes;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/** Serves the requests that need no session, and have one answer. Thread: any. */
+final class CallRequests {
+  private final NearestReplicas nearest;
+  private final FeedRequests feeds;
+  private final RequestTargets targets;
+  private final ResultSender sender;
+  private final OpenAttempts attempts;
+  private final ClientCreations creations;
+  private final SpillStore results;
+  private final QueryTurns turns;
+
+  CallRequests(
+      NodeResources resources,
+      ClusterView view,
+      NearestReplicas nearest,
+      FeedRequests feeds,
+      RequestTargets targets,
+      ResultSender sender,
+      OpenAttempts attempts) {
+    this.nearest = nearest;
+    this.feeds = feeds;
+    this.targets = targets;
+    this.sender = sender;
+    this.attempts = attempts;
+    this.creations = new ClientCreations(resources.options().managed().orElseThrow(), view);
+    this.results = resources.storage().results();
+    this.turns = new QueryTurns(results, resources.options().maxResultBytes());
+  }
+
+  void query(Requester from, GroupRequest request, CatalogGroup row, Group group) {
+    ReadConsistency consistency =
+        Enums.getIfPresent(ReadConsistency.class, request.getConsistency()).orNull();
+    if (consistency == null) {
+      throw new IllegalArgumentException("the consistency of the query is unknown");
+    }
+    OptionalInt machine =
+        request.getKind() == GroupRequest.Kind.QUERY
+            ? OptionalInt.empty()
+            : OptionalInt.of(request.getMachine());
+    CompletableFuture<?> answer;
+    try {
+      byte[] question = request.getValue().toByteArray();
+      answer =
+          turns.ask(
+              from,
+              request.getSession(),
+              group,
+              consistency,
+              group.reads().question(machine, question));
+    } catch (NodeException absent) {
+      answer = CompletableFuture.failedFuture(absent);
+    }
+    answerLater(from, request, row, group, answer);
+  }
+
+  void callFeed(Requester from, GroupRequest request, CatalogGroup row, Group group) {
+    answerLater(from, request, row, group, feeds.call(from, request, row, group, turns));
+  }
+
+  void createGroup(Requester from, GroupRequest request, CatalogGroup row, Group group) {
+    if (row.getId() != Catalog.GROUP) {
+      throw new IllegalArgumentException(Replies.INVALID_KIND);
+    }
+    answerLater(from, request, row, group, creations.create(request, group));
+  }
+
+  /** Sends an array or held bytes, and releases them. */
+  private void answerQuery(
+      Requester to, GroupRequest request, CatalogGroup row, Group group, Object found) {
+    int length = found instanceof HeldBytes held ? held.length() : ((byte[]) found).length;
+    // The answers of the library are bounded one by one, but a client can ask for many.
+    Object answer = to.isClient() ? requireNonNull(results.holdIfLarge(found)) : found;
+    if (length <= sender.maxOutputBytes) {
+      int best = nearest.find(request.getZone(), row, ResultSender.masterOf(group));
+      sender.send(to, best, Replies.to(request, GroupReply.Kind.DONE), List.of(answer));
+    } else {
+      to.reply(
+          Replies.refusal(
+              request,
+              Status.TOO_LARGE,
+              "an answer has at most "
+                  + sender.maxOutputBytes
+                  + " bytes (half of NodeOptions.maxFrameBytes); got "
+                  + length));
+    }
+    if (answer instanceof HeldBytes held) {
+      held.release();
+    }
+  }
+
+  private void answerLater(
+      Requester from,
+      GroupRequest request,
+      CatalogGroup row,
+      Group group,
+      CompletableFuture<?> result) {
+    var unused =
+        result.whenComplete(
+            (found, thrown) -> {
+              Throwable failure =
+                  thrown instanceof CompletionException
+                      ? requireNonNull(thrown.getCause())
+                      : thrown;
+              if (failure == null) {
+                answerQuery(from, request, row, group, found);
+              } else if (failure instanceof NodeException why && why.status() != Status.CONFLICT) {
+                from.reply(targets.retry(request, row, String.valueOf(why.getMessage())));
+              } else {
+                from.reply(
+                    Replies.refusal(
+                        request, Status.CONFLICT, String.valueOf(failure.getMessage())));
+              }
+              attempts.answered(request, 1);
+            });
+    attempts.begun(request);
+  }
+}

@@ -1,0 +1,78 @@
+package io.github.skywalker.paxos.managed.requests;
+
+import com.google.common.primitives.Ints;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.ManagedOptions;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.ProposeResult;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.managed.catalog.CatalogAccess;
+import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.managed.catalog.GroupCreation;
+import io.github.skywalker.proto.CatalogCommand;
+import io.github.skywalker.proto.CreateGroup;
+import io.github.skywalker.proto.GroupRequest;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** Creates groups for clients, on a member of the catalog. Thread: any. */
+final class ClientCreations {
+  private final Map<String, Integer> limits;
+  private final ClusterView view;
+
+  ClientCreations(ManagedOptions options, ClusterView view) {
+    this.limits = options.clientsMayCreate();
+    this.view = view;
+  }
+
+  /**
+   * Returns the encoded id of the group.
+   *
+   * @throws IllegalArgumentException if the request is invalid or not allowed
+   */
+  CompletableFuture<byte[]> create(GroupRequest request, Group catalog) {
+    CreateGroup asked = parse(request);
+    String type = Catalog.checkName("the type of a group", asked.getType());
+    Integer limit = limits.get(type);
+    if (limit == null) {
+      throw new IllegalArgumentException(
+          "node "
+              + view.self()
+              + " lets clients create no groups of the type \""
+              + type
+              + "\". Set ManagedOptions.clientsMayCreate on all nodes");
+    }
+    if (!view.hasFormat4()) { // Older nodes would ignore the limit.
+      throw new IllegalArgumentException(
+          "clients create groups only in format 4. Upgrade all nodes, and finalize the upgrade");
+    }
+    CatalogCommand command =
+        GroupCreation.command(view, asked.getName(), type, asked.getReplicas(), limit).build();
+    return catalog
+        .proposals()
+        .libraryPropose(command.toByteArray())
+        .thenApply(ClientCreations::idOf);
+  }
+
+  private static CreateGroup parse(GroupRequest request) {
+    try {
+      return CreateGroup.parseFrom(request.getValue());
+    } catch (InvalidProtocolBufferException malformed) {
+      throw new IllegalArgumentException("the request cannot be parsed", malformed);
+    }
+  }
+
+  private static byte[] idOf(ProposeResult outcome) {
+    try {
+      return Ints.toByteArray(CatalogAccess.resultOf(outcome).getGroup());
+    } catch (NodeException failed) {
+      // The client repeats a request that was not answered, but not one that the catalog has
+      // refused.
+      throw new NodeException(
+          outcome.output() == null ? Status.UNAVAILABLE : Status.CONFLICT,
+          String.valueOf(failed.getMessage()));
+    }
+  }
+}

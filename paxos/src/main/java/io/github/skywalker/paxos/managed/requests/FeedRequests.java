@@ -1,0 +1,163 @@
+package io.github.skywalker.paxos.managed.requests;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.machine.feed.HeldMessages;
+import io.github.skywalker.network.requests.Requester;
+import io.github.skywalker.paxos.feed.GroupCalls;
+import io.github.skywalker.paxos.feed.WatchServer;
+import io.github.skywalker.paxos.feed.WatchedGroups;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.managed.catalog.CatalogState;
+import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.proto.FeedAnswer;
+import io.github.skywalker.proto.FeedCall;
+import io.github.skywalker.proto.FeedPoll;
+import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.proto.MessageImage;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Serves the feeds of managed groups: finds them in the catalog, and checks the rights of clients.
+ * Thread: any.
+ */
+public final class FeedRequests implements WatchedGroups {
+  private static final int PAGE_GROUPS = 500;
+
+  /** Subscribers leave a replica whose machine has not returned for this time. */
+  private static final long BLOCKED_NANOS = 2_000_000_000;
+
+  public final WatchServer watches;
+  private final ClusterView view;
+  private final NearestReplicas nearest;
+  private final boolean allowsClients;
+
+  public FeedRequests(NodeResources resources, ClusterView view, NearestReplicas nearest) {
+    this.nearest = nearest;
+    this.view = view;
+    this.allowsClients = resources.options().managed().orElseThrow().clientsMaySubscribe();
+    this.watches = new WatchServer(resources, this);
+  }
+
+  /**
+   * Serves a call, and returns the encoded answer, as {@link QueryTurns#ask} does. The catalog
+   * serves listings.
+   */
+  CompletableFuture<?> call(
+      Requester from, GroupRequest request, CatalogGroup row, Group group, QueryTurns turns) {
+    FeedCall call = parse(request);
+    if (call.hasList() && group.id() == Catalog.GROUP) {
+      return group
+          .reads()
+          .libraryBarrier(null)
+          .thenApply(applied -> list(call.getList()).toByteArray());
+    }
+    if (call.hasTables() && !from.isClient()) {
+      return group
+          .reads()
+          .libraryRead(ReadConsistency.LINEARIZABLE, () -> tablesOf(group))
+          .thenApply(tables -> FeedAnswer.newBuilder().setTables(tables).build().toByteArray());
+    }
+    if (from.isClient() && (!allowsClients || call.hasDeliver())) {
+      throw new IllegalArgumentException(
+          allowsClients ? "only groups send messages" : WatchServer.NOT_ALLOWED);
+    }
+    if (call.hasDeliver() && !view.hasFormat4()) {
+      return CompletableFuture.failedFuture(
+          new NodeException(Status.UNAVAILABLE, "messages need format 4. Finalize the upgrade"));
+    }
+    if (call.hasQuery()) {
+      return turns.ask(
+          from,
+          request.getSession(),
+          group,
+          ReadConsistency.valueOf(call.getQuery().getConsistency()),
+          GroupCalls.question(group, call, FeedAnswer.newBuilder().setGroup(listed(row)).build()));
+    }
+    return GroupCalls.serve(group, call)
+        .thenApply(answer -> answer.toBuilder().setGroup(listed(row)).build().toByteArray());
+  }
+
+  private static FeedCall parse(GroupRequest request) {
+    try {
+      return FeedCall.parseFrom(request.getValue());
+    } catch (InvalidProtocolBufferException malformed) {
+      throw new IllegalArgumentException("the call cannot be parsed", malformed);
+    }
+  }
+
+  private FeedAnswer list(FeedCall.Listing wanted) {
+    CatalogState state = view.catalog();
+    FeedAnswer.Builder page = FeedAnswer.newBuilder().setAdditions(state.additions());
+    state.groupsFrom(wanted.getFrom()).stream()
+        .filter(
+            row ->
+                row.getId() != Catalog.GROUP
+                    && (wanted.getType().isEmpty() || wanted.getType().equals(row.getType())))
+        .limit(PAGE_GROUPS)
+        .forEach(row -> page.addGroups(listed(row)));
+    return page.build();
+  }
+
+  private static FeedAnswer.Listed listed(CatalogGroup row) {
+    return FeedAnswer.Listed.newBuilder()
+        .setId(row.getId())
+        .setName(row.getName())
+        .setType(row.getType())
+        .build();
+  }
+
+  @Override
+  public long additions() {
+    Group catalog = view.local(Catalog.GROUP);
+    return catalog != null && view.works(view.self()) && view.reachesMajority(catalog)
+        ? view.catalog().additions()
+        : -1;
+  }
+
+  @Override
+  public Place find(FeedPoll.Watch watch, Requester from) {
+    CatalogState state = view.catalog();
+    int id = watch.getGroup();
+    if (watch.getName().isEmpty() && !state.isManaged(id)) {
+      return from instanceof LocalRequester
+          ? Place.ofStatic(view.local(id))
+          : new Place(null, false, null);
+    }
+    boolean isDeleted = state.isDeleted(id); // Read first, since a recovery adds its group first.
+    CatalogGroup row = state.successor(id, watch.getName());
+    if (row == null) {
+      return new Place(null, isDeleted, null);
+    }
+    Group group = view.local(row.getId());
+    boolean serves =
+        group != null
+            && view.serves(row.getId())
+            && view.reachesMajority(group)
+            && group.applier().machineFeed().isActive()
+            && group.applier().blockedNanos() < BLOCKED_NANOS;
+    int better = serves ? view.leader(row) : view.otherServer(row, 0, (int) watch.getId());
+    // Two near members that both refuse must not name each other.
+    if (serves || !row.getMembersList().contains(view.self())) {
+      better = nearest.find(watch.getZone(), row, better);
+    }
+    CatalogNode node = better == view.self() ? null : state.node(better);
+    return new Place(serves ? group : null, false, node == null ? null : node.getMember());
+  }
+
+  private static MessageImage tablesOf(Group group) {
+    try (HeldMessages messages = group.applier().feed().messages()) {
+      return messages.outline();
+    } catch (IOException unreadable) {
+      throw new NodeException(
+          Status.UNAVAILABLE, "a message cannot be read: " + unreadable.getMessage());
+    }
+  }
+}

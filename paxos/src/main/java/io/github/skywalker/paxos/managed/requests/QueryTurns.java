@@ -1,0 +1,163 @@
+package io.github.skywalker.paxos.managed.requests;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.github.skywalker.api.NodeException;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.network.requests.Requester;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.storage.disk.SpillStore;
+import io.github.skywalker.util.HeldBytes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * Runs the queries of a sender only as fast as it takes their answers. A query changes nothing, so
+ * it can wait where a command must leave its output on the disk. Rule Q13.
+ *
+ * <p>Thread: any.
+ */
+final class QueryTurns {
+  /** The queries of a sender wait while its answers use more than this fraction of the store. */
+  private static final int SHARE = 4;
+
+  /** The result of a read that has not asked the machine. */
+  private static final Object NOT_ASKED = new Object();
+
+  /** A sender that has not taken all its large answers. Guarded by {@link QueryTurns}. */
+  private static final class Account {
+    long bytes;
+    final List<Turn> waiting = new ArrayList<>(0);
+
+    /** The ids of the queries with these answers, and the repetitions that have arrived. */
+    final Map<Long, List<Turn>> repetitions = new HashMap<>();
+  }
+
+  private final SpillStore store;
+  private final long maxBytes;
+
+  /** Changed only with the lock of this object. */
+  private final Map<Object, Account> accounts = new ConcurrentHashMap<>();
+
+  QueryTurns(SpillStore store, long maxResultBytes) {
+    this.store = store;
+    this.maxBytes = maxResultBytes / SHARE;
+  }
+
+  /**
+   * Runs a query between two executions.
+   *
+   * @param id is equal in all repetitions of the query; 0 if it has none
+   * @return the answer: a small array, or {@link HeldBytes} that the caller must release
+   */
+  CompletableFuture<Object> ask(
+      Requester from, long id, Group group, ReadConsistency consistency, Supplier<byte[]> query) {
+    Turn turn = new Turn(from.isClient() ? from.owner() : from, id, group, consistency, query);
+    turn.run();
+    return turn.answer;
+  }
+
+  /** One query. Each run begins a new read, so the answer is at least as recent as required. */
+  private final class Turn implements Runnable {
+    final Object sender;
+    final long id;
+    final Group group;
+    final ReadConsistency consistency;
+    final Supplier<byte[]> query;
+    final CompletableFuture<Object> answer = new CompletableFuture<>();
+
+    Turn(Object sender, long id, Group group, ReadConsistency consistency, Supplier<byte[]> query) {
+      this.sender = sender;
+      this.id = id;
+      this.group = group;
+      this.consistency = consistency;
+      this.query = query;
+    }
+
+    @Override
+    public void run() {
+      var unused =
+          group
+              .reads()
+              .libraryRead(consistency, () -> mustWait(this) ? NOT_ASKED : hold(this, query.get()))
+              .whenComplete(
+                  (result, failure) -> {
+                    if (failure != null) {
+                      answer.completeExceptionally(failure);
+                    } else if (!NOT_ASKED.equals(result)) {
+                      answer.complete(result);
+                    } else if (!waits(this)) {
+                      run();
+                    }
+                  });
+    }
+  }
+
+  private boolean mustWait(Turn turn) {
+    if (!accounts.containsKey(turn.sender)) { // Saves small answers the lock.
+      return false;
+    }
+    synchronized (this) {
+      Account account = accounts.get(turn.sender);
+      return account != null
+          && (account.bytes > maxBytes || account.repetitions.containsKey(turn.id));
+    }
+  }
+
+  /** Lets a query wait. Returns false if the reason for that has ended. */
+  private synchronized boolean waits(Turn turn) {
+    if (!mustWait(turn)) {
+      return false;
+    }
+    Account account = requireNonNull(accounts.get(turn.sender));
+    account.repetitions.getOrDefault(turn.id, account.waiting).add(turn);
+    return true;
+  }
+
+  private Object hold(Turn turn, byte[] answer) {
+    int length = answer.length;
+    if (length <= HeldBytes.MAX_PLAIN_BYTES) {
+      return answer;
+    }
+    Object sender = turn.sender;
+    long id = turn.id;
+    synchronized (this) {
+      Account account = accounts.computeIfAbsent(sender, first -> new Account());
+      account.bytes += length;
+      if (id != 0) {
+        account.repetitions.putIfAbsent(id, new ArrayList<>(0));
+      }
+    }
+    return store.hold(answer, () -> taken(sender, id, length));
+  }
+
+  private void taken(Object sender, long id, int length) {
+    List<Turn> repetitions;
+    List<Turn> due = List.of();
+    synchronized (this) {
+      Account account = requireNonNull(accounts.get(sender));
+      account.bytes -= length;
+      repetitions = requireNonNullElse(account.repetitions.remove(id), List.of());
+      if (account.bytes <= maxBytes / 2) { // Not at once, since each of them begins a read.
+        due = List.copyOf(account.waiting);
+        account.waiting.clear();
+      }
+      if (account.bytes == 0) {
+        accounts.remove(sender);
+      }
+    }
+    // The sender ignores these refusals, unless the answer before them is lost.
+    for (Turn repetition : repetitions) {
+      repetition.answer.completeExceptionally(
+          new NodeException(Status.UNAVAILABLE, "an earlier attempt of the query was answered"));
+    }
+    due.forEach(Turn::run);
+  }
+}

@@ -1,0 +1,180 @@
+package io.github.skywalker.paxos.managed.requests;
+
+import static java.util.Objects.requireNonNull;
+
+import io.github.skywalker.api.Status;
+import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.network.requests.Replies;
+import io.github.skywalker.network.requests.Requester;
+import io.github.skywalker.network.requests.Runs;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.paxos.runtime.NodeResources;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.GroupReply;
+import io.github.skywalker.proto.GroupRequest;
+import io.github.skywalker.util.NotInlined;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes the requests of clients, of other nodes and of this node to the handlers of their kinds.
+ * The node keeps only a count of the requests in progress: the sessions are in the log of each
+ * group.
+ *
+ * <p>Thread: any.
+ */
+public final class RequestServer {
+  /** The most nodes that a client is told of at once. */
+  private static final int MAX_NAMED_NODES = 32;
+
+  /** Serves the requests of one kind. */
+  private interface Handler {
+    void serve(Requester from, GroupRequest request, LastRefusal refusal);
+  }
+
+  /** Serves a request to a group that works on this node. */
+  private interface GroupHandler {
+    void serve(
+        Requester from, GroupRequest request, CatalogGroup row, Group group, LastRefusal refusal);
+  }
+
+  /** The same for a request whose refusal does not affect later ones. */
+  private interface CallHandler {
+    void serve(Requester from, GroupRequest request, CatalogGroup row, Group group);
+  }
+
+  /**
+   * The last refusal among requests that have arrived together. The later proposals of its session
+   * would only fill the log.
+   */
+  private static final class LastRefusal implements Consumer<GroupReply> {
+    volatile @Nullable GroupReply reply;
+
+    @Override
+    public void accept(GroupReply refusal) {
+      reply = refusal;
+    }
+  }
+
+  private final ClusterView view;
+  private final FeedRequests feeds;
+  private final OpenAttempts attempts = new OpenAttempts();
+  private final RequestTargets targets;
+  private final ProposalRequests proposals;
+  private final CallRequests calls;
+  private final Map<GroupRequest.Kind, Handler> handlers = new EnumMap<>(GroupRequest.Kind.class);
+
+  public RequestServer(
+      NodeResources resources, ClusterView view, NearestReplicas nearest, FeedRequests feeds) {
+    this.view = view;
+    this.feeds = feeds;
+    this.targets = new RequestTargets(view, nearest);
+    ResultSender sender = new ResultSender(resources.options(), view, targets, attempts);
+    this.proposals = new ProposalRequests(view, targets, sender, attempts);
+    this.calls = new CallRequests(resources, view, nearest, feeds, targets, sender, attempts);
+    for (GroupRequest.Kind kind : GroupRequest.Kind.values()) {
+      handlers.put(kind, handlerOf(kind));
+    }
+  }
+
+  /** A new kind of request does not compile without a row here. */
+  private Handler handlerOf(GroupRequest.Kind kind) {
+    return switch (kind) {
+      case OPEN, PROPOSE, PROPOSE_IN_VERSION, CANCEL -> inGroup(proposals::propose);
+      case PROPOSE_RUN -> this::serveRun;
+      case QUERY, QUERY_MACHINE -> callInGroup(calls::query);
+      case FEED_CALL -> callInGroup(calls::callFeed);
+      case CREATE_GROUP -> callInGroup(calls::createGroup);
+      case FEED_POLL -> (from, request, refusal) -> feeds.watches.received(from, request);
+      case PROBE -> (from, request, refusal) -> from.reply(answerProbe(from, request));
+      case NODES -> (from, request, refusal) -> from.reply(runningNodes(request));
+      case NO_KIND, UNRECOGNIZED -> (from, request, refusal) -> refuseKind(from, request);
+    };
+  }
+
+  public void received(Requester from, List<GroupRequest> requests) {
+    received(from, requests, new LastRefusal());
+  }
+
+  @NotInlined
+  private void received(Requester from, List<GroupRequest> requests, LastRefusal refusal) {
+    for (GroupRequest request : requests) {
+      requireNonNull(handlers.get(request.getKind())).serve(from, request, refusal);
+    }
+  }
+
+  private void serveRun(Requester from, GroupRequest run, LastRefusal refusal) {
+    if (!Runs.isRun(run)) {
+      refuseKind(from, run);
+    } else if (refusal.reply != null || !proposals.proposeRun(from, run)) {
+      received(from, Runs.divide(run), refusal);
+    }
+  }
+
+  private static void refuseKind(Requester from, GroupRequest request) {
+    from.reply(Replies.refusal(request, Status.CONFLICT, Replies.INVALID_KIND));
+  }
+
+  private Handler callInGroup(CallHandler handler) {
+    return inGroup(
+        (from, request, row, group, refusal) -> handler.serve(from, request, row, group));
+  }
+
+  private Handler inGroup(GroupHandler handler) {
+    return (from, request, refusal) -> serveInGroup(handler, from, request, refusal);
+  }
+
+  private void serveInGroup(
+      GroupHandler handler, Requester from, GroupRequest request, LastRefusal refusal) {
+    GroupReply last = refusal.reply;
+    if (last != null && last.getSession() == request.getSession()) {
+      from.reply(Replies.to(request, GroupReply.Kind.RETRY).setDetail(last.getDetail()).build());
+      return;
+    }
+    CatalogGroup row = targets.find(from, request);
+    if (row == null) {
+      targets.unknown(from, request);
+      return;
+    }
+    Group group = view.local(row.getId());
+    if (group == null || !view.serves(row.getId())) {
+      refuse(from, targets.notServed(request, row, group), refusal);
+    } else if (targets.isFutile(request, row, group)) {
+      String why = "node " + view.self() + " reaches no majority of " + GroupKey.of(request);
+      refuse(from, targets.retry(request, row, why), refusal);
+    } else {
+      try {
+        handler.serve(from, request, row, group, refusal);
+      } catch (IllegalArgumentException invalid) {
+        from.reply(Replies.refusal(request, Status.CONFLICT, String.valueOf(invalid.getMessage())));
+      }
+    }
+  }
+
+  private static void refuse(Requester from, GroupReply reply, LastRefusal refusal) {
+    refusal.accept(reply);
+    from.reply(reply);
+  }
+
+  /** Tells a sender whether it should keep waiting for this node. Rule E14. */
+  private GroupReply answerProbe(Requester from, GroupRequest probe) {
+    CatalogGroup row = targets.find(from, probe);
+    Group group = row == null ? null : view.local(row.getId());
+    boolean works =
+        group != null && attempts.contains(probe.getAttempt()) && view.reachesMajority(group);
+    return Replies.to(probe, works ? GroupReply.Kind.WORKING : GroupReply.Kind.NOT_WORKING).build();
+  }
+
+  private GroupReply runningNodes(GroupRequest request) {
+    GroupReply.Builder reply = Replies.to(request, GroupReply.Kind.RUNNING_NODES);
+    view.runningNodes()
+        .filter(node -> !node.getWitness())
+        .limit(MAX_NAMED_NODES)
+        .forEach(node -> reply.addNodes(node.getMember()));
+    return reply.build();
+  }
+}

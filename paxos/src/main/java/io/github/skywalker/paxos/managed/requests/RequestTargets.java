@@ -1,0 +1,123 @@
+package io.github.skywalker.paxos.managed.requests;
+
+import io.github.skywalker.api.Catalog;
+import io.github.skywalker.api.ReadConsistency;
+import io.github.skywalker.api.Status;
+import io.github.skywalker.network.requests.GroupKey;
+import io.github.skywalker.network.requests.Replies;
+import io.github.skywalker.network.requests.Requester;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.managed.catalog.CatalogCommands;
+import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.proto.CatalogGroup;
+import io.github.skywalker.proto.CatalogNode;
+import io.github.skywalker.proto.GroupReply;
+import io.github.skywalker.proto.GroupRequest;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the group of a request, and tells a sender why and where it must ask again. Thread: any.
+ */
+final class RequestTargets {
+  private final ClusterView view;
+  private final NearestReplicas nearest;
+  private final AtomicInteger turn = new AtomicInteger();
+
+  RequestTargets(ClusterView view, NearestReplicas nearest) {
+    this.view = view;
+    this.nearest = nearest;
+  }
+
+  /** Whether a request would only take the places of other groups until its timeout. Rule Q10. */
+  boolean isFutile(GroupRequest request, CatalogGroup row, Group group) {
+    if (request.getConsistency().equals(ReadConsistency.LOCAL.name())
+        || view.reachesMajority(group)) {
+      return false;
+    }
+    int leader = view.leader(row);
+    return leader == 0 || leader == view.self();
+  }
+
+  @Nullable CatalogGroup find(Requester from, GroupRequest request) {
+    CatalogGroup row =
+        request.getName().isEmpty()
+            ? view.catalog().group(request.getGroup())
+            : view.catalog().group(request.getName());
+    boolean mayAsk =
+        request.getKind() == GroupRequest.Kind.CREATE_GROUP
+            || request.getKind() == GroupRequest.Kind.FEED_CALL
+            || request.getKind() == GroupRequest.Kind.PROBE;
+    return row != null && row.getId() == Catalog.GROUP && from.isClient() && !mayAsk ? null : row;
+  }
+
+  /**
+   * Answers for a group that this node's copy of the catalog lacks. It may have been created just
+   * now.
+   */
+  void unknown(Requester from, GroupRequest request) {
+    Group catalog = view.local(Catalog.GROUP);
+    GroupReply.Builder again = Replies.to(request, GroupReply.Kind.RETRY);
+    if (request.getName().isEmpty() && view.catalog().isDeleted(request.getGroup())) {
+      from.reply(noGroup(request));
+    } else if (catalog == null) {
+      from.reply(
+          again
+              .setDetail("node " + view.self() + " has not joined a cluster yet, or is closing")
+              .build());
+    } else {
+      var unused =
+          catalog
+              .reads()
+              .libraryBarrier(null)
+              .whenComplete(
+                  (applied, failure) -> {
+                    if (failure == null && find(from, request) == null) {
+                      from.reply(noGroup(request));
+                    } else {
+                      from.reply(
+                          again
+                              .setDetail(failure == null ? "" : "the catalog does not answer")
+                              .build());
+                    }
+                  });
+    }
+  }
+
+  private static GroupReply noGroup(GroupRequest request) {
+    String name = request.getName();
+    String detail =
+        name.isEmpty()
+            ? "the cluster has no group with the id " + request.getGroup()
+            : CatalogCommands.noGroup(
+                name.substring(0, Math.min(name.length(), Catalog.MAX_NAME_CHARACTERS)));
+    return Replies.to(request, GroupReply.Kind.NO_GROUP).setDetail(detail).build();
+  }
+
+  GroupReply notServed(GroupRequest request, CatalogGroup row, @Nullable Group group) {
+    String stopped = group == null ? null : group.machineStop().reason();
+    String why = "node " + view.self() + " does not serve " + GroupKey.of(request);
+    GroupReply reply =
+        retry(request, row, why + (stopped == null ? " at present" : ": " + stopped));
+    return group != null && group.machineStop().failsOnMajority()
+        ? reply.toBuilder().setStatus(Status.HALTED.name()).build()
+        : reply;
+  }
+
+  GroupReply retry(GroupRequest request, CatalogGroup row, String why) {
+    GroupReply.Builder reply = Replies.to(request, GroupReply.Kind.RETRY).setDetail(why);
+    boolean leads = view.leader(row) == view.self();
+    int other = leads ? view.self() : view.otherServer(row, 0, turn.getAndIncrement());
+    // Two near members that both refuse must not name each other.
+    boolean isMember = row.getMembersList().contains(view.self());
+    name(reply, isMember ? other : nearest.find(request.getZone(), row, other));
+    return reply.build();
+  }
+
+  void name(GroupReply.Builder reply, int better) {
+    CatalogNode node = view.catalog().node(better);
+    if (node != null) {
+      reply.setBetter(node.getMember());
+    }
+  }
+}

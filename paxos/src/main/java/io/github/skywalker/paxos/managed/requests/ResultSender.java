@@ -1,0 +1,65 @@
+package io.github.skywalker.paxos.managed.requests;
+
+import com.google.protobuf.ByteString;
+import io.github.skywalker.api.NodeOptions;
+import io.github.skywalker.network.requests.OutgoingReply;
+import io.github.skywalker.network.requests.Requester;
+import io.github.skywalker.paxos.group.Group;
+import io.github.skywalker.paxos.managed.catalog.ClusterView;
+import io.github.skywalker.proto.GroupReply;
+import io.github.skywalker.util.HeldBytes;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Sends the outputs of proposals and the answers of queries. Thread: any. */
+final class ResultSender {
+  /** The size of the largest output or answer that a reply can carry. */
+  final int maxOutputBytes;
+
+  private final ClusterView view;
+  private final RequestTargets targets;
+  private final OpenAttempts attempts;
+
+  ResultSender(
+      NodeOptions options, ClusterView view, RequestTargets targets, OpenAttempts attempts) {
+    this.maxOutputBytes = options.maxFrameBytes() / 2;
+    this.view = view;
+    this.targets = targets;
+    this.attempts = attempts;
+  }
+
+  static int masterOf(Group group) {
+    return group.view().masterBallot().node();
+  }
+
+  /** Sends a result, and names the node to which further requests of its kind should go. */
+  void send(
+      Requester to, int best, GroupReply.Builder reply, List<? extends @Nullable Object> outputs) {
+    if (to instanceof LocalRequester local) {
+      local.reply(reply.build(), outputs);
+      return;
+    }
+    if (best != view.self() && view.isUp(best)) {
+      targets.name(reply, best);
+    }
+    if (outputs.get(0) instanceof HeldBytes large && large.length() <= maxOutputBytes) {
+      large.retain();
+      if (reply.getSequence()
+          != 0) { // A machine must not change an answer, but may change an output.
+        large.detach();
+      }
+      GroupReply message = reply.build();
+      attempts.sending(message);
+      to.replyWhenRoom(new OutgoingReply(message, large, attempts::sent));
+      return;
+    }
+    for (Object output : outputs) {
+      if (output instanceof byte[] bytes && bytes.length <= maxOutputBytes) {
+        reply.addOutput(ByteString.copyFrom(bytes));
+      } else if (output != null) {
+        reply.setKind(GroupReply.Kind.OUTPUT_LOST);
+      }
+    }
+    to.reply(reply.build());
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * Routes the requests of this node to their groups, and serves those of all senders. {@code
+ * RequestServer} has the table of their kinds.
+ */
+@NullMarked
+package io.github.skywalker.paxos.managed.requests;
+
+import org.jspecify.annotations.NullMarked;
