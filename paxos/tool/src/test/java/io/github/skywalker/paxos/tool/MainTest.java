@@ -151,8 +151,13 @@ class MainTest {
     awaitSuccess("check-stop 3");
     awaitSuccess("check-stop 3 --node 2");
     awaitSuccess("move-master 0 3");
-    awaitSuccess("transfer-master 0 2");
-    Await.slowly(30, "the new master").untilAsserted(() -> expect(0, "masters", "node 2"));
+    // The third member can overtake a successor that is slow. Rule L10.
+    Await.slowly(30, "the new master")
+        .untilAsserted(
+            () -> {
+              expect(0, "transfer-master 0 2", "");
+              expect(0, "masters", "node 2");
+            });
     expect(0, "groups", "1 2 3");
     expect(0, "report", "master");
     assertEquals(4, out.lines().count(), out);

@@ -341,8 +341,14 @@ class ManagedCommandsTest {
     await(0, "status", "READY");
     assertEquals(5, rows("status").size());
     assertEquals(5, rows("formats").size());
-    await(0, "move-master " + far.id() + " " + other, "takes over");
-    cluster.awaitLayout(0, layout -> layout.group(far.name()).orElseThrow().master() == other);
+    // The third member can overtake a successor that is slow. Rule L10.
+    Await.slowly(30, "the new master")
+        .untilAsserted(
+            () -> {
+              expect(0, "move-master " + far.id() + " " + other, "takes over");
+              assertEquals(
+                  other, cluster.catalog(0).layout().group(far.name()).orElseThrow().master());
+            });
     await(0, "checkpoint " + far.id(), "");
     assertEquals(
         members.stream().map(String::valueOf).toList(),
