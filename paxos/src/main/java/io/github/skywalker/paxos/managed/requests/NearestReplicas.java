@@ -25,9 +25,8 @@ public final class NearestReplicas {
   }
 
   /** Returns the round trips between the zones. They are computed again after each heartbeat. */
-  @SuppressWarnings("ReferenceEquality")
-  public // Comparing the reports would cost as much as computing.
-  ZoneDistances zones() {
+  @SuppressWarnings("ReferenceEquality") // Comparing the reports would cost as much as computing.
+  public ZoneDistances zones() {
     Distances present = linkWatch.distances();
     ZoneDistances known = zones;
     if (known.source != present) {
